@@ -13,7 +13,7 @@ use k8s_openapi::api::core::v1::ServiceAccount;
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config};
 
-use super::{AuditEntry, Output, Process, Scratch, audit, free_port, go, tools, until};
+use super::{AuditEntry, Output, Process, Scratch, audit, free_port, programs, tools, until};
 
 /// How long a server may take to start or to end. It takes a second or two on an idle machine.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -48,7 +48,7 @@ pub struct ApiServer {
 impl ApiServer {
     /// Starts a control plane and waits until it is ready. `name` is what its folder is called.
     pub async fn start(name: &str) -> Self {
-        let kubernetes = go::kubernetes();
+        let kubernetes = programs::kubernetes();
         let scratch = Scratch::new(name);
         let (port, etcd_port) = (free_port(), free_port());
         scratch.write("tokens.csv", &format!("{ADMIN_TOKEN},admin,admin,\"system:masters\"\n"));
@@ -155,7 +155,7 @@ pub async fn client(kubeconfig: &Path) -> Client {
 
 fn etcd_command(scratch: &Scratch, port: u16) -> Command {
     let (clients, peers) = (format!("http://127.0.0.1:{port}"), format!("http://127.0.0.1:{}", free_port()));
-    let mut command = Command::new(go::etcd());
+    let mut command = Command::new(programs::etcd());
     command.arg(format!("--data-dir={}", scratch.join("etcd").display()));
     command.arg(format!("--listen-client-urls={clients}")).arg(format!("--advertise-client-urls={clients}"));
     command.arg(format!("--listen-peer-urls={peers}")).arg(format!("--initial-advertise-peer-urls={peers}"));
@@ -167,7 +167,7 @@ fn etcd_command(scratch: &Scratch, port: u16) -> Command {
 
 fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     let path = |name: &str| scratch.join(name).display().to_string();
-    let mut command = Command::new(go::kubernetes().apiserver);
+    let mut command = Command::new(programs::kubernetes().apiserver);
     command.arg(format!("--etcd-servers=http://127.0.0.1:{etcd_port}"));
     command.args(["--bind-address=127.0.0.1", "--external-hostname=localhost", "--endpoint-reconciler-type=none"]);
     command.arg(format!("--secure-port={port}"));

@@ -3,7 +3,8 @@
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::{Duration, Instant};
 
 use sha2::{Digest, Sha256};
 
@@ -20,27 +21,56 @@ pub fn folder() -> PathBuf {
 ///
 /// Half-made folders are never seen, and two processes never make the same one: the second waits for the first.
 pub fn ensure(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
+    let Ok(folder) = try_ensure::<std::convert::Infallible>(name, |target| {
+        make(target);
+        Ok(())
+    });
+    folder
+}
+
+/// Like [`ensure`], for a step that may fail. Failures are not cached.
+pub fn try_ensure<E>(name: &str, make: impl FnOnce(&Path) -> Result<(), E>) -> Result<PathBuf, E> {
     let wanted = folder().join(name);
     if wanted.is_dir() {
-        return wanted;
+        return Ok(wanted);
     }
-    fs::create_dir_all(folder()).unwrap_or_else(|error| panic!("cannot make {}: {error}", folder().display()));
-    let lock = File::create(folder().join(format!("{name}.lock"))).expect("the cache folder is writable");
-    lock.lock().expect("the cache folder is on a file system with locks");
+    let _lock = lock(name);
     if wanted.is_dir() {
-        return wanted;
+        return Ok(wanted);
     }
     let partial = folder().join(format!("{name}.partial"));
     if partial.exists() {
         fs::remove_dir_all(&partial).expect("the cache folder is writable");
     }
     fs::create_dir(&partial).expect("the cache folder is writable");
-    say(&format!("making {name} (kept in {})", folder().display()));
-    let start = Instant::now();
-    make(&partial);
+    with_progress(name, || make(&partial))?;
     fs::rename(&partial, &wanted).expect("the cache folder is writable");
-    say(&format!("made {name} in {:.0} s", start.elapsed().as_secs_f32()));
-    wanted
+    Ok(wanted)
+}
+
+/// Takes a lock that is shared between processes and released when the file is dropped.
+pub fn lock(name: &str) -> File {
+    fs::create_dir_all(folder()).unwrap_or_else(|error| panic!("cannot create {}: {error}", folder().display()));
+    let lock = File::create(folder().join(format!("{name}.lock"))).expect("the cache folder is writable");
+    lock.lock().expect("the cache folder is on a file system with locks");
+    lock
+}
+
+/// Reports progress, because a Go build prints nothing for minutes.
+fn with_progress<E>(name: &str, install: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
+    say(&format!("installing {name} into {} (first run only)", folder().display()));
+    let start = Instant::now();
+    std::thread::scope(|scope| {
+        let (_running, finished) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            while finished.recv_timeout(Duration::from_secs(15)) == Err(RecvTimeoutError::Timeout) {
+                say(&format!("still installing {name} ({} s)", start.elapsed().as_secs()));
+            }
+        });
+        install()
+    })?;
+    say(&format!("installed {name} in {} s", start.elapsed().as_secs()));
+    Ok(())
 }
 
 /// Tells the person who waits. Written past the test harness, which would keep it until the test has failed.

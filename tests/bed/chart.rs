@@ -31,8 +31,13 @@ pub async fn definitions_are_served(server: &ApiServer) {
 
 /// Starts the operator beside the cluster, with a token of the chart's ServiceAccount, and waits until it is ready.
 pub async fn start_operator(server: &ApiServer) -> Operator {
+    start_operator_with(server, &[], &[]).await
+}
+
+/// Like [`start_operator`], with extra arguments and environment variables.
+pub async fn start_operator_with(server: &ApiServer, arguments: &[&str], env: &[(&str, &str)]) -> Operator {
     let kubeconfig = server.service_account(NAME, NAME).await;
-    let mut operator = Operator::start(&kubeconfig, &[], &server.folder().join("operator.log"));
+    let mut operator = Operator::start_with_env(&kubeconfig, arguments, env, &server.folder().join("operator.log"));
     operator.ready(Duration::from_secs(60)).await;
     operator
 }

@@ -5,25 +5,16 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::cache;
+pub use super::programs::{helm, kubernetes};
 
 /// etcd.
-pub fn etcd() -> PathBuf {
+pub fn build_etcd() -> PathBuf {
     let module = Module::read("etcd", "go.etcd.io/etcd/server/v3");
     module.built(&["go.etcd.io/etcd/server/v3"], "").join("server")
 }
 
-/// The commands of Kubernetes.
-pub struct Kubernetes {
-    /// kube-apiserver
-    pub apiserver: PathBuf,
-    /// kube-controller-manager
-    pub controller_manager: PathBuf,
-    /// kubectl
-    pub kubectl: PathBuf,
-}
-
-/// kube-apiserver, kube-controller-manager and kubectl.
-pub fn kubernetes() -> Kubernetes {
+/// The directory with kube-apiserver, kube-controller-manager and kubectl.
+pub fn build_kubernetes() -> PathBuf {
     let module = Module::read("kubernetes", "k8s.io/kubernetes");
     let commands =
         ["kube-apiserver", "kube-controller-manager", "kubectl"].map(|name| format!("k8s.io/kubernetes/cmd/{name}"));
@@ -33,16 +24,11 @@ pub fn kubernetes() -> Kubernetes {
     let flags = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].map(|package| {
         format!("-X {package}.gitVersion={version} -X {package}.gitMajor={major} -X {package}.gitMinor={minor}")
     });
-    let folder = module.built(&commands.each_ref().map(String::as_str), &flags.join(" "));
-    Kubernetes {
-        apiserver: folder.join("kube-apiserver"),
-        controller_manager: folder.join("kube-controller-manager"),
-        kubectl: folder.join("kubectl"),
-    }
+    module.built(&commands.each_ref().map(String::as_str), &flags.join(" "))
 }
 
 /// Helm.
-pub fn helm() -> PathBuf {
+pub fn build_helm() -> PathBuf {
     Module::read("helm", "helm.sh/helm/v4").built(&["helm.sh/helm/v4/cmd/helm"], "").join("helm")
 }
 
@@ -54,6 +40,16 @@ pub fn kstatus() -> PathBuf {
 /// The downloader for Maven repositories, see `go/maven/main.go`.
 pub fn maven() -> PathBuf {
     Module::read("maven", "github.com/google/osv-scalibr").built(&["."], "").join("maven")
+}
+
+/// The RSA key generator, see `go/rsakey/main.go`. It has no dependencies, so the `go` directive is its version.
+pub fn rsakey() -> PathBuf {
+    Module::read("rsakey", "go").built(&["."], "").join("rsakey")
+}
+
+/// The mutual TLS proxy, see `go/mtlsproxy/main.go`.
+pub fn mtlsproxy() -> PathBuf {
+    Module::read("mtlsproxy", "go").built(&["."], "").join("mtlsproxy")
 }
 
 /// One folder of `tests/bed/go`.

@@ -6,4 +6,5 @@ mod bed;
 mod cluster;
 mod processes;
 mod registries;
+mod secured;
 mod servers;

@@ -15,22 +15,32 @@ pub mod audit;
 pub mod black_hole;
 pub mod cache;
 pub mod chart;
+pub mod conda;
 pub mod go;
 pub mod java;
+pub mod jwt;
+pub mod keycloak;
 pub mod operator;
+pub mod pki;
 pub mod process;
+pub mod programs;
 pub mod registry;
 pub mod scratch;
+pub mod security;
 pub mod tools;
 pub mod wait;
 
 pub use apiserver::ApiServer;
 pub use audit::AuditEntry;
 pub use black_hole::BlackHole;
+pub use jwt::TokenIssuer;
+pub use keycloak::{Keycloak, OAuthClient};
 pub use operator::Operator;
+pub use pki::{Identity, Pki};
 pub use process::Process;
 pub use registry::{Registry, Release, Request, Storage};
 pub use scratch::{Scratch, free_port};
+pub use security::{Auth, Role, Security, User};
 pub use tools::{Output, helm, helm_offline, kstatus, kubectl};
 pub use wait::until;
 
@@ -42,7 +52,10 @@ pub fn install_crypto() {
 
 /// A client for plain HTTP on loopback. It belongs to the runtime of the caller.
 pub fn http() -> reqwest::Client {
+    http_builder().build().expect("the default client can be built")
+}
+
+fn http_builder() -> reqwest::ClientBuilder {
     install_crypto();
-    let client = reqwest::Client::builder().no_proxy().timeout(std::time::Duration::from_secs(30));
-    client.build().expect("a client without special wishes can be built")
+    reqwest::Client::builder().no_proxy().timeout(std::time::Duration::from_secs(30))
 }

@@ -16,9 +16,15 @@ pub struct Operator {
 impl Operator {
     /// Starts `schema-registrar run` with the rights of `kubeconfig`. Its log is appended to `log`.
     pub fn start(kubeconfig: &Path, arguments: &[&str], log: &Path) -> Self {
+        Self::start_with_env(kubeconfig, arguments, &[], log)
+    }
+
+    /// Like [`start`](Self::start), with extra environment variables.
+    pub fn start_with_env(kubeconfig: &Path, arguments: &[&str], env: &[(&str, &str)], log: &Path) -> Self {
         let port = free_port();
         let mut command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
         command.env("KUBECONFIG", kubeconfig).arg("run").arg(format!("--listen=127.0.0.1:{port}")).args(arguments);
+        command.envs(env.iter().copied());
         Self { process: Process::start("schema-registrar", command, log), port }
     }
 

@@ -8,6 +8,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use super::security::{AdminAccess, Security};
 use super::{Process, Scratch, free_port, java, until};
 
 /// How long it may take to start or to end. It starts in 2 to 5 s on an idle machine.
@@ -43,6 +44,10 @@ pub struct Registry {
     port: u16,
     /// Readiness is asked here; 3.0.9 has no port of its own for that.
     management_port: u16,
+    /// Listener and authentication properties, kept for restarts.
+    properties: Vec<String>,
+    admin: AdminAccess,
+    _proxy: Option<Process>,
     scratch: Scratch,
 }
 
@@ -81,19 +86,35 @@ impl fmt::Display for Release {
 impl Registry {
     /// Starts an empty registry and waits until it is ready. Its level is NONE. `name` is what its folder is called.
     pub async fn start(name: &str, release: Release, storage: Storage) -> Self {
+        Self::launch(name, release, storage, Security::default()).await
+    }
+
+    /// Like [`start`](Self::start), for release 3.3.3 with in-memory storage, with TLS or authentication.
+    pub async fn start_secured(name: &str, security: Security<'_>) -> Self {
+        Self::launch(name, Release::V3_3_3, Storage::Memory, security).await
+    }
+
+    async fn launch(name: &str, release: Release, storage: Storage, security: Security<'_>) -> Self {
         let scratch = Scratch::new(name);
         let port = free_port();
         let management_port = if release == Release::V3_3_3 { free_port() } else { port };
-        let command = command(&scratch, release, storage, port, management_port);
+        let (properties, _proxy) = security.prepare(&scratch, port);
+        let admin = security.admin_access().await;
+        let command = command(&scratch, release, storage, management_port, &properties);
         let process = Mutex::new(Process::start("Apicurio Registry", command, &scratch.join("registry.log")));
-        let registry = Self { process, release, storage, port, management_port, scratch };
+        let registry = Self { process, release, storage, port, management_port, properties, admin, _proxy, scratch };
         registry.wait_ready().await;
         registry
     }
 
     /// Base URL of the Confluent-compatible API, without a slash at the end.
     pub fn url(&self) -> String {
-        format!("http://127.0.0.1:{}/apis/ccompat/v7", self.port)
+        format!("{}://127.0.0.1:{}/apis/ccompat/v7", self.admin.scheme(), self.port)
+    }
+
+    /// A client with admin access. It belongs to the caller's runtime.
+    pub fn http(&self) -> reqwest::Client {
+        self.admin.client()
     }
 
     /// SIGTERM, and waits until it has ended.
@@ -111,7 +132,7 @@ impl Registry {
     /// Starts it again after [`stop`](Self::stop) or [`kill`](Self::kill), on the same port and storage, and waits until it is ready.
     pub async fn restart(&self) {
         self.kill();
-        let command = command(&self.scratch, self.release, self.storage, self.port, self.management_port);
+        let command = command(&self.scratch, self.release, self.storage, self.management_port, &self.properties);
         *self.process() = Process::start("Apicurio Registry", command, &self.scratch.join("registry.log"));
         self.wait_ready().await;
     }
@@ -129,7 +150,7 @@ impl Registry {
     /// Sets the level that holds for subjects without one of their own, such as `BACKWARD`.
     pub async fn set_global_level(&self, level: &str) {
         let body = serde_json::json!({"compatibility": level}).to_string();
-        let request = super::http().put(format!("{}/config", self.url())).header("content-type", "application/json");
+        let request = self.http().put(format!("{}/config", self.url())).header("content-type", "application/json");
         let answer = request.body(body).send().await.expect("the registry answers");
         assert!(answer.status().is_success(), "the global level could not be set to {level}: {}", answer.status());
     }
@@ -148,7 +169,7 @@ impl Registry {
     pub async fn requests_so_far(&self) -> Vec<Request> {
         static MARKS: AtomicUsize = AtomicUsize::new(0);
         let mark = format!("/subjects/log-mark-{}/versions", MARKS.fetch_add(1, Ordering::Relaxed));
-        super::http().get(format!("{}{mark}", self.url())).send().await.expect("the registry answers");
+        self.http().get(format!("{}{mark}", self.url())).send().await.expect("the registry answers");
         until("the registry's log to be written", PATIENCE, async || {
             let mut requests = self.requests();
             let end = requests.iter().position(|request| request.path.ends_with(&mark)).ok_or("it is not yet")?;
@@ -169,7 +190,7 @@ impl Registry {
 
     async fn wait_ready(&self) {
         let url = format!("http://127.0.0.1:{}/health/ready", self.management_port);
-        let client = super::http();
+        let client = self.http();
         until(&format!("Apicurio Registry {} to be ready", self.release), PATIENCE, async || {
             self.process().assert_running();
             client.get(&url).send().await.and_then(reqwest::Response::error_for_status)
@@ -178,13 +199,19 @@ impl Registry {
     }
 }
 
-fn command(scratch: &Scratch, release: Release, storage: Storage, port: u16, management_port: u16) -> Command {
+fn command(
+    scratch: &Scratch,
+    release: Release,
+    storage: Storage,
+    management_port: u16,
+    properties: &[String],
+) -> Command {
     let apicurio = java::apicurio(release);
     let mut command = Command::new(apicurio.java);
     // A test makes a few thousand schemas at most; without these it takes three times the memory and twice the time to start.
     command.args(["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]);
-    command.arg("-Dquarkus.http.host=127.0.0.1").arg(format!("-Dquarkus.http.port={port}"));
-    if management_port != port {
+    command.arg("-Dquarkus.http.host=127.0.0.1").args(properties.iter().map(|property| format!("-D{property}")));
+    if release == Release::V3_3_3 {
         command.arg("-Dquarkus.management.host=127.0.0.1").arg(format!("-Dquarkus.management.port={management_port}"));
     }
     command

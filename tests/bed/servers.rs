@@ -8,13 +8,20 @@ use axum::routing::get;
 use tokio::net::TcpListener;
 
 use crate::bed::registry::Release;
-use crate::bed::{Output, Scratch, go, java, tools};
+use crate::bed::{Output, Scratch, go, java, programs, tools};
 
 #[test]
 fn every_server_and_tool_is_in_the_cache() {
-    let kubernetes = go::kubernetes();
+    let kubernetes = programs::kubernetes();
     let commands = [kubernetes.apiserver, kubernetes.controller_manager, kubernetes.kubectl];
-    let built = commands.into_iter().chain([go::etcd(), go::helm(), go::kstatus(), go::maven()]);
+    let built = commands.into_iter().chain([
+        programs::etcd(),
+        programs::helm(),
+        go::kstatus(),
+        go::maven(),
+        go::rsakey(),
+        go::mtlsproxy(),
+    ]);
     let apicurio = [Release::V3_3_3, Release::V3_0_9].map(java::apicurio);
     for file in built.chain(apicurio.into_iter().flat_map(|it| [it.java, it.jar])) {
         assert!(file.is_file(), "{} is missing", file.display());
@@ -33,7 +40,7 @@ async fn a_file_is_downloaded_from_a_maven_repository() {
     let file = scratch.join("archive");
     let download = async |version: &str| -> Output {
         let mut command = Command::new(go::maven());
-        command.env("MAVEN_REPOSITORY", &repository).args(["org.example", "bed", version, "all.tar.gz"]).arg(&file);
+        command.env("MAVEN_REPOSITORY", &repository).args(["org.example", "bed", version, "-all.tar.gz"]).arg(&file);
         tools::run("maven", command, "").await
     };
     download("1.0").await.ok();

@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use super::{Scratch, go};
+use super::{Scratch, go, programs};
 
 /// What a tool printed, and its exit code.
 #[derive(Debug, Clone)]
@@ -37,14 +37,14 @@ impl Output {
 
 /// Runs kubectl with the rights of `kubeconfig`; `stdin` is what `-f -` reads.
 pub async fn kubectl(kubeconfig: &Path, arguments: &[&str], stdin: &str) -> Output {
-    let mut command = Command::new(go::kubernetes().kubectl);
+    let mut command = Command::new(programs::kubernetes().kubectl);
     command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).env_remove("KUBECACHEDIR").args(arguments);
     run("kubectl", command, stdin).await
 }
 
 /// Runs Helm with the rights of `kubeconfig`.
 pub async fn helm(kubeconfig: &Path, arguments: &[&str]) -> Output {
-    let mut command = Command::new(go::helm());
+    let mut command = Command::new(programs::helm());
     command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).args(arguments);
     run("helm", without_users_settings(command), "").await
 }
@@ -52,7 +52,7 @@ pub async fn helm(kubeconfig: &Path, arguments: &[&str]) -> Output {
 /// Runs a Helm command that needs no cluster, such as `lint` or `template`.
 pub async fn helm_offline(arguments: &[&str]) -> Output {
     let scratch = Scratch::new("helm");
-    let mut command = Command::new(go::helm());
+    let mut command = Command::new(programs::helm());
     command.env("KUBECONFIG", "/dev/null").env("HOME", scratch.path()).args(arguments);
     run("helm", without_users_settings(command), "").await
 }

@@ -2,7 +2,7 @@
 //
 //	maven GROUP ARTIFACT VERSION SUFFIX FILE
 //
-// SUFFIX is what follows "ARTIFACT-VERSION-" in the file's name, such as "all.tar.gz". MAVEN_REPOSITORY names another repository.
+// SUFFIX is what follows "ARTIFACT-VERSION" in the file's name, such as "-all.tar.gz". MAVEN_REPOSITORY names another repository.
 package main
 
 import (
@@ -37,7 +37,7 @@ func download(group, artifact, version, suffix, path string) error {
 		return err
 	}
 	defer file.Close()
-	beside := &besidePom{suffix: "-" + suffix, file: file}
+	beside := &besidePom{suffix: suffix, file: file}
 	repository := datasource.MavenRegistry{URL: os.Getenv("MAVEN_REPOSITORY"), ReleasesEnabled: true}
 	client, err := datasource.NewMavenRegistryAPIClient(context.Background(), repository, "", true, &http.Client{Transport: beside}, nil)
 	if err != nil {

@@ -1,0 +1,3 @@
+module mtlsproxy
+
+go 1.22

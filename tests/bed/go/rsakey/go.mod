@@ -1,0 +1,3 @@
+module rsakey
+
+go 1.22
