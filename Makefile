@@ -4,19 +4,42 @@
 CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/schema-registrar
 DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
+TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: demo test check fmt clippy deny unit servers bench fuzz
+.PHONY: demo test test-debug test-oauth test-release image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: the operator on real servers, as a story; `make demo KEEP=1` leaves it all running, to play with
 demo:
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
 
-## test: everything that CI checks; builds the servers that it needs
-test: check servers
+## test: everything that CI checks; installs the servers and tools that it needs
+test: lint
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-debug test-oauth test-release
+
+test-debug: servers
 	cargo test --locked --no-fail-fast
 
+## test-oauth: OAuth2 against Keycloak
+test-oauth:
+	cargo test --locked --test oauth
+
+## test-release: the tests of optimised code, from one build: time and memory limits, and the image
+test-release:
+	cargo test --locked --no-fail-fast --release --test bombs --test image
+
+IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
+
+## image: an image tarball, without a container engine; IMAGE sets its name, BINARY packs an existing build
+image: $(if $(BINARY),,release-binary)
+	scripts/image.sh "$(or $(BINARY),$(TARGET)/release/schema-registrar)" "$(IMAGE)" "$(TARGET)/image.tar"
+
+release-binary:
+	cargo build --locked --release
+
 ## check: what needs no server, under a minute once it has run before; for each commit
-check: fmt clippy deny unit
+check: lint unit
+
+lint: fmt clippy deny
 
 fmt:
 	cargo fmt --check
@@ -24,7 +47,8 @@ fmt:
 # What is fuzzed is of another workspace. The fuzzer's own library is not needed to check it, nor a compiler of C++.
 clippy:
 	cargo clippy --locked --all-targets -- -D warnings
-	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --all-targets --manifest-path fuzz/Cargo.toml --target-dir $(or $(CARGO_TARGET_DIR),target) -- -D warnings
+	cargo clippy --locked --test oauth --test bombs --test image -- -D warnings
+	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --all-targets --manifest-path fuzz/Cargo.toml --target-dir $(TARGET) -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)
 deny: $(DENY)
@@ -35,7 +59,7 @@ unit:
 
 ## servers: build or download every server that the tests and the demo start, and nothing else
 servers:
-	cargo test --locked --test bed -- --exact servers::every_server_and_tool_is_in_the_cache
+	cargo test --locked --test bed -- --ignored --exact servers::every_server_and_tool_is_in_the_cache
 
 # Unoptimised: compiles in a third of the time, and a check takes two seconds either way.
 $(DENY):

@@ -140,6 +140,7 @@ fn starts(program: &str, argument: &str) -> bool {
 }
 
 pub(super) fn succeed(name: &str, command: &mut Command) {
-    let status = command.status().unwrap_or_else(|error| panic!("{name} does not start: {error}"));
-    assert!(status.success(), "{name} failed, {status}: {command:?}");
+    let output = command.output().unwrap_or_else(|error| panic!("{name} does not start: {error}"));
+    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{name} failed, {}: {command:?}\n{stdout}{stderr}", output.status);
 }

@@ -1,7 +1,7 @@
 //! Keycloak, the real OAuth2 server of the tests.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
@@ -46,10 +46,9 @@ pub struct Keycloak {
 impl Keycloak {
     /// Starts Keycloak with the given clients and waits until it issues tokens. `name` names its scratch directory.
     pub async fn start(name: &str, clients: &[OAuthClient<'_>]) -> Self {
-        let distribution = cache::ensure(&format!("keycloak-{VERSION}"), install);
         let (home, port) = (Scratch::new(name), free_port());
         fs::create_dir_all(home.join("data/import")).expect("the scratch directory is writable");
-        let lib = distribution.join(format!("keycloak-{VERSION}/lib"));
+        let lib = distribution().join("lib");
         std::os::unix::fs::symlink(lib, home.join("lib")).expect("the scratch directory is writable");
         home.write("data/import/realm.json", &realm(&[clients, &[ADMIN_CLIENT]].concat()).to_string());
 
@@ -110,6 +109,12 @@ impl Keycloak {
         let log = fs::read_to_string(self.process.log()).expect("the log is readable");
         log.lines().filter(|line| line.contains(&kind) && line.contains(&client)).count()
     }
+}
+
+/// The Keycloak distribution, downloaded on first use.
+pub fn distribution() -> PathBuf {
+    let name = format!("keycloak-{VERSION}");
+    cache::ensure(&name, install).join(name)
 }
 
 /// Runs Keycloak's build step once, so that instances start faster and never modify the shared distribution.

@@ -8,9 +8,10 @@ use axum::routing::get;
 use tokio::net::TcpListener;
 
 use crate::bed::registry::Release;
-use crate::bed::{Output, Scratch, go, java, programs, tools};
+use crate::bed::{Output, Scratch, go, java, keycloak, programs, tools};
 
 #[test]
+#[ignore = "a set-up step, run by `make servers` before the other tests"]
 fn every_server_and_tool_is_in_the_cache() {
     let kubernetes = programs::kubernetes();
     let commands = [kubernetes.apiserver, kubernetes.controller_manager, kubernetes.kubectl];
@@ -26,6 +27,7 @@ fn every_server_and_tool_is_in_the_cache() {
     for file in built.chain(apicurio.into_iter().flat_map(|it| [it.java, it.jar])) {
         assert!(file.is_file(), "{} is missing", file.display());
     }
+    assert!(keycloak::distribution().is_dir());
 }
 
 /// The way to Apicurio Registry on a machine without mvn, which this one may not be.

@@ -57,7 +57,7 @@ const MOST_HINTS: usize = 20;
 const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: cargo test --release --test bombs")]
+#[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: make test-release")]
 fn every_bomb_is_answered_within_bounds() {
     let formats = [
         (SchemaType::Avro, avro::bombs as fn() -> Vec<Bomb>),

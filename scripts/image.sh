@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# Packs a binary into an image tarball in the format of `docker save`, without a container engine.
+set -euo pipefail
+
+fail() {
+    echo "image.sh: $*" >&2
+    exit 1
+}
+
+# Fixed order, owner and times give the same digest for the same input.
+archive() {
+    tar --create --format=gnu --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --mode=u+w,go=rX "$@"
+}
+
+digest() {
+    sha256sum <"$1" | cut -d ' ' -f 1
+}
+
+[ $# -eq 3 ] || fail "usage: image.sh BINARY REPOSITORY:TAG OUTPUT"
+binary=$1 image=$2 output=$3
+[[ $image =~ ^[a-z0-9][a-z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*$ ]] || fail "\"$image\" is not a valid REPOSITORY:TAG"
+case $(uname -m) in
+    x86_64) architecture=amd64 ;;
+    aarch64 | arm64) architecture=arm64 ;;
+    *) fail "unsupported architecture $(uname -m)" ;;
+esac
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+"$(dirname "$0")/rootfs.sh" "$binary" "$work/root"
+archive --file "$work/layer.tar" --directory "$work/root" .
+
+cat >"$work/config" <<JSON
+{
+  "architecture": "$architecture",
+  "os": "linux",
+  "config": {
+    "User": "65532:65532",
+    "Env": ["PATH=/usr/local/bin"],
+    "ExposedPorts": {"8080/tcp": {}},
+    "Entrypoint": ["/usr/local/bin/schema-registrar"],
+    "Cmd": ["run"]
+  },
+  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(digest "$work/layer.tar")"]}
+}
+JSON
+config=$(digest "$work/config").json
+mv "$work/config" "$work/$config"
+cat >"$work/manifest.json" <<JSON
+[{"Config": "$config", "RepoTags": ["$image"], "Layers": ["layer.tar"]}]
+JSON
+
+mkdir -p "$(dirname "$output")"
+archive --file - --directory "$work" manifest.json "$config" layer.tar >"$output"
+echo "wrote $image (linux/$architecture) to $output"

@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# Assembles the image's file system: the binary, the libraries it loads, a CA bundle and a non-root user.
+# The Dockerfile and image.sh both use it, so that both images have the layout that tests/image runs.
+set -euo pipefail
+umask 022
+
+fail() {
+    echo "rootfs.sh: $*" >&2
+    exit 1
+}
+
+[ $# -eq 2 ] || fail "usage: [CA_BUNDLE=FILE] rootfs.sh BINARY NEW_DIRECTORY"
+binary=$1 root=$2
+[ "$(uname -s)" = Linux ] || fail "this needs Linux; use the Dockerfile on other systems"
+libraries=$(ldd "$binary") || fail "\"$binary\" is not a dynamically linked executable for this machine"
+[[ $libraries != *"not found"* ]] || fail "a library is missing: $libraries"
+
+bundle=${CA_BUNDLE:-}
+for candidate in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem; do
+    if [ -z "$bundle" ] && [ -f "$candidate" ]; then bundle=$candidate; fi
+done
+grep -qs 'BEGIN CERTIFICATE' "$bundle" || fail "no certificates in \"$bundle\"; set CA_BUNDLE to a PEM file"
+
+mkdir "$root"
+install -D -m 755 "$binary" "$root/usr/local/bin/schema-registrar"
+install -D -m 644 "$bundle" "$root/etc/ssl/certs/ca-certificates.crt"
+install -D -m 644 "$(dirname "$0")/../LICENSE" "$root/usr/share/doc/schema-registrar/LICENSE"
+
+grep -o '/[^ ]*' <<<"$libraries" | while read -r library; do
+    install -D -m 755 "$library" "$root$library"
+    # Before 2.34, glibc loads its resolver at run time, so ldd does not list it.
+    for module in "${library%/*}"/lib{nss_dns,nss_files,resolv}.so.2; do
+        if [ -f "$module" ]; then install -m 755 "$module" "$root$module"; fi
+    done
+done
+for notice in /usr/share/doc/{libc6,libgcc-s1}/copyright; do
+    if [ -f "$notice" ]; then install -D -m 644 "$notice" "$root$notice"; fi
+done
+
+echo 'nonroot:x:65532:65532::/nonexistent:/sbin/nologin' >"$root/etc/passwd"
+echo 'nonroot:x:65532:' >"$root/etc/group"
+echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
