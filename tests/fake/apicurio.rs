@@ -82,7 +82,7 @@ fn sent(request: &Request) -> Option<(String, String, String)> {
     let body = request.json()?;
     let schema_type = body["schemaType"].as_str().unwrap_or("AVRO").to_owned();
     let raw = body["schema"].as_str()?.to_owned();
-    let canonical = text::confluent(&schema_type, &raw, false).ok()?;
+    let canonical = text::confluent(&schema_type, &raw, false, &[]).ok()?;
     Some((schema_type, raw, canonical.identity))
 }
 
@@ -124,6 +124,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         text: raw,
         identity,
         metadata: None,
+        references: Vec::new(),
         deleted: false,
         ts: 0,
     };

@@ -1,4 +1,4 @@
-//! Answers as Confluent Schema Registry 8.3.1 does, without references, rules, contexts and aliases.
+//! Answers as Confluent Schema Registry 8.3.1 does, without rules, contexts and aliases.
 
 mod compatibility;
 mod delete;
@@ -11,6 +11,7 @@ use serde_json::json;
 
 use super::http::{Answer, Request};
 use super::judge::Judge;
+use super::references::referenced_by;
 use super::store::{GLOBAL, Store};
 use compatibility::check;
 use delete::{delete_subject, delete_version};
@@ -39,6 +40,9 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         }
         ("GET", ["subjects", subject, "versions", version, "schema"]) => {
             find(store, subject, version, request.flag("deleted")).map(schema)
+        }
+        ("GET", ["subjects", subject, "versions", version, "referencedby"]) => {
+            Ok(referenced_by(store, subject, find(store, subject, version, false)?.version, request.flag("deleted")))
         }
         ("DELETE", ["subjects", subject, "versions", version]) => delete_version(store, request, subject, version),
         ("POST", ["compatibility", "subjects", subject, "versions"]) => check(store, judge, request, subject, None),

@@ -68,6 +68,11 @@ fn read(reader: &Value, writer: &Value) -> Vec<Difference> {
 }
 
 fn types(path: &str, reader: &Value, writer: &Value) -> Option<Difference> {
+    if let Some(Difference::Type { path: inner, reader, writer }) =
+        (reader["fields"].is_array() && writer["fields"].is_array()).then(|| read(reader, writer).pop()).flatten()
+    {
+        return Some(Difference::Type { path: format!("{path}{inner}"), reader, writer });
+    }
     let (reader, writer) = (word(reader)?, word(writer)?);
     let promoted = matches!(
         (writer, reader),

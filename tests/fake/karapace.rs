@@ -1,9 +1,10 @@
-//! Answers as Karapace 6.2.0 does, without references and without users.
+//! Answers as Karapace 6.2.0 does, without users.
 
 use serde_json::{Map, Value, json};
 
 use super::http::{Answer, Request};
 use super::judge::{Comparison, Difference, Judge};
+use super::references::{Linked, link, may_delete, referenced_by};
 use super::store::{Entry, GLOBAL, Store};
 use super::text::{self, Canonical};
 
@@ -17,6 +18,7 @@ type Answered<T = Answer> = Result<T, Answer>;
 struct Sent {
     schema_type: String,
     raw: String,
+    references: Vec<Value>,
     canonical: Canonical,
 }
 
@@ -40,6 +42,9 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("POST", ["subjects", subject, "versions"]) => register(store, judge, request, subject),
         ("GET", ["subjects", subject, "versions", version]) => {
             find(store, subject, version, request.flag("deleted")).map(|entry| Answer::ok(stored(subject, entry)))
+        }
+        ("GET", ["subjects", subject, "versions", version, "referencedby"]) => {
+            Ok(referenced_by(store, subject, find(store, subject, version, false)?.version, true))
         }
         ("DELETE", ["subjects", subject, "versions", version]) => delete_version(store, request, subject, version),
         ("POST", ["compatibility", "subjects", subject, "versions", version]) => {
@@ -134,6 +139,9 @@ fn stored(subject: &str, entry: &Entry) -> Value {
 
 fn schema(entry: &Entry) -> Value {
     let mut body = json!({"schema": entry.text});
+    if !entry.references.is_empty() {
+        body["references"] = json!(entry.references);
+    }
     if entry.schema_type != "AVRO" {
         body["schemaType"] = json!(entry.schema_type);
     }
@@ -162,7 +170,17 @@ fn by_id(store: &Store, id: &str, what: &[&str]) -> Answered {
 
 // ---- what a request carries
 
-fn sent(request: &Request) -> Answered<Sent> {
+/// Whether a version of the subject references a deleted one, which breaks every comparison.
+fn has_dead_reference(store: &Store, subject: &str) -> bool {
+    store.live(subject).any(|entry| link(store, &json!(entry.references)).is_err())
+}
+
+fn invalid_references(status: u16) -> Answer {
+    Answer::error(status, 42201, "schema has invalid references")
+}
+
+/// `unresolved` is the route's answer to a missing reference.
+fn sent(store: &Store, request: &Request, unresolved: Answer) -> Answered<Sent> {
     let Some(body @ Value::Object(_)) = request.json() else {
         return Err(Answer::error(422, 422, "the body is no object"));
     };
@@ -171,31 +189,52 @@ fn sent(request: &Request) -> Answered<Sent> {
     if raw.is_empty() {
         return Err(Answer::error(422, 42201, "Empty schema"));
     }
-    match text::karapace(&schema_type, &raw) {
-        Ok(canonical) => Ok(Sent { schema_type, raw, canonical }),
+    if schema_type == "JSON" && body["references"][0].is_object() {
+        return Err(Answer::error(422, 44302, "Schema references are not supported for 'JSON' schema type"));
+    }
+    let Linked { references, texts } = link(store, &body["references"]).map_err(|_| unresolved)?;
+    match text::karapace(&schema_type, &raw, &texts) {
+        Ok(canonical) => Ok(Sent { schema_type, raw, references, canonical }),
         Err(cause) => Err(Answer::error(422, 42201, format!("Invalid {schema_type} schema. Error: {cause}"))),
     }
 }
 
 fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     let deleted = request.flag("deleted");
-    let sent = sent(request)?;
+    let sent = sent(store, request, crash())?;
+    if has_dead_reference(store, subject) {
+        return Err(crash());
+    }
     let mut known = store.all(subject).rev().filter(|entry| deleted || !entry.deleted).peekable();
     if known.peek().is_none() {
         return Err(subject_not_found(subject));
     }
-    let same = |entry: &&Entry| entry.schema_type == sent.schema_type && entry.identity == sent.canonical.identity;
+    let same = |entry: &&Entry| {
+        entry.schema_type == sent.schema_type
+            && entry.identity == sent.canonical.identity
+            && entry.references == sent.references
+    };
     let found = known.find(same).ok_or_else(|| Answer::error(404, 40403, "Schema not found"))?;
-    Ok(Answer::ok(stored(subject, found)))
+    // Lookups never return references.
+    Ok(Answer::ok(stored(subject, &Entry { references: Vec::new(), ..found.clone() })))
 }
 
 // ---- writes
 
 fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) -> Answered {
-    let sent = sent(request)?;
-    let same = |entry: &Entry| entry.schema_type == sent.schema_type && entry.text == sent.canonical.text;
+    let sent = sent(store, request, invalid_references(422))?;
+    if has_dead_reference(store, subject) {
+        return Err(crash());
+    }
+    let same = |entry: &Entry| {
+        entry.schema_type == sent.schema_type
+            && entry.text == sent.canonical.text
+            && entry.references == sent.references
+    };
     // The format is no part of what it knows a schema by.
-    if let Some(entry) = store.live(subject).find(|entry| entry.text == sent.canonical.text) {
+    if let Some(entry) =
+        store.live(subject).find(|entry| entry.text == sent.canonical.text && entry.references == sent.references)
+    {
         return Ok(Answer::ok(json!({"id": entry.id})));
     }
     let level = level_of(store, subject);
@@ -221,6 +260,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         text: sent.canonical.text,
         identity: sent.canonical.identity,
         metadata: None,
+        references: sent.references,
         deleted: false,
         ts: 0,
     };
@@ -234,6 +274,9 @@ fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> Answer
     if !store.exists(subject) {
         return Err(subject_not_found(subject));
     }
+    // A soft delete checks the latest version only.
+    let checked = store.all(subject).rev().take(if permanent { usize::MAX } else { 1 });
+    may_delete(store, subject, &checked.map(|entry| entry.version).collect::<Vec<_>>(), true)?;
     let numbers = match (permanent, store.is_live(subject)) {
         (true, true) => {
             let message = format!("Subject '{subject}' was not deleted first before being permanently deleted");
@@ -257,6 +300,7 @@ fn delete_version(store: &mut Store, request: &Request, subject: &str, version: 
     // With nothing but deleted versions it fails to find the latest.
     let number = number.or_else(|| Some(store.latest(subject)?.version)).ok_or_else(crash)?;
     let entry = store.all(subject).find(|entry| entry.version == number).ok_or_else(|| version_not_found(number))?;
+    may_delete(store, subject, &[number], true)?;
     match (request.flag("permanent"), entry.deleted) {
         (true, false) => {
             let message =
@@ -287,7 +331,8 @@ fn incompatibilities(judge: &Judge, sent: &Sent, targets: &[Entry], level: &str)
             return Some(vec![format!("Comparing different schema types: SchemaType.{old} with SchemaType.{new}")]);
         }
         let differences = |backward| {
-            let comparison = Comparison { schema_type: &sent.schema_type, new: &sent.raw, old: &old.text, backward };
+            let new = if sent.references.is_empty() { &sent.raw } else { &sent.canonical.identity };
+            let comparison = Comparison { schema_type: &sent.schema_type, new, old: old.compared(), backward };
             judge(&comparison)
         };
         let backward = if level == "FORWARD" { Vec::new() } else { differences(true) };
@@ -298,7 +343,10 @@ fn incompatibilities(judge: &Judge, sent: &Sent, targets: &[Entry], level: &str)
 }
 
 fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, version: &str) -> Answered {
-    let sent = sent(request)?;
+    let sent = sent(store, request, invalid_references(400))?;
+    if has_dead_reference(store, subject) {
+        return Err(invalid_references(422));
+    }
     let number = parse_version(version).ok_or_else(crash)?;
     let named = match number {
         None => store.latest(subject).ok_or_else(|| version_not_found(-1))?,

@@ -13,6 +13,7 @@ mod confluent;
 mod http;
 mod judge;
 mod karapace;
+mod references;
 mod server;
 mod store;
 mod text;
@@ -130,6 +131,14 @@ impl Fake {
         format!("http://{}{prefix}", self.address)
     }
 
+    /// Another node of the same registry: it has its own port, and shares the store, faults and log.
+    pub async fn another_node(&self) -> Fake {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port on loopback");
+        let address = listener.local_addr().expect("a bound listener has an address");
+        let server = Mutex::new(Some(serve(listener, self.shared.clone())));
+        Fake { flavour: self.flavour, address, shared: self.shared.clone(), server }
+    }
+
     /// Lets the next `times` requests of a route go wrong. `{}` in it stands for any segment: `GET /subjects/{}/versions`;
     /// `*` alone is every route. The base URL's prefix is left out.
     pub fn fail(&self, route: &str, times: usize, fault: Fault) {
@@ -245,8 +254,8 @@ impl Inner {
 /// Whether a flavour can read a schema: of Protobuf it knows messages of scalar fields only.
 pub fn reads(flavour: Flavour, schema_type: &str, schema: &str) -> bool {
     match flavour {
-        Flavour::Karapace => text::karapace(schema_type, schema).is_ok(),
-        _ => text::confluent(schema_type, schema, false).is_ok(),
+        Flavour::Karapace => text::karapace(schema_type, schema, &[]).is_ok(),
+        _ => text::confluent(schema_type, schema, false, &[]).is_ok(),
     }
 }
 

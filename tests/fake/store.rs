@@ -16,10 +16,18 @@ pub struct Entry {
     pub schema_type: String,
     pub text: String,
     pub identity: String,
+    pub references: Vec<Value>,
     pub metadata: Option<Value>,
     pub deleted: bool,
     /// Milliseconds, as Confluent stamps it.
     pub ts: i64,
+}
+
+impl Entry {
+    /// The text that the judge compares: with Avro references inlined.
+    pub fn compared(&self) -> &str {
+        if self.references.is_empty() { &self.text } else { &self.identity }
+    }
 }
 
 /// Everything.

@@ -148,12 +148,16 @@ pub struct Canonical {
 
 /// As Confluent keeps it; else what its parser says, after `details: `. Normalizing sorts the keys of JSON Schema,
 /// and aliases and unknown properties of Avro; what it does to Protobuf is left out.
-pub fn confluent(schema_type: &str, text: &str, normalize: bool) -> Result<Canonical, String> {
+pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[String]) -> Result<Canonical, String> {
     match schema_type {
         "AVRO" => {
             let json = Json::parse(text).ok_or("it is not JSON")?;
-            let identity = avro::canonical(&json, avro::Form::Meaning)?.to_string();
-            let text = if normalize { identity.clone() } else { avro::canonical(&json, avro::Form::Text)?.to_string() };
+            let identity = avro::canonical(&json, avro::Form::Meaning, references)?.to_string();
+            let text = if normalize && references.is_empty() {
+                identity.clone()
+            } else {
+                avro::canonical(&json, avro::Form::Text, references)?.to_string()
+            };
             Ok(Canonical { text, identity })
         }
         "JSON" => {
@@ -162,36 +166,44 @@ pub fn confluent(schema_type: &str, text: &str, normalize: bool) -> Result<Canon
                 return Err("Invalid JSON".to_owned());
             }
             let text = if normalize { json.sorted() } else { json }.to_string();
+
             Ok(Canonical { identity: text.clone(), text })
         }
         _ => {
             let text = protobuf(text).ok_or("it is not Protobuf that this fake can read")?;
+            let is_missing = |line: &str| {
+                line.starts_with("import ") && !line.contains("\"google/") && !line.contains("\"confluent/")
+            };
+            if references.is_empty() && text.lines().any(is_missing) {
+                return Err("an import cannot be resolved".to_owned());
+            }
             Ok(Canonical { identity: text.clone(), text })
         }
     }
 }
 
 /// As Karapace keeps it: JSON with sorted keys. Two texts of Avro that mean the same are the same only for a lookup.
-pub fn karapace(schema_type: &str, text: &str) -> Result<Canonical, String> {
+pub fn karapace(schema_type: &str, text: &str, references: &[String]) -> Result<Canonical, String> {
     match schema_type {
         // It keeps comments.
         "PROTOBUF" if text.contains("//") || text.contains("/*") => Err("it has comments".to_owned()),
-        "PROTOBUF" => confluent(schema_type, text, false),
+        "PROTOBUF" => confluent(schema_type, text, false, references),
         _ => {
             let json = Json::parse(text).ok_or("it is not JSON")?;
             let identity = match schema_type {
-                "AVRO" => avro::canonical(&json, avro::Form::KarapaceMeaning)?.to_string(),
-                _ => confluent(schema_type, text, false).map(|_| json.clone().sorted().to_string())?,
+                "AVRO" => avro::canonical(&json, avro::Form::KarapaceMeaning, references)?.to_string(),
+                _ if matches!(json, Json::Object(_) | Json::Bool(_)) => json.clone().sorted().to_string(),
+                _ => return Err("Invalid JSON".to_owned()),
             };
             Ok(Canonical { text: json.sorted().to_string(), identity })
         }
     }
 }
 
-/// Wire's form, of a file with a package, options and messages of scalar fields.
+/// Wire's form, of a file with a package, imports, options and messages of scalar fields.
 fn protobuf(text: &str) -> Option<String> {
     let mut head = Vec::new();
-    let mut options = Vec::new();
+    let (mut imports, mut options) = (Vec::new(), Vec::new());
     let mut messages = String::new();
     if text.contains('\\') {
         return None;
@@ -213,6 +225,7 @@ fn protobuf(text: &str) -> Option<String> {
         let statement = statement.split_whitespace().collect::<Vec<_>>().join(" ");
         match statement.split(' ').next()? {
             "syntax" | "package" => head.push(format!("{statement};\n")),
+            "import" => imports.push(format!("{statement};\n")),
             "option" => options.push(format!("{statement};\n")),
             _ => return None,
         }
@@ -221,8 +234,8 @@ fn protobuf(text: &str) -> Option<String> {
     if head.is_empty() {
         return None;
     }
-    let options = if options.is_empty() { String::new() } else { format!("{}\n", options.concat()) };
-    Some(format!("{}\n{options}{messages}", head.concat()))
+    let sections = [head, imports, options].into_iter().filter(|lines| !lines.is_empty());
+    Some(sections.map(|lines| lines.concat() + "\n").chain([messages]).collect())
 }
 
 fn message(name: &str, body: &str) -> Option<String> {

@@ -19,8 +19,8 @@ use placeholders::Placeholders;
 use verdicts::Verdicts;
 
 /// So many scenarios are replayed at least: of the slice, and of all.
-const CONFLUENT: (usize, usize) = (31, 142);
-const KARAPACE: (usize, usize) = (36, 47);
+const CONFLUENT: (usize, usize) = (41, 156);
+const KARAPACE: (usize, usize) = (46, 57);
 
 #[tokio::test]
 async fn the_fake_answers_as_confluent_did() {
@@ -36,7 +36,7 @@ async fn the_fake_answers_as_karapace_did() {
 #[tokio::test]
 async fn an_altered_answer_is_noticed() {
     let (mut scenarios, _) = load(Flavour::Confluent);
-    scenarios.retain(|scenario| reason(Flavour::Confluent, scenario).is_none());
+    scenarios.retain(|scenario| !scenario.has_references() && reason(Flavour::Confluent, scenario).is_none());
     let verdicts = Verdicts::collect(&scenarios);
     let mut altered = 0;
     for (at, mut scenario) in scenarios.into_iter().enumerate().step_by(3) {
@@ -54,7 +54,18 @@ async fn an_altered_answer_is_noticed() {
 }
 
 async fn replay(flavour: Flavour, (of_slice, of_all): (usize, usize)) {
-    let (scenarios, all) = load(flavour);
+    let (mut scenarios, all) = load(flavour);
+    let mut skipped = 0;
+    for scenario in scenarios.iter_mut().filter(|scenario| scenario.has_references()) {
+        // An unsupported step that changed nothing does not affect the rest of the scenario.
+        let is_skipped = |step: &mut Step| {
+            scope::beyond_references(step).is_some() && !(step.is_write() && step.answered().status == 200)
+        };
+        skipped += scenario.steps.extract_if(.., is_skipped).count();
+    }
+    let with_references = scenarios.iter().filter(|it| it.has_references() && reason(flavour, it).is_none()).count();
+    println!("{flavour:?}: {with_references} scenarios with references; {skipped} steps without effect skipped");
+    assert!(with_references >= 10, "only {with_references} scenarios with references are replayed");
     let verdicts = Verdicts::collect(&scenarios);
     let mut left_out: BTreeMap<&str, usize> = BTreeMap::new();
     let (mut replayed, mut steps, mut wrong) = (0, 0, Vec::new());
@@ -83,6 +94,9 @@ async fn replay(flavour: Flavour, (of_slice, of_all): (usize, usize)) {
 
 /// Why a scenario is not replayed.
 fn reason(flavour: Flavour, scenario: &Scenario) -> Option<&'static str> {
+    if scenario.has_references() {
+        return scenario.steps.iter().find_map(scope::beyond_references);
+    }
     scenario.steps.iter().find_map(|step| scope::beyond(flavour, step))
 }
 
@@ -144,6 +158,9 @@ fn is_recorded(step: &Step, given: &Given, known: &mut Placeholders) -> bool {
     let Ok(mut actual) = serde_json::from_str::<Value>(&given.body) else {
         return false;
     };
+    if scope::parsers(step).is_some() {
+        return ["error_code", "is_compatible"].iter().all(|key| actual[key] == body[key]);
+    }
     // Of several versions with one id a hash table picks the one that is named.
     if step.request.path.starts_with("/schemas/ids/") && body["subject"].is_string() {
         actual["subject"] = body["subject"].clone();

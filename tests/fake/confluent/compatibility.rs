@@ -47,7 +47,8 @@ fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str) -> Vec<String> 
         return vec!["Incompatible because of different schema type".to_owned()];
     }
     let differences = |backward| {
-        let comparison = Comparison { schema_type: &sent.schema_type, new: &sent.raw, old: &old.text, backward };
+        let new = if sent.references.is_empty() { &sent.raw } else { &sent.canonical.identity };
+        let comparison = Comparison { schema_type: &sent.schema_type, new, old: old.compared(), backward };
         let words = |difference: Difference| difference.confluent(backward);
         judge(&comparison).into_iter().map(words).collect::<Vec<_>>()
     };
@@ -76,7 +77,7 @@ pub fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, ver
             vec![found.ok_or_else(|| version_not_found(number))?.clone()]
         }
     };
-    let messages = match sent(request, subject) {
+    let messages = match sent(store, request, subject) {
         Ok((sent, _)) => incompatibilities(store, judge, subject, &sent, &targets),
         Err(refusal) if verbose && refusal.status == 422 => {
             vec![refusal.value()["message"].as_str().unwrap_or_default().to_owned()]

@@ -5,6 +5,7 @@ use serde_json::json;
 use super::read::parse_version;
 use super::{Answered, subject_not_found, version_not_found, writable};
 use crate::fake::http::{Answer, Request};
+use crate::fake::references::may_delete;
 use crate::fake::store::Store;
 
 pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> Answered {
@@ -24,6 +25,7 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
         }
         _ => {}
     }
+    may_delete(store, subject, &store.all(subject).map(|entry| entry.version).collect::<Vec<_>>(), permanent)?;
     let numbers = if permanent { store.hard_delete(subject, None) } else { store.soft_delete(subject, None) };
     Ok(Answer::ok(json!(numbers)))
 }
@@ -39,6 +41,9 @@ pub fn delete_version(store: &mut Store, request: &Request, subject: &str, versi
     let entry = store.all(subject).find(|entry| entry.version == version).ok_or_else(|| version_not_found(version))?;
     writable(store, subject)?;
     let permanent = request.flag("permanent");
+    if permanent == entry.deleted {
+        may_delete(store, subject, &[version], permanent)?;
+    }
     match (permanent, entry.deleted) {
         (true, false) => {
             let message =

@@ -76,12 +76,15 @@ pub fn registered(entry: &Entry, complete: bool) -> Value {
     let mut body = json!({
         "id": entry.id,
         "version": entry.version,
-        "guid": guid(&entry.text, entry.metadata.as_ref()),
+        "guid": guid(&format!("{}{:?}", entry.text, entry.references), entry.metadata.as_ref()),
         "schemaType": entry.schema_type,
         "schema": entry.text,
     });
     if let Some(metadata) = &entry.metadata {
         body["metadata"] = metadata.clone();
+    }
+    if !entry.references.is_empty() {
+        body["references"] = json!(entry.references);
     }
     if complete {
         body["ts"] = json!(entry.ts);
@@ -123,7 +126,11 @@ pub fn schema(entry: &Entry) -> Answer {
 
 pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     let deleted = request.flag("deleted");
-    let (mut sent, _) = sent(request, subject)?;
+    // Unlike a parse error, an unresolved reference is not reported for an unknown subject.
+    if !deleted && !store.is_live(subject) && request.json().is_some_and(|body| body["references"].is_array()) {
+        return Err(subject_not_found(subject));
+    }
+    let (mut sent, _) = sent(store, request, subject)?;
     let known = || store.all(subject).rev().filter(|entry| deleted || !entry.deleted);
     if known().next().is_none() {
         return Err(subject_not_found(subject));

@@ -8,6 +8,7 @@ use super::sent::{Sent, sent};
 use super::{Answered, mode_of, not_permitted, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::judge::Judge;
+use crate::fake::references::may_delete;
 use crate::fake::store::{Entry, Store};
 
 /// What a record of Kafka takes.
@@ -17,7 +18,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     if ["__GLOBAL", "__EMPTY"].contains(&subject) || subject.chars().any(char::is_control) {
         return Err(Answer::error(422, 42208, format!("The specified subject '{subject}' is not a valid.")));
     }
-    let (mut sent, body) = sent(request, subject)?;
+    let (mut sent, body) = sent(store, request, subject)?;
     let id = body["id"].as_i64().filter(|id| *id >= 0);
     let version = body["version"].as_i64().filter(|version| *version != 0);
     if id.is_none()
@@ -105,8 +106,11 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         |entry: &Entry| sent.is_kind_of(entry) && entry.text == sent.canonical.text && entry.metadata == sent.metadata;
     let known = store.everything().find(|(_, entry)| same(entry)).map(|(_, entry)| entry.id);
     let id = id.or(known).unwrap_or(store.next_id);
+    let is_replaced =
+        |entry: &&Entry| entry.deleted && entry.id == id && may_delete(store, subject, &[entry.version], true).is_ok();
+    let replaced: Vec<i64> = store.all(subject).filter(is_replaced).map(|entry| entry.version).collect();
     if let Some(versions) = store.subjects.get_mut(subject) {
-        versions.retain(|_, entry| !(entry.deleted && entry.id == id));
+        versions.retain(|version, _| !replaced.contains(version));
     }
     let entry = Entry {
         version,
@@ -115,6 +119,7 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         text: sent.canonical.text,
         identity: sent.canonical.identity,
         metadata: sent.metadata,
+        references: sent.references,
         deleted: false,
         ts: 0,
     };

@@ -4,31 +4,51 @@ use serde_json::Value;
 
 use super::Answered;
 use crate::fake::http::{Answer, Request};
-use crate::fake::store::{Entry, guid};
+use crate::fake::references::{Linked, link};
+use crate::fake::store::{Entry, Store, guid};
 use crate::fake::text::{self, Canonical};
 
 /// A schema that a request carries.
 pub struct Sent {
     pub schema_type: String,
     pub raw: String,
+    pub references: Vec<Value>,
     pub canonical: Canonical,
     pub metadata: Option<Value>,
 }
 
-pub fn sent(request: &Request, subject: &str) -> Answered<(Sent, Value)> {
-    let Some(body @ Value::Object(_)) = request.json() else {
+pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, Value)> {
+    let Some(mut body @ Value::Object(_)) = request.json() else {
         return Err(Answer::error(400, 400, "the body is no object"));
     };
+    // A request that only changes metadata inherits the schema and its references.
+    if let Some(latest) = store
+        .latest(subject)
+        .filter(|_| body["schema"].as_str().is_none_or(str::is_empty) && body["metadata"].is_object())
+    {
+        (body["schema"], body["references"]) = (latest.text.clone().into(), latest.references.clone().into());
+    }
     let schema_type = body["schemaType"].as_str().unwrap_or("AVRO").to_owned();
     if !["AVRO", "JSON", "PROTOBUF"].contains(&schema_type.as_str()) {
         return Err(Answer::error(422, 42201, format!("Invalid schema type {schema_type}")));
     }
     let raw = body["schema"].as_str().unwrap_or_default().to_owned();
     let metadata = body.get("metadata").filter(|metadata| !metadata.is_null()).cloned();
-    match text::confluent(&schema_type, &raw, request.flag("normalize")) {
-        Ok(canonical) => Ok((Sent { schema_type, raw, canonical, metadata }, body)),
-        Err(cause) => Err(Answer::error(422, 42201, invalid(subject, &schema_type, &raw, &cause))),
+    let rejected = |cause: String| Answer::error(422, 42201, invalid(subject, &schema_type, &raw, &cause));
+    let Linked { mut references, texts } = link(store, &body["references"]).map_err(rejected)?;
+    let canonical = text::confluent(&schema_type, &raw, request.flag("normalize"), &texts).map_err(rejected)?;
+    if request.flag("normalize") {
+        references.dedup();
     }
+    let is_other_type = |it: &Value| {
+        store.latest(it["subject"].as_str().unwrap_or_default()).is_some_and(|entry| entry.schema_type != schema_type)
+    };
+    let mut documents = canonical.text.split(r#""$ref":""#).skip(1).filter_map(|rest| rest.split(['#', '"']).next());
+    let is_unknown = |document: &str| !document.is_empty() && references.iter().all(|it| it["name"] != document);
+    if references.iter().any(is_other_type) || documents.any(is_unknown) {
+        return Err(rejected("a reference cannot be resolved".to_owned()));
+    }
+    Ok((Sent { schema_type, raw, references, canonical, metadata }, body))
 }
 
 fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {
@@ -67,11 +87,13 @@ impl Sent {
     }
 
     pub fn is_schema_of(&self, entry: &Entry) -> bool {
-        self.is_kind_of(entry) && entry.identity == self.canonical.identity
+        // Without references, inlined Avro matches a version that has them.
+        let is_inlined = self.references.is_empty() && entry.schema_type == self.schema_type;
+        (is_inlined || self.is_kind_of(entry)) && entry.identity == self.canonical.identity
     }
 
     pub fn is_kind_of(&self, entry: &Entry) -> bool {
-        entry.schema_type == self.schema_type
+        entry.schema_type == self.schema_type && entry.references == self.references
     }
 }
 

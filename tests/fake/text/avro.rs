@@ -1,5 +1,7 @@
 //! Avro's own way to print a schema.
 
+use std::collections::HashMap;
+
 use super::Json;
 
 /// What a schema is printed for.
@@ -19,10 +21,15 @@ struct Printer {
     form: Form,
     /// Full names of the types that were defined so far.
     names: Vec<String>,
+    /// Referenced types by full name, until they are inlined.
+    imports: HashMap<String, Json>,
 }
 
-pub fn canonical(json: &Json, form: Form) -> Result<Json, String> {
-    Printer { form, names: Vec::new() }.schema(json, "")
+/// Referenced types stay names in [`Form::Text`], and are inlined in the other forms.
+pub fn canonical(json: &Json, form: Form, references: &[String]) -> Result<Json, String> {
+    let named = |json: Json| Some((full_name(json.str("name")?, json.str("namespace").unwrap_or("")), json));
+    let imports = references.iter().filter_map(|text| named(Json::parse(text)?)).collect();
+    Printer { form, names: Vec::new(), imports }.schema(json, "")
 }
 
 fn text(text: &str) -> Json {
@@ -45,15 +52,24 @@ impl Printer {
         }
     }
 
-    fn reference(&self, name: &str, space: &str) -> Result<Json, String> {
+    fn reference(&mut self, name: &str, space: &str) -> Result<Json, String> {
         if PRIMITIVES.contains(&name) {
             return Ok(text(name));
         }
         let full = full_name(name, space);
-        if !self.names.contains(&full) {
+        if self.form != Form::Text
+            && let Some(imported) = self.imports.remove(&full)
+        {
+            return self.schema(&imported, space);
+        }
+        if !self.is_defined(&full) {
             return Err(format!("Undefined schema: {full}"));
         }
         Ok(text(relative(&full, space)))
+    }
+
+    fn is_defined(&self, full: &String) -> bool {
+        self.names.contains(full) || self.imports.contains_key(full)
     }
 
     fn of_type(&mut self, json: &Json, word: &str, space: &str) -> Result<Json, String> {
@@ -83,7 +99,7 @@ impl Printer {
         let name = json.str("name").ok_or("No name in schema")?;
         let full = full_name(name, json.str("namespace").unwrap_or(space));
         let own = full.rsplit_once('.').map_or("", |(own, _)| own).to_owned();
-        if self.names.contains(&full) {
+        if self.is_defined(&full) {
             return Err(format!("Can't redefine: {full}"));
         }
         self.names.push(full.clone());

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::fake::Flavour;
+use crate::fake::{Flavour, Request};
 
 #[derive(Deserialize)]
 struct File {
@@ -65,7 +65,20 @@ pub struct Answered {
     pub text: Option<String>,
 }
 
+impl Scenario {
+    /// Whether it registers a schema with references, or tries to.
+    pub fn has_references(&self) -> bool {
+        let registers = self.steps.iter().filter(|step| step.is_write());
+        registers.flat_map(|step| &step.request.body).any(|body| body["references"][0].is_object())
+    }
+}
+
 impl Step {
+    /// Whether the request asks for a change.
+    pub fn is_write(&self) -> bool {
+        Request::new(&self.request.method, &self.request.path, Vec::new()).is_write()
+    }
+
     pub fn answered(&self) -> &Answered {
         let answered = self.both.as_ref().or(self.confluent.as_ref()).or(self.karapace.as_ref());
         answered.expect("every step has an answer")

@@ -25,6 +25,11 @@ pub fn beyond(flavour: Flavour, step: &Step) -> Option<&'static str> {
     rules.iter().find_map(|rule| rule(step)).or_else(|| schemas(flavour, step))
 }
 
+/// The same for a scenario about references. Its schemas are all supported, and its parse errors are compared by code.
+pub fn beyond_references(step: &Step) -> Option<&'static str> {
+    [routes, segments, queries, fields, contexts].iter().find_map(|rule| rule(step))
+}
+
 fn routes(step: &Step) -> Option<&'static str> {
     let known = matches!(
         path(step).as_slice(),
@@ -34,6 +39,7 @@ fn routes(step: &Step) -> Option<&'static str> {
             | ["subjects", _, "versions", _]
             | ["compatibility", "subjects", _, "versions"]
             | ["compatibility", "subjects", _, "versions", _]
+            | ["subjects", _, "versions", _, "referencedby"]
             | ["schemas", "types"]
             | ["schemas", "ids", _]
             | ["schemas", "ids", _, "versions" | "subjects"]
@@ -68,6 +74,7 @@ fn negotiation(step: &Step) -> Option<&'static str> {
 fn fields(step: &Step) -> Option<&'static str> {
     let fits = |(key, value): (&String, &Value)| match key.as_str() {
         "version" | "id" => value.is_i64(),
+        "references" => value.is_null() || value.as_array().is_some_and(|all| all.iter().all(is_reference)),
         "metadata" => value.is_object(),
         "schema" | "schemaType" | "compatibility" | "mode" => value.is_string() || value.is_null(),
         // No setting, and dropped as any key that is not known.
@@ -75,7 +82,14 @@ fn fields(step: &Step) -> Option<&'static str> {
         _ => false,
     };
     let all_fit = step.request.body.as_ref().and_then(Value::as_object).is_none_or(|fields| fields.iter().all(fits));
-    (!all_fit).then_some("references, rules, aliases and other fields")
+    (!all_fit).then_some("malformed references, rules, aliases and other fields")
+}
+
+fn is_reference(value: &Value) -> bool {
+    let is_named = |key| value[key].as_str().is_some_and(|name| !name.is_empty());
+    is_named("name")
+        && is_named("subject")
+        && value["version"].to_string().replace('"', "").parse::<i64>().is_ok_and(|it| it > 0 || it == -1)
 }
 
 fn contexts(step: &Step) -> Option<&'static str> {
@@ -86,7 +100,8 @@ fn crashes(step: &Step) -> Option<&'static str> {
     (step.answered().status == 500).then_some("crashes of the server")
 }
 
-fn parsers(step: &Step) -> Option<&'static str> {
+/// Matches answers that quote a parser.
+pub fn parsers(step: &Step) -> Option<&'static str> {
     let body = step.answered().body.as_ref()?;
     let is_own = |message: &str| message.starts_with("Invalid schema type") || message.contains("not one more than");
     let refused = body["error_code"] == 42201 && !body["message"].as_str().is_some_and(is_own);
