@@ -58,6 +58,147 @@ spec:
               A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the
               same namespace name it in registryRef.
             properties:
+              auth:
+                description: "Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be in this namespace and have the label schemaregistrar.dev/credentials: \"true\"."
+                properties:
+                  basic:
+                    description: HTTP basic authentication. On Confluent Cloud, the API key and secret.
+                    properties:
+                      passwordKey:
+                        default: password
+                        description: "The key of the password. Default: password."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      secretRef:
+                        description: The Secret with the user name and password.
+                        properties:
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      usernameKey:
+                        default: username
+                        description: "The key of the user name. Default: username."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                    required:
+                    - secretRef
+                    type: object
+                  bearer:
+                    description: A static bearer token.
+                    properties:
+                      secretRef:
+                        description: The Secret with the token.
+                        properties:
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tokenKey:
+                        default: token
+                        description: "The key of the token. Default: token."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                    required:
+                    - secretRef
+                    type: object
+                  oauth2:
+                    description: The OAuth2 client credentials grant. Tokens are renewed before they expire.
+                    properties:
+                      clientIdRef:
+                        description: The Secret key with the client id.
+                        properties:
+                          key:
+                            description: The key that holds the value.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - key
+                        - name
+                        type: object
+                      clientSecretRef:
+                        description: The Secret key with the client secret.
+                        properties:
+                          key:
+                            description: The key that holds the value.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - key
+                        - name
+                        type: object
+                      identityPoolId:
+                        description: >-
+                          The identity pool on Confluent Cloud, such as pool-abcd. Sent as the header
+                          Confluent-Identity-Pool-Id.
+                        maxLength: 256
+                        minLength: 1
+                        type: string
+                      logicalCluster:
+                        description: >-
+                          The registry's cluster id on Confluent Cloud, such as lsrc-abc123. Sent as the
+                          header target-sr-cluster.
+                        maxLength: 256
+                        minLength: 1
+                        type: string
+                      scopes:
+                        description: The scopes to request.
+                        items:
+                          description: One OAuth2 scope.
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        type: array
+                      tokenUrl:
+                        description: The token endpoint of the identity provider.
+                        maxLength: 2048
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: tokenUrl must be an http:// or https:// URL without a user, password or fragment
+                          rule: self.matches(r'^(?i:https?)://[^/?#@\s]+([/?][^#\s]*)?$')
+                    required:
+                    - clientIdRef
+                    - clientSecretRef
+                    - tokenUrl
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: set at most one of basic, bearer and oauth2
+                  rule: "(has(self.basic) ? 1 : 0) + (has(self.bearer) ? 1 : 0) + (has(self.oauth2) ? 1 : 0) <= 1"
               driftCheckSeconds:
                 default: 600
                 description: >-
@@ -67,6 +208,47 @@ spec:
                 maximum: 86400
                 minimum: 5
                 type: integer
+              headers:
+                description: Extra headers for every registry request, at most 16.
+                items:
+                  description: A header that is sent with every registry request.
+                  properties:
+                    name:
+                      description: The name of the header, such as X-Registry-GroupId.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    secretKeyRef:
+                      description: The Secret key with the value.
+                      properties:
+                        key:
+                          description: The key that holds the value.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[-._a-zA-Z0-9]+$
+                          type: string
+                        name:
+                          description: The name of the object, in the namespace of this resource.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                      required:
+                      - key
+                      - name
+                      type: object
+                    value:
+                      description: A literal value, visible to everyone who can read this resource.
+                      maxLength: 4096
+                      type: string
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of value and secretKeyRef
+                    rule: has(self.value) != has(self.secretKeyRef)
+                maxItems: 16
+                type: array
               implementation:
                 default: Auto
                 description: "Which product answers: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default): found out by asking. Name it where a gateway hides who answers."
@@ -113,11 +295,62 @@ spec:
                 - Full
                 - Observe
                 type: string
+              tls:
+                description: TLS settings for https:// URLs.
+                properties:
+                  caRef:
+                    description: "The PEM certificates to trust for the registry. Unset: the system's CA bundle."
+                    properties:
+                      key:
+                        default: ca.crt
+                        description: "The key of the certificates. Default: ca.crt."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      kind:
+                        default: Secret
+                        description: Secret (default) or ConfigMap.
+                        enum:
+                        - Secret
+                        - ConfigMap
+                        type: string
+                      name:
+                        description: The name of the object, in the namespace of this resource.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  clientCertificateRef:
+                    description: A Secret with tls.crt and tls.key, for mutual TLS.
+                    properties:
+                      name:
+                        description: The name of the object, in the namespace of this resource.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  insecureSkipVerify:
+                    default: false
+                    description: "Accept any certificate from the registry. For testing only; reported as the condition Insecure. Default: false."
+                    type: boolean
+                  serverName:
+                    description: "The name that the registry's certificate must have. Unset: the host of the URL."
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
               urls:
                 description: >-
-                  The base URL of the registry, such as http://registry.kafka:8081; exactly one.
-                  A path stays in front of every request, as in
-                  http://apicurio:8080/apis/ccompat/v7. User and password in the URL are refused.
+                  1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one
+                  fails, the next is used. A path prefix is kept, as in
+                  http://apicurio:8080/apis/ccompat/v7. A user or password in the URL is rejected.
                 items:
                   description: "A base URL: http or https, host, port and path."
                   maxLength: 2048
@@ -142,7 +375,7 @@ spec:
                       a URL with a context is not supported yet; leave out all from /contexts/ on,
                       and name the context in the subject, like :.context:orders
                     rule: "!self.matches(r'(?i)/contexts/([.:]|%2e|%3a)')"
-                maxItems: 1
+                maxItems: 8
                 minItems: 1
                 type: array
               verdict:

@@ -104,6 +104,63 @@ spec:
               normalize:
                 description: "Whether the registry normalizes the text before it stores it. Unset: the registry's configuration decides."
                 type: boolean
+              references:
+                description: Other schemas that the text uses, at most 100. List direct references only.
+                items:
+                  description: Another schema that this schema uses.
+                  properties:
+                    follow:
+                      default: OnOwnChange
+                      description: "When to use a newer version of a schemaRef or latest reference. OnOwnChange (default): the next time this schema changes. Always: immediately, as a new version of this schema, if that is compatible."
+                      enum:
+                      - OnOwnChange
+                      - Always
+                      type: string
+                    name:
+                      description: >-
+                        The name used in the schema text. It is the full type name (Avro), import path
+                        (Protobuf) or $ref (JSON Schema).
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    schemaRef:
+                      description: >-
+                        A Schema in the same namespace and registry. This Schema waits until that one
+                        is Ready.
+                      properties:
+                        name:
+                          description: The name of the object, in the namespace of this resource.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    subject:
+                      description: A subject in the registry, as an alternative to schemaRef.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    version:
+                      description: "The version of the subject: a number without quotes, or latest."
+                      maximum: 2147483647
+                      minimum: 1
+                      pattern: ^latest$
+                      x-kubernetes-int-or-string: true
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of schemaRef and subject
+                    rule: has(self.schemaRef) != has(self.subject)
+                  - message: subject needs a version (a number or latest); schemaRef must not have one
+                    rule: has(self.version) == has(self.subject)
+                maxItems: 100
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               registryRef:
                 default:
                   kind: SchemaRegistry
@@ -128,6 +185,33 @@ spec:
                 description: "The text of the schema, at most 524,288 characters. A changed text becomes a new version only if it is another schema: indentation and the order of keys make none, and comments in Protobuf neither. Above 256 KiB, kubectl apply needs --server-side."
                 maxLength: 524288
                 type: string
+              schemaFrom:
+                description: Reads the text from a ConfigMap. Set exactly one of schema and schemaFrom.
+                properties:
+                  configMapKeyRef:
+                    description: >-
+                      The ConfigMap key with the text. Editing it has the same effect as editing
+                      spec.schema.
+                    properties:
+                      key:
+                        description: The key that holds the value.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      name:
+                        description: The name of the object, in the namespace of this resource.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - key
+                    - name
+                    type: object
+                required:
+                - configMapKeyRef
+                type: object
               schemaType:
                 default: AVRO
                 description: "The format of the schema: AVRO, JSON or PROTOBUF. Default: AVRO."
@@ -141,8 +225,6 @@ spec:
                 maxLength: 1024
                 minLength: 1
                 type: string
-            required:
-            - schema
             type: object
             x-kubernetes-validations:
             - message: registryRef is immutable; create another Schema for another registry
@@ -151,6 +233,8 @@ spec:
               rule: >-
                 has(self.subject) == has(oldSelf.subject) && (!has(self.subject) ||
                 self.subject == oldSelf.subject)
+            - message: set exactly one of schema and schemaFrom
+              rule: has(self.schema) != has(self.schemaFrom)
           status:
             default:
               observedGeneration: -1
@@ -183,6 +267,35 @@ spec:
                   type: object
                 maxItems: 32
                 type: array
+              brokenDependentCount:
+                description: The number of broken dependents, including those that are not listed.
+                format: int64
+                type: integer
+              brokenDependents:
+                description: >-
+                  Schemas that the schema in spec would break if they moved their reference to
+                  it. The first 10.
+                items:
+                  description: A Schema that this schema's new version would break.
+                  properties:
+                    message:
+                      description: The first violation.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: The name of the Schema. Absent if it is in another namespace.
+                      maxLength: 253
+                      type: string
+                    subject:
+                      description: The subject of the Schema.
+                      maxLength: 1024
+                      type: string
+                  required:
+                  - message
+                  - subject
+                  type: object
+                maxItems: 10
+                type: array
               candidate:
                 description: The fingerprint of the schema in spec, while it is not the one last applied.
                 maxLength: 128
@@ -214,7 +327,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it."
+                    description: "Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
@@ -379,6 +492,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              configMapVersion:
+                description: The resourceVersion of the schemaFrom ConfigMap that this status describes.
+                maxLength: 64
+                type: string
               id:
                 description: >-
                   The registry's id of the latest version, which every message written with it
@@ -423,6 +540,35 @@ spec:
                 description: "What would be written, where the registry has management: Observe."
                 maxLength: 1024
                 type: string
+              references:
+                description: The references of the version in lastApplied.
+                items:
+                  description: A reference, resolved to a version.
+                  properties:
+                    id:
+                      description: The registry's id of that version.
+                      format: int64
+                      type: integer
+                    name:
+                      description: The name used in the schema text.
+                      maxLength: 1024
+                      type: string
+                    subject:
+                      description: The referenced subject.
+                      maxLength: 2048
+                      type: string
+                    version:
+                      description: The referenced version.
+                      format: int64
+                      type: integer
+                  required:
+                  - id
+                  - name
+                  - subject
+                  - version
+                  type: object
+                maxItems: 100
+                type: array
               reverts:
                 description: >-
                   When the operator put its version back over someone else's, within the last

@@ -6,6 +6,7 @@
 //! - [`schema`]: schema text, what makes two texts the same schema, subjects and versions. Pure.
 //! - [`compat`]: whether a reader can read what a writer wrote, as the registry would answer. Pure.
 //! - [`registry`]: the only module that speaks to a registry.
+//! - `reconcile`: reconcile decisions that need no Kubernetes client.
 //! - [`controller`]: observe, plan, apply, report, for each kind; and what they share.
 //! - [`telemetry`]: logs, metrics and health.
 //! - [`cli`]: the command line.
@@ -15,6 +16,7 @@ pub mod api;
 pub mod cli;
 pub mod compat;
 pub mod controller;
+mod reconcile;
 pub mod registry;
 pub mod schema;
 pub mod telemetry;

@@ -22,6 +22,12 @@ log:
   # A level, or levels by part: info,kube=warn. One that cannot be read is told in the log, and info holds.
   filter: info,kube_runtime=warn
 
+# Allow registry and token URLs with link-local addresses, where cloud metadata services listen.
+allowLinkLocal: false
+
+# Environment variables of the operator: [{name: HTTPS_PROXY, value: "http://proxy:3128"}]
+extraEnv: []
+
 # Replace the name of the chart, or the whole of it and the release, in the names of what is installed.
 nameOverride: ""
 fullnameOverride: ""

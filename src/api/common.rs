@@ -13,6 +13,38 @@ pub const PAUSED_ANNOTATION: &str = "schemaregistrar.dev/paused";
 /// Any new value asks for a look at once.
 pub const RECONCILE_ANNOTATION: &str = "schemaregistrar.dev/reconcile-requested-at";
 
+/// A Secret is used as a credential only if it has this label with the value `true`.
+pub(crate) const CREDENTIALS_LABEL: &str = "schemaregistrar.dev/credentials";
+
+/// A Kubernetes object name. It has no slash, so it cannot address another namespace.
+pub(super) const OBJECT_NAME: &str = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$";
+
+/// A key of a Secret or ConfigMap.
+pub(super) const DATA_KEY: &str = r"^[-._a-zA-Z0-9]+$";
+
+/// An object in the same namespace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LocalRef {
+    /// The name of the object, in the namespace of this resource.
+    #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
+    pub name: String,
+}
+
+/// One key of a Secret or ConfigMap in the same namespace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct KeyRef {
+    /// The name of the object, in the namespace of this resource.
+    #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
+    pub name: String,
+    /// The key that holds the value.
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub key: String,
+}
+
 /// Which registry a resource speaks of.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -22,10 +54,7 @@ pub struct RegistryRef {
     pub kind: RegistryKind,
     /// The name of the registry resource. Default: default.
     #[serde(default = "default_registry_name")]
-    #[schemars(
-        length(min = 1, max = 253),
-        regex(pattern = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$")
-    )]
+    #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
     pub name: String,
 }
 
@@ -124,6 +153,8 @@ pub mod condition {
     pub const RECONCILING: &str = "Reconciling";
     /// Someone else moved the subject. Present only while true.
     pub const DRIFTED: &str = "Drifted";
+    /// The registry's certificate is not verified. Present only while true.
+    pub(crate) const INSECURE: &str = "Insecure";
 }
 
 /// The condition of that type, where there is one.

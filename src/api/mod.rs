@@ -4,17 +4,23 @@
 
 mod common;
 mod crds;
+mod credentials;
 mod reason;
+mod references;
 mod schema;
 mod schema_registry;
 mod subject_config;
 mod vocabulary;
 
+pub(crate) use common::CREDENTIALS_LABEL;
 pub use common::{
-    GROUP, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition, find_condition,
+    GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
+    find_condition,
 };
 pub use crds::{crds, to_yaml};
+pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, DataKind, Header, OAuth2, Tls};
 pub use reason::Reason;
+pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
 pub use schema::{
     Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, LastApplied, LevelVerdict,
     LevelVerdicts, Schema, SchemaSpec, SchemaStatus, ViolationStatus,

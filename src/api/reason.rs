@@ -60,6 +60,18 @@ pub enum Reason {
     Progressing,
     /// Reconciling is paused by annotation.
     Paused,
+    /// A Secret, certificate or header of the SchemaRegistry is missing or malformed.
+    InvalidCredentials,
+    /// The registry's certificate is not verified.
+    InsecureSkipVerify,
+    /// The ConfigMap or key of `schemaFrom` does not exist or cannot be read.
+    ConfigMapNotFound,
+    /// A referenced Schema, subject or version does not exist.
+    ReferenceNotFound,
+    /// A referenced Schema is not Ready.
+    DependencyNotReady,
+    /// The Schema references itself, directly or through others.
+    ReferenceCycle,
 }
 
 impl Reason {
@@ -93,6 +105,12 @@ impl Reason {
             Reason::NotHeld => "NotHeld",
             Reason::Progressing => "Progressing",
             Reason::Paused => "Paused",
+            Reason::InvalidCredentials => "InvalidCredentials",
+            Reason::InsecureSkipVerify => "InsecureSkipVerify",
+            Reason::ConfigMapNotFound => "ConfigMapNotFound",
+            Reason::ReferenceNotFound => "ReferenceNotFound",
+            Reason::DependencyNotReady => "DependencyNotReady",
+            Reason::ReferenceCycle => "ReferenceCycle",
         }
     }
 }

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
-use super::{Level, SchemaType};
+use super::{BrokenDependent, Level, ReferenceStatus, SchemaReference, SchemaSource, SchemaType};
 
 /// What the latest version of one subject of a registry is to be.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -45,7 +45,8 @@ use super::{Level, SchemaType};
     validation = (
         "has(self.subject) == has(oldSelf.subject) && (!has(self.subject) || self.subject == oldSelf.subject)",
         "subject is immutable; create another Schema for another subject"
-    )
+    ),
+    validation = ("has(self.schema) != has(self.schemaFrom)", "set exactly one of schema and schemaFrom")
 )]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaSpec {
@@ -65,8 +66,18 @@ pub struct SchemaSpec {
     /// The text of the schema, at most 524,288 characters. A changed text becomes a new version only if it is another
     /// schema: indentation and the order of keys make none, and comments in Protobuf neither. Above 256 KiB, kubectl
     /// apply needs --server-side.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = 524288))]
     pub schema: String,
+
+    /// Reads the text from a ConfigMap. Set exactly one of schema and schemaFrom.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub schema_from: Option<SchemaSource>,
+
+    /// Other schemas that the text uses, at most 100. List direct references only.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub references: Vec<SchemaReference>,
 
     /// Whether the registry normalizes the text before it stores it. Unset: the registry's configuration decides.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -154,6 +165,25 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
 
+    /// The references of the version in lastApplied.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 100))]
+    pub references: Vec<ReferenceStatus>,
+
+    /// Schemas that the schema in spec would break if they moved their reference to it. The first 10.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10))]
+    pub broken_dependents: Vec<BrokenDependent>,
+
+    /// The number of broken dependents, including those that are not listed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub broken_dependent_count: Option<i64>,
+
+    /// The resourceVersion of the schemaFrom ConfigMap that this status describes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64))]
+    pub config_map_version: Option<String>,
+
     /// The fingerprint of the schema in spec, while it is not the one last applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
@@ -222,6 +252,7 @@ pub struct CompatibilityStatus {
 
     /// Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which
     /// management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it.
+    /// Unknown: the account may not read the level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub level_source: Option<String>,

@@ -6,7 +6,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
 use super::common::conditions_schema;
-use super::{Level, Mode};
+use super::{Auth, Header, Level, Mode, Tls};
 
 /// A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the same namespace name it in registryRef.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -37,10 +37,24 @@ use super::{Level, Mode};
 )]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistrySpec {
-    /// The base URL of the registry, such as http://registry.kafka:8081; exactly one. A path stays in front of every
-    /// request, as in http://apicurio:8080/apis/ccompat/v7. User and password in the URL are refused.
+    /// 1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one fails, the next is used. A path
+    /// prefix is kept, as in http://apicurio:8080/apis/ccompat/v7. A user or password in the URL is rejected.
     #[schemars(schema_with = "urls_schema")]
     pub urls: Vec<String>,
+
+    /// Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be
+    /// in this namespace and have the label schemaregistrar.dev/credentials: "true".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub auth: Option<Auth>,
+
+    /// TLS settings for https:// URLs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls: Option<Tls>,
+
+    /// Extra headers for every registry request, at most 16.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub headers: Vec<Header>,
 
     /// Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what
     /// would be written is told in the column PLAN (-o wide), and nothing is written.
@@ -74,7 +88,7 @@ fn urls_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "array",
         "minItems": 1,
-        "maxItems": 1,
+        "maxItems": 8,
         "items": {
             "description": "A base URL: http or https, host, port and path.",
             "type": "string",

@@ -42,6 +42,9 @@ pub struct RunArguments {
     /// What is logged: a level, or levels by part, such as debug,kube=info.
     #[arg(long, default_value = DEFAULT_FILTER, env = "SCHEMA_REGISTRAR_LOG")]
     log: String,
+    /// Allow registry and token URLs with link-local addresses (169.254.0.0/16, fe80::/10).
+    #[arg(long, env = "SCHEMA_REGISTRAR_ALLOW_LINK_LOCAL")]
+    allow_link_local: bool,
 }
 
 /// Does what the arguments say.

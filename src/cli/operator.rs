@@ -10,7 +10,8 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
 use super::RunArguments;
-use crate::controller::{self, Readiness, Scope, Settings};
+use crate::controller::{self, Options, Readiness, Scope, Settings};
+use crate::registry::network::PROXY;
 use crate::telemetry::{self, Metrics};
 
 /// How long looks that are under way may take to end.
@@ -46,6 +47,7 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let mut config = kube::Config::infer().await?;
     // Every call has a time limit of its own, and is tried again by whoever made it.
     config.default_retry = false;
+    config.proxy_url = api_server_proxy(&config.cluster_url);
     let client = Client::try_from(config)?;
     let listener = TcpListener::bind(arguments.listen)
         .await
@@ -58,7 +60,8 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let settings = Settings { scopes: vec![Scope::Cluster] };
     let scopes = settings.scopes.iter().map(Scope::to_string).collect::<Vec<_>>().join(", ");
     tracing::info!(version = env!("CARGO_PKG_VERSION"), %address, scopes, "starting");
-    let controllers = controller::run(client, &settings, metrics, readiness, stopped);
+    let options = Options { allow_link_local: arguments.allow_link_local };
+    let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let signalled = async {
@@ -76,4 +79,16 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
         served = work => Ok(served?),
         () = signalled => Ok(()),
     }
+}
+
+/// Chooses the proxy as kubectl does; in-cluster access is always direct.
+/// kube 5.0 cannot be left to do this: it matches `NO_PROXY` against the proxy's URL instead of the server's.
+fn api_server_proxy(server: &http::Uri) -> Option<http::Uri> {
+    let kubeconfig = kube::config::Kubeconfig::read().ok()?;
+    let context = kubeconfig.contexts.iter().find(|it| Some(&it.name) == kubeconfig.current_context.as_ref())?;
+    let name = &context.context.as_ref()?.cluster;
+    let cluster = kubeconfig.clusters.iter().find(|it| it.name == *name)?.cluster.as_ref()?;
+    let is_loopback = matches!(server.host(), Some("localhost" | "127.0.0.1" | "[::1]"));
+    let from_environment = PROXY.for_url(&server.to_string()).filter(|_| !is_loopback);
+    cluster.proxy_url.as_deref().filter(|url| !url.is_empty()).or(from_environment)?.parse().ok()
 }

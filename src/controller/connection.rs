@@ -11,11 +11,20 @@ use tokio::time::Instant;
 use super::ownership::ObjectKey;
 use super::scope::key_of;
 use super::trouble::Trouble;
-use crate::api::{ImplementationChoice, Management, Reason, SchemaRegistry, VerdictChoice};
+use super::version_cache::VersionCache;
+use crate::api::{ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec, VerdictChoice};
+use crate::registry::auth::Credentials;
+use crate::registry::network::reject_link_local;
 use crate::registry::{
-    BaseUrl, Breaker, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings, Implementation, Permits,
-    RegistryError,
+    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings,
+    Implementation, Permits, RegistryError,
 };
+
+/// Enough attempts for the request rate to fall below Confluent Cloud's limits.
+const RATE_LIMIT_RETRIES: u32 = 4;
+
+/// Apicurio keeps separate subjects for each value of this header.
+const GROUP_HEADER: &str = "X-Registry-GroupId";
 
 /// A connection to one registry.
 pub struct Connection {
@@ -38,6 +47,11 @@ pub struct Connection {
     /// Rung when the registry-wide settings may be others than was last read: a call was answered 401, or a verdict is not
     /// the one that was expected.
     pub doubted: Notify,
+    /// Notified when a user requests a reconcile: credentials are reloaded, and rejected ones are tried again.
+    pub reconnect: Notify,
+    /// Referenced versions that were read recently.
+    pub versions: VersionCache,
+    url_identity: String,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -48,6 +62,8 @@ struct State {
     breaker: Breaker,
     facts: Option<Arc<Facts>>,
     trouble: Option<Trouble>,
+    /// Why there are no usable credentials. No request is sent meanwhile.
+    credentials_error: Option<Trouble>,
     /// How the last read of the registry-wide settings failed, if it did. Stops no call.
     settings: Option<Trouble>,
     /// When the last call ended.
@@ -56,13 +72,26 @@ struct State {
 
 impl Connection {
     /// The connection that a resource describes. Makes no call.
-    pub fn new(resource: &SchemaRegistry) -> Result<Connection, Trouble> {
+    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, Trouble> {
         let (name, spec) = (resource.name_any(), &resource.spec);
-        let invalid =
-            |why: String| Trouble { reason: Reason::InvalidUrl, message: why, passes: false, is_of_subject: false };
-        let url = spec.urls.first().map(String::as_str).unwrap_or_default();
-        let base =
-            BaseUrl::parse(url).map_err(|error| invalid(format!("spec.urls of SchemaRegistry {name}: {error}")))?;
+        let invalid = |field: &str, why: &dyn std::fmt::Display| Trouble {
+            reason: Reason::InvalidUrl,
+            message: format!("{field} of SchemaRegistry {name}: {why}"),
+            passes: false,
+            is_of_subject: false,
+        };
+        let parse = |url: &str| BaseUrl::parse(url).map_err(|error| invalid("spec.urls", &error));
+        let base = parse(spec.urls.first().map(String::as_str).unwrap_or_default())?;
+        let fallbacks: Vec<_> = spec.urls.iter().skip(1).map(|url| parse(url)).collect::<Result<_, _>>()?;
+        if !allow_link_local {
+            for url in std::iter::once(&base).chain(&fallbacks) {
+                reject_link_local(url.url()).map_err(|error| invalid("spec.urls", &error))?;
+            }
+            if let Some(url) = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.token_url.parse().ok()) {
+                reject_link_local(&url).map_err(|error| invalid("spec.auth.oauth2.tokenUrl", &error))?;
+            }
+        }
+        let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
         let limits = &spec.limits;
         let config = ClientConfig {
             base,
@@ -73,7 +102,7 @@ impl Connection {
         let max_in_flight = limits.max_in_flight.unsigned_abs().max(1) as usize;
         Ok(Connection {
             registry: key_of(resource),
-            client: Client::new(config).map_err(|error| Trouble::of(&name, &error))?,
+            client: Client::with_options(config, options),
             permits: Permits::new(max_in_flight),
             comparing: Semaphore::new(1),
             management: spec.management,
@@ -81,12 +110,16 @@ impl Connection {
             drift_check: Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1))),
             opened: Notify::new(),
             doubted: Notify::new(),
+            reconnect: Notify::new(),
+            versions: VersionCache::default(),
+            url_identity: url_identity(spec),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::new(State {
                 breaker: Breaker::new(),
                 facts: None,
                 trouble: None,
+                credentials_error: None,
                 settings: None,
                 heard: Instant::now(),
             }),
@@ -102,7 +135,22 @@ impl Connection {
     /// Nothing while calls may be made; else why not.
     pub fn trouble(&self) -> Option<Trouble> {
         let state = self.state();
-        state.trouble.clone().filter(|_| state.breaker.is_open() || state.facts.is_none())
+        let unavailable = || state.trouble.clone().filter(|_| state.breaker.is_open() || state.facts.is_none());
+        state.credentials_error.clone().or_else(unavailable)
+    }
+
+    /// Switches to new credentials, or stops all requests. Returns whether that is a change.
+    pub fn set_credentials(&self, credentials: Result<Credentials, Trouble>) -> bool {
+        let result = credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.words(&error)));
+        let mut state = self.state();
+        if let Err(error) = result {
+            self.client.clear_credentials();
+            return state.credentials_error.replace(error.clone()) != Some(error);
+        }
+        // The old certificates may have caused the failures so far.
+        state.breaker = Breaker::new();
+        state.credentials_error = None;
+        true
     }
 
     /// Takes note of how a call ended, and turns its error into words.
@@ -113,13 +161,14 @@ impl Connection {
 
     /// Takes note of how a call ended.
     pub fn note<T>(&self, result: &Result<T, RegistryError>) {
+        let reported = result.as_ref().err().map(|error| self.words(&error.about_registry()));
         let mut state = self.state();
         state.heard = Instant::now();
         match result {
             Err(error) if error.hits_breaker() => {
                 let was_open = state.breaker.is_open();
                 state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());
-                state.trouble = Some(self.words(&error.about_registry()));
+                state.trouble = reported;
                 if state.breaker.is_open() && !was_open {
                     tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is away");
                     self.opened.notify_one();
@@ -161,7 +210,11 @@ impl Connection {
 
     /// An error in the words that a person gets.
     pub fn words(&self, error: &RegistryError) -> Trouble {
-        Trouble::of(&self.registry.name, error)
+        if let (RegistryError::NoClient { .. }, Some(cause)) = (error, &self.state().credentials_error) {
+            return cause.clone();
+        }
+        let name = &self.registry.name;
+        Trouble { message: format!("registry {name}: {}", self.client.describe(error)), ..Trouble::of(name, error) }
     }
 
     /// What was learnt about the registry. Waits for the first probe, which the connection's own task makes, or for that
@@ -190,7 +243,8 @@ impl Connection {
     pub async fn probe(&self) -> Result<Arc<Facts>, Trouble> {
         let result = self.client.probe().await;
         if let Err(error) = &result {
-            self.state().trouble = Some(self.words(error));
+            let reported = self.words(error);
+            self.state().trouble = Some(reported);
         }
         let facts = self.track(result).map(|facts| self.take_in(facts));
         self.probed.send_replace(true);
@@ -265,12 +319,21 @@ impl Connection {
     /// What makes this registry the same one as another resource's.
     pub fn identity(&self) -> String {
         let cluster = self.known_facts().and_then(|facts| facts.cluster_id.clone());
-        cluster.unwrap_or_else(|| self.client.base().identity())
+        cluster.unwrap_or_else(|| self.url_identity.clone())
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// The identity of a registry that reports no cluster id. The order of its URLs does not matter.
+pub fn url_identity(spec: &SchemaRegistrySpec) -> String {
+    let urls = spec.urls.iter().map(|url| BaseUrl::parse(url).map_or_else(|_| url.clone(), |base| base.identity()));
+    let group = spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(GROUP_HEADER));
+    let cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
+    let parts = [urls.min(), group.and_then(|header| header.value.clone()), cluster];
+    parts.into_iter().flatten().collect::<Vec<_>>().join("#")
 }
 
 fn set_by_hand(choice: ImplementationChoice) -> Option<Implementation> {
@@ -293,7 +356,7 @@ mod tests {
         // Installed already where another test came first.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
-        Connection::new(&SchemaRegistry::new("default", spec)).unwrap()
+        Connection::new(&SchemaRegistry::new("default", spec), false).unwrap()
     }
 
     fn facts() -> Facts {

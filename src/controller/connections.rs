@@ -6,14 +6,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use kube::ResourceExt;
 
-use super::connection::Connection;
+use super::connection::{Connection, url_identity};
 use super::context::Context;
 use super::ownership::ObjectKey;
 use super::scope::key_of;
 use super::sweeper;
 use super::trouble::Trouble;
 use crate::api::SchemaRegistry;
-use crate::registry::BaseUrl;
 
 /// All connections.
 #[derive(Default)]
@@ -47,8 +46,9 @@ impl Connections {
             return Ok(kept.connection.clone());
         }
         all.remove(&key);
-        let connection = Arc::new(Connection::new(resource)?);
-        let task = tokio::spawn(sweeper::mind(connection.clone(), context.clone())).abort_handle();
+        let connection = Arc::new(Connection::new(resource, context.options.allow_link_local)?);
+        let task =
+            tokio::spawn(sweeper::run(connection.clone(), resource.spec.clone(), context.clone())).abort_handle();
         let (uid, generation) = (resource.uid(), resource.metadata.generation);
         all.insert(key.clone(), Kept { uid, generation, connection: connection.clone(), task });
         drop(all);
@@ -72,10 +72,7 @@ impl Connections {
             .get(&key_of(resource))
             .and_then(|kept| kept.connection.known_facts().map(|_| kept.connection.identity()));
         let reported = || resource.status.as_ref().and_then(|status| status.identity.clone());
-        let url = resource.spec.urls.first().map(String::as_str).unwrap_or_default();
-        learnt
-            .or_else(reported)
-            .unwrap_or_else(|| BaseUrl::parse(url).map_or_else(|_| url.to_owned(), |base| base.identity()))
+        learnt.or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
     }
 
     /// Every connection, for metrics.

@@ -7,8 +7,10 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
 use kube::{Client, Resource, ResourceExt};
 
+use super::config_maps::ConfigMaps;
 use super::connection::Connection;
 use super::connections::Connections;
+use super::dependencies::Dependencies;
 use super::events::Events;
 use super::memory::Memories;
 use super::ownership::{Claim, Claimant, ObjectKey, Ownership};
@@ -31,8 +33,21 @@ pub fn is_paused(object: &impl ResourceExt) -> bool {
     object.annotations().get(PAUSED_ANNOTATION).is_some_and(|paused| !paused.eq_ignore_ascii_case("false"))
 }
 
+/// Operator settings in addition to the public `Settings`, which cannot gain fields.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// Whether registries and token endpoints may have link-local addresses.
+    pub allow_link_local: bool,
+}
+
 /// What all controllers share.
 pub struct Context {
+    /// The operator's settings.
+    pub options: Options,
+    /// The Schemas that use each Schema, subject and ConfigMap.
+    pub dependencies: Mutex<Dependencies>,
+    /// The ConfigMaps that hold schema text.
+    pub config_maps: ConfigMaps,
     /// Speaks to the API server.
     pub client: Client,
     /// What was watched, by kind.

@@ -95,6 +95,11 @@ impl<M> Memory<M> {
         self.generation_since.map(|since| now.duration_since(since))
     }
 
+    /// Treats the spec as just edited: its text changed without a new generation.
+    pub(crate) fn mark_edited(&mut self, now: Instant) {
+        self.generation_since = Some(now);
+    }
+
     /// How long the registry resource has been missed, from now on if it is the first time.
     pub fn missed_for(&mut self, now: Instant) -> Duration {
         now.duration_since(*self.missed_since.get_or_insert(now))

@@ -2,10 +2,13 @@
 //!
 //! May use `api`, `schema` and `registry`. Everything that talks to the API server is here.
 
+mod api_reads;
 mod conditions;
+mod config_maps;
 mod connection;
 mod connections;
 mod context;
+mod dependencies;
 mod events;
 mod failures;
 mod history;
@@ -18,15 +21,19 @@ mod run;
 pub mod schema;
 mod schema_registry;
 mod scope;
+mod secrets;
 mod status_write;
 pub mod subject_config;
 mod sweeper;
 pub mod trouble;
 mod turns;
 mod unreadable;
+mod version_cache;
 mod wakes;
 mod watches;
 mod words;
 
+pub(crate) use context::Options;
+pub(crate) use run::run_with;
 pub use run::{Readiness, Settings, run};
 pub use scope::Scope;

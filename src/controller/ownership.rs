@@ -14,6 +14,13 @@ pub struct ObjectKey {
     pub name: String,
 }
 
+impl ObjectKey {
+    /// Another object in the same namespace.
+    pub(crate) fn sibling(&self, name: &str) -> ObjectKey {
+        ObjectKey { namespace: self.namespace.clone(), name: name.to_owned() }
+    }
+}
+
 /// What one resource claims.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claimant {
@@ -108,6 +115,11 @@ impl Ownership {
     /// The claim of one resource, where it is known.
     pub fn claimant(&self, object: &ObjectKey) -> Option<&Claimant> {
         self.by_object.get(object)
+    }
+
+    /// The resources that name a subject, in any registry.
+    pub(crate) fn of_subject(&self, subject: &str) -> Vec<ObjectKey> {
+        self.by_subject.get(subject).into_iter().flatten().cloned().collect()
     }
 
     /// Every claim on a registry resource.

@@ -18,9 +18,10 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::watch;
 use tracing::Instrument;
 
+use super::config_maps::{self, ConfigMaps};
 use super::connection::Connection;
 use super::connections::Connections;
-use super::context::Context;
+use super::context::{Context, Options};
 use super::events::Events;
 use super::kind::Kind;
 use super::memory::Memories;
@@ -66,11 +67,26 @@ pub async fn run(
     readiness: Readiness,
     stop: watch::Receiver<bool>,
 ) {
+    run_with(client, settings, Options::default(), metrics, readiness, stop).await;
+}
+
+/// [`run`] with further options.
+pub(crate) async fn run_with(
+    client: Client,
+    settings: &Settings,
+    options: Options,
+    metrics: Arc<Metrics>,
+    readiness: Readiness,
+    stop: watch::Receiver<bool>,
+) {
     let scopes = &settings.scopes;
     let (registries, registry_ends) = ends::<SchemaRegistry>(scopes);
     let (configs, config_ends) = ends::<SubjectConfig>(scopes);
     let (schemas, schema_ends) = ends::<Schema>(scopes);
     let context = Arc::new(Context {
+        options,
+        dependencies: Mutex::default(),
+        config_maps: ConfigMaps::default(),
         registries: registries.0,
         schemas: schemas.0,
         configs: configs.0,
@@ -98,7 +114,7 @@ pub async fn run(
     let mut all = controllers(&context, registry_ends, &stop);
     all.extend(controllers(&context, config_ends, &stop));
     all.extend(controllers(&context, schema_ends, &stop));
-    let watching = join_all(all);
+    let watching = futures::future::select(join_all(all), config_maps::watch(&context, scopes).boxed());
     tokio::pin!(watching);
     tokio::select! {
         _ = &mut watching => return,

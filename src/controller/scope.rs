@@ -48,7 +48,7 @@ impl Scope {
         }
     }
 
-    fn api<K>(&self, client: &Client) -> Api<K>
+    pub(super) fn api<K>(&self, client: &Client) -> Api<K>
     where
         K: Resource<DynamicType = (), Scope = kube::core::NamespaceResourceScope>,
     {
@@ -81,6 +81,11 @@ where
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
         let object = ObjectRef::new(&key.name).within(&key.namespace);
         self.stores.iter().find_map(|store| store.get(&object))
+    }
+
+    /// Applies a function to the object, if it exists and decodes.
+    pub fn with<T>(&self, key: &ObjectKey, read: impl FnOnce(&K) -> T) -> Option<T> {
+        self.get(key)?.0.as_ref().ok().map(read)
     }
 
     /// All objects as last seen, decoded or not.
@@ -154,7 +159,7 @@ where
 
 /// 0.5 to 0.8 s, doubling to 5 s: a watch that failed is tried again soon, also after a long outage.
 #[derive(Default)]
-struct WatchBackoff {
+pub struct WatchBackoff {
     failures: u32,
 }
 

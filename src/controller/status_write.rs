@@ -199,7 +199,7 @@ async fn in_time<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Resul
 }
 
 /// Resource versions of one resource are ordered numbers (Kubernetes API concepts, resource versions).
-fn number(version: Option<&str>) -> u64 {
+pub fn number(version: Option<&str>) -> u64 {
     version.and_then(|version| version.parse().ok()).unwrap_or_default()
 }
 

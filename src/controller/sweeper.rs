@@ -18,8 +18,11 @@ use super::context::{Context, is_paused, lock};
 use super::memory::backoff;
 use super::ownership::{ObjectKey, Ownership};
 use super::schema::is_converged as schema_is_converged;
+use super::secrets::CredentialLoader;
 use super::subject_config::{is_converged as config_is_converged, tells_what_to_do};
-use crate::api::{LevelStatus, Schema, SubjectConfig};
+use super::trouble::Trouble;
+use crate::api::{LevelStatus, Schema, SchemaRegistrySpec, SubjectConfig};
+use crate::reconcile::references::tracks_latest;
 use crate::registry::Priority;
 use crate::schema::{Subject, Version};
 
@@ -34,8 +37,32 @@ const SILENCE: Duration = Duration::from_secs(60);
 /// How often it is looked whether a registry resource is still paused.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
-/// Runs for as long as the connection is there.
-pub async fn mind(connection: Arc<Connection>, context: Arc<Context>) {
+/// Monitors the registry and its credentials for as long as the connection exists.
+pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context: Arc<Context>) {
+    let mut loader = CredentialLoader::new(&context.client, &connection, &spec);
+    loader.load().await;
+    let rotate = async {
+        loop {
+            loader.changed().await;
+            on_new_credentials(&connection, &context).await;
+        }
+    };
+    tokio::join!(monitor(connection.clone(), context.clone()), rotate);
+}
+
+/// Tests the new credentials, and retries everything that the old ones may have blocked.
+async fn on_new_credentials(connection: &Connection, context: &Context) {
+    if is_left_alone(connection, context) {
+        return;
+    }
+    if let Err(error) = probe_again(connection, context).await {
+        connection.set_global_failed(error);
+    }
+    context.wake_registries.wake(connection.registry.clone());
+    context.wake_dependents(&connection.registry);
+}
+
+async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     first_probe(&connection, &context).await;
     let mut sweep = Sweep::new(connection.clone(), context.clone());
     let mut probed = Instant::now();
@@ -62,7 +89,7 @@ pub async fn mind(connection: Arc<Connection>, context: Arc<Context>) {
             }
             () = sleep_until(next) => {
                 if probed.elapsed() >= PROBE_EVERY && !is_left_alone(&connection, &context) {
-                    probe_again(&connection, &context).await;
+                    let _ = probe_again(&connection, &context).await;
                     probed = Instant::now();
                 }
                 sweep.tick().await;
@@ -145,15 +172,15 @@ async fn recover(connection: &Connection, context: &Context) {
         return;
     }
     tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is back");
-    probe_again(connection, context).await;
+    let _ = probe_again(connection, context).await;
     context.wake_registries.wake(connection.registry.clone());
     context.wake_dependents(&connection.registry);
 }
 
 /// After an upgrade only what was refused is judged again; another identity moves ownership.
-async fn probe_again(connection: &Connection, context: &Context) {
+async fn probe_again(connection: &Connection, context: &Context) -> Result<(), Trouble> {
     let (identity, before) = (connection.identity(), connection.known_facts());
-    let Ok(now) = connection.probe().await else { return };
+    let now = connection.probe().await?;
     context.wake_registries.wake(connection.registry.clone());
     if connection.identity() != identity {
         context.wake_contested();
@@ -167,6 +194,7 @@ async fn probe_again(connection: &Connection, context: &Context) {
             .collect::<HashSet<_>>();
         context.wake_schemas.wake_all(refused.into_iter().filter(|schema| claims.contains(schema)));
     }
+    Ok(())
 }
 
 struct Sweep {
@@ -236,7 +264,7 @@ impl Sweep {
     async fn look_at_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.schemas.get(&key)?;
         let schema = object.0.as_ref().ok()?;
-        if !schema_is_converged(schema) || self.is_due_in_full(&key) {
+        if !schema_is_converged(schema) || tracks_latest(&schema.spec) || self.is_due_in_full(&key) {
             self.context.wake_schemas.wake(key);
             return None;
         }

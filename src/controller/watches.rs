@@ -4,10 +4,11 @@ use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
 use super::context::{Context, claimant, is_paused, lock};
+use super::dependencies::Dependency;
 use super::ownership::ObjectKey;
 use super::scope::{Guarded, key_of};
 use super::subject_config::{is_unsettled, waits_for_history, waits_for_schema};
-use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 
 /// A Schema came, changed or went.
 pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
@@ -22,6 +23,10 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
                 Err(_) => lock(&context.schema_claims).remove(&key),
             };
             context.wake_schemas.wake_all(rivals);
+            match &object.0 {
+                Ok(schema) => update_dependencies(context, schema),
+                Err(_) => remove_dependencies(context, &key),
+            }
             wake_waiting_config(context, &key, object.0.as_ref().is_ok_and(has_version));
         }
         Event::Delete(object) => {
@@ -29,6 +34,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             let rivals = lock(&context.schema_claims).remove(&key);
             context.wake_schemas.wake_all(rivals);
             context.schema_memories.forget(&key);
+            remove_dependencies(context, &key);
             forget_unreadable::<Schema>(context, |known| *known != key);
         }
         Event::Init => {}
@@ -36,10 +42,42 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             let is_there = |key: &ObjectKey| context.schemas.get(key).is_some();
             let rivals = lock(&context.schema_claims).retain(is_there);
             context.schema_memories.retain(is_there);
+            let indexed = lock(&context.dependencies).keys();
+            indexed.iter().filter(|key| !is_there(key)).for_each(|key| remove_dependencies(context, key));
             forget_unreadable::<Schema>(context, is_there);
             context.wake_schemas.wake_all(rivals);
         }
     }
+}
+
+fn update_dependencies(context: &Context, schema: &Schema) {
+    let used = lock(&context.dependencies).set(schema);
+    if context.is_listed() {
+        context.wake_schemas.wake_all(lock(&context.dependencies).dependents(schema));
+        wake_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
+    }
+}
+
+fn remove_dependencies(context: &Context, key: &ObjectKey) {
+    let used = lock(&context.dependencies).remove(key);
+    context.wake_schemas.wake_all(lock(&context.dependencies).users(&Dependency::Schema(key.clone())));
+    wake_referenced(context, used, &[]);
+}
+
+/// Enqueues the Schemas whose `brokenDependents` may change because a dependent with these `references` did.
+fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
+    let keys = used.into_iter().flat_map(|dependency| match dependency {
+        Dependency::Schema(key) => vec![key],
+        Dependency::Subject(subject) => lock(&context.schema_claims).of_subject(&subject),
+        Dependency::ConfigMap(_) => Vec::new(),
+    });
+    let is_affected = |status: &SchemaStatus| {
+        let is_current = status.candidate.is_none() && references.iter().any(|it| Some(it.id) == status.id);
+        !status.broken_dependents.is_empty() || !(is_current || references.is_empty())
+    };
+    let affected =
+        |key: &ObjectKey| context.schemas.with(key, |schema| schema.status.as_ref().is_some_and(is_affected));
+    context.wake_schemas.wake_all(keys.filter(|key| affected(key) == Some(true)));
 }
 
 /// A SubjectConfig came, changed or went.

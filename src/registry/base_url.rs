@@ -71,11 +71,11 @@ impl BaseUrl {
 
     /// `registry.kafka:8081`, for messages; the port is always there.
     pub fn host_and_port(&self) -> String {
-        let host = self.0.host_str().unwrap_or_default();
-        match self.0.port_or_known_default() {
-            Some(port) => format!("{host}:{port}"),
-            None => host.to_owned(),
-        }
+        super::network::host_and_port(&self.0)
+    }
+
+    pub(crate) fn url(&self) -> &Url {
+        &self.0
     }
 
     /// The path prefix: empty, or `/` and more, without a slash at its end.

@@ -58,6 +58,16 @@ impl Route {
         }
     }
 
+    pub(super) fn is_write(self) -> bool {
+        matches!(self, Route::Register | Route::SetLevel)
+    }
+
+    /// Whether the route only detects the implementation. A gateway may answer 401 there for valid credentials.
+    pub(super) fn is_detection(self) -> bool {
+        use Route::{ApicurioInfo, KarapaceHealth, MetadataId, MetadataVersion, RedpandaReady};
+        matches!(self, MetadataVersion | MetadataId | KarapaceHealth | ApicurioInfo | RedpandaReady)
+    }
+
     /// The path, with names in braces where a subject or a version stands.
     pub fn template(self) -> &'static str {
         match self {

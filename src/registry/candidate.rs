@@ -1,7 +1,7 @@
 //! Sends a schema: to have it looked up, checked or registered.
 
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement};
+use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
 use super::reply::Reply;
 use super::wire::CandidateBody;
@@ -18,19 +18,19 @@ impl Client {
         route: Route,
         path: &str,
         query: &str,
-        candidate: &Candidate,
+        submission: Submission<'_>,
         placement: Placement,
     ) -> Result<Reply, RegistryError> {
-        let names_type = self.capabilities().knows_types || candidate.schema_type != SchemaType::Avro;
-        let body = CandidateBody::new(candidate, placement, names_type);
+        let names_type = self.capabilities().knows_types || submission.candidate.schema_type != SchemaType::Avro;
+        let body = CandidateBody::new(submission, placement, names_type);
         let reply = self.send_json(route, path, query, &body).await?;
         if !(names_type && reply.status == 422 && reply.message().starts_with(TYPE_NOT_KNOWN)) {
             return Ok(reply);
         }
         self.update(|known| known.knows_types = false);
-        if candidate.schema_type != SchemaType::Avro {
+        if submission.candidate.schema_type != SchemaType::Avro {
             return Ok(reply);
         }
-        self.send_json(route, path, query, &CandidateBody::new(candidate, placement, false)).await
+        self.send_json(route, path, query, &CandidateBody::new(submission, placement, false)).await
     }
 }

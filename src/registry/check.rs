@@ -2,7 +2,7 @@
 
 use super::base_url::segment;
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement};
+use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
 use super::refusal::Refusal;
 use super::reply::Reply;
@@ -42,26 +42,41 @@ impl Client {
     /// Asks whether a candidate is compatible with the versions that the level in force names. `level` is that level:
     /// it says which versions to ask about where the registry takes only one at a time.
     pub async fn check(&self, subject: &Subject, candidate: &Candidate, level: Level) -> Result<Check, RegistryError> {
+        self.check_submission(subject, candidate.into(), level).await
+    }
+
+    /// [`Client::check`] with references.
+    pub(crate) async fn check_submission(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        level: Level,
+    ) -> Result<Check, RegistryError> {
         if self.capabilities().check_all_versions {
-            let reply = self.ask(Route::CheckAll, subject, "", candidate).await?;
+            let reply = self.ask(Route::CheckAll, subject, "", submission).await?;
             if !reply.is_missing_route() {
                 return self.answer(subject, &reply).await;
             }
             self.update(|known| known.check_all_versions = false);
         }
-        self.check_each(subject, candidate, level).await
+        self.check_each(subject, submission, level).await
     }
 
     /// The latest version only, or the live ones from the newest to the oldest, up to the first that says no. Of those
     /// beyond the newest [`MOST_ASKED`] nothing is known: then the answer is that there is none.
-    async fn check_each(&self, subject: &Subject, candidate: &Candidate, level: Level) -> Result<Check, RegistryError> {
+    async fn check_each(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        level: Level,
+    ) -> Result<Check, RegistryError> {
         let (versions, is_all) = if level.is_transitive() {
             newest(&self.versions(subject).await?)
         } else {
             (vec!["/latest".to_owned()], true)
         };
         for version in versions {
-            let reply = self.ask(Route::CheckOne, subject, &version, candidate).await?;
+            let reply = self.ask(Route::CheckOne, subject, &version, submission).await?;
             if reply.is_missing_route() {
                 return Ok(Check::Unavailable);
             }
@@ -78,14 +93,14 @@ impl Client {
         route: Route,
         subject: &Subject,
         version: &str,
-        candidate: &Candidate,
+        submission: Submission<'_>,
     ) -> Result<Reply, RegistryError> {
         let path = format!("/compatibility/subjects/{}/versions{version}", segment(subject.as_str()));
-        let query = match normalize_query(candidate.normalize) {
+        let query = match normalize_query(submission.candidate.normalize) {
             "" => "verbose=true".to_owned(),
             normalize => format!("verbose=true&{normalize}"),
         };
-        self.send_candidate(route, &path, &query, candidate, Placement::Append).await?.about(subject)
+        self.send_candidate(route, &path, &query, submission, Placement::Append).await?.about(subject)
     }
 
     async fn answer(&self, subject: &Subject, reply: &Reply) -> Result<Check, RegistryError> {
@@ -103,7 +118,7 @@ impl Client {
                     message: reply.short_message(),
                 }),
             },
-            (400 | 422, Some(42201 | 422)) => Ok(Check::Invalid { message: reply.about_schema() }),
+            (400 | 422, Some(42201 | 44302 | 422)) => Ok(Check::Invalid { message: reply.about_schema() }),
             (500, _) if reply.is_candidate_failure() => Ok(Check::CandidateFailed { message: reply.told() }),
             _ => Err(reply.error()),
         }

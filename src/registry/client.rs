@@ -1,23 +1,20 @@
 //! The client of one registry: what it is made of, and what it has learnt. The calls stand in files of their own.
 
+use std::collections::HashMap;
+use std::sync::atomic::AtomicUsize;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
+use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::CallCounts;
 use super::error::RegistryError;
 use super::facts::{Capabilities, Facts, Implementation};
 use super::limits::Bucket;
-use crate::api::SchemaType;
+use crate::api::{ReferenceStatus, SchemaType};
 
 /// The most bytes of a reply that are read, unless the caller says otherwise: 4 MiB. Registries keep schemas under 1 MB.
 pub const DEFAULT_MAX_REPLY_BYTES: usize = 4 << 20;
-
-/// A connection that is not there after this long is given up, however long an answer may take.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Confluent's server drops idle connections after 30 s; one that it drops just as we write costs a write's outcome.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// What a client needs to know.
 #[derive(Clone, Debug)]
@@ -32,6 +29,17 @@ pub struct ClientConfig {
     pub max_reply_bytes: usize,
 }
 
+/// Settings in addition to [`ClientConfig`], which is public and cannot gain fields.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ClientOptions {
+    /// Further URLs of the same registry, in failover order.
+    pub fallbacks: Vec<BaseUrl>,
+    /// Whether host names may resolve to link-local addresses.
+    pub allow_link_local: bool,
+    /// How often a request is repeated after HTTP 429.
+    pub rate_limit_retries: u32,
+}
+
 /// A schema that a registry is asked about.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Candidate {
@@ -41,6 +49,19 @@ pub struct Candidate {
     pub text: Arc<str>,
     /// Whether the registry is to normalize it; none: as the registry is configured.
     pub normalize: Option<bool>,
+}
+
+/// A candidate with its references.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Submission<'a> {
+    pub candidate: &'a Candidate,
+    pub references: &'a [ReferenceStatus],
+}
+
+impl<'a> From<&'a Candidate> for Submission<'a> {
+    fn from(candidate: &'a Candidate) -> Self {
+        Submission { candidate, references: &[] }
+    }
 }
 
 /// Where a registered schema goes if the subject knows it already.
@@ -61,41 +82,75 @@ pub struct Client {
 #[derive(Debug)]
 pub(super) struct Inner {
     pub config: ClientConfig,
-    pub host: String,
-    pub http: reqwest::Client,
+    pub options: ClientOptions,
+    /// The index of the URL in use. It changes only on failure, so reads go to the node that accepted the last write.
+    pub active_url: AtomicUsize,
+    /// None while there are no usable credentials.
+    channel: RwLock<Option<Arc<Channel>>>,
+    /// The last connection or authentication error of each host, with a more specific message.
+    explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
     pub counts: Arc<CallCounts>,
     learnt: RwLock<Capabilities>,
 }
 
 impl Client {
-    /// A client that has learnt nothing yet. Makes no call. A process-wide TLS crypto provider must be installed.
+    /// An anonymous client for one URL. Makes no request.
     pub fn new(config: ClientConfig) -> Result<Client, RegistryError> {
-        let host = config.base.host_and_port();
-        let http = reqwest::Client::builder()
-            .user_agent(concat!("schema-registrar/", env!("CARGO_PKG_VERSION")))
-            .redirect(reqwest::redirect::Policy::none())
-            .referer(false)
-            .no_proxy()
-            // A connect that times out was not sent; so that is told apart, it ends well before the whole.
-            .connect_timeout(CONNECT_TIMEOUT.min(config.timeout / 2))
-            .timeout(config.timeout)
-            .pool_idle_timeout(IDLE_TIMEOUT)
-            .build()
-            .map_err(|error| RegistryError::NoClient {
-                host: host.clone(),
-                why: super::text::one_line(&error.to_string()),
-            })?;
-        Ok(Client {
-            inner: Arc::new(Inner {
-                bucket: Bucket::new(config.requests_per_second),
-                config,
-                host,
-                http,
-                counts: Arc::default(),
-                learnt: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
-            }),
-        })
+        let client = Client::with_options(config, ClientOptions { allow_link_local: true, ..ClientOptions::default() });
+        client.set_credentials(Credentials::default())?;
+        Ok(client)
+    }
+
+    /// A client that sends nothing until [`Client::set_credentials`] is called.
+    pub(crate) fn with_options(config: ClientConfig, options: ClientOptions) -> Client {
+        let inner = Inner {
+            bucket: Bucket::new(config.requests_per_second),
+            config,
+            options,
+            active_url: AtomicUsize::new(0),
+            channel: RwLock::default(),
+            explanations: RwLock::default(),
+            counts: Arc::default(),
+            learnt: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
+        };
+        Client { inner: Arc::new(inner) }
+    }
+
+    /// Uses these credentials, on new connections, for all further requests.
+    pub(crate) fn set_credentials(&self, credentials: Credentials) -> Result<(), RegistryError> {
+        let channel = Channel::new(credentials, self.inner.config.timeout, self.inner.options.allow_link_local)
+            .map_err(|error| self.unusable(&error.to_string()))?;
+        *self.inner.channel.write().unwrap_or_else(PoisonError::into_inner) = Some(Arc::new(channel));
+        Ok(())
+    }
+
+    /// Stops all requests until credentials are set again.
+    pub(crate) fn clear_credentials(&self) {
+        *self.inner.channel.write().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    pub(super) fn channel(&self) -> Result<Arc<Channel>, RegistryError> {
+        let channel = self.inner.channel.read().unwrap_or_else(PoisonError::into_inner).clone();
+        channel.ok_or_else(|| self.unusable("its credentials are not available"))
+    }
+
+    fn unusable(&self, why: &str) -> RegistryError {
+        RegistryError::NoClient { host: self.base().host_and_port(), why: super::text::one_line(why) }
+    }
+
+    /// The message for an error of this client, with the specific cause and fix where they are known.
+    pub(crate) fn describe(&self, error: &RegistryError) -> String {
+        let explanations = self.inner.explanations.read().unwrap_or_else(PoisonError::into_inner);
+        let explained = explanations.values().find(|(known, _)| known == error);
+        explained.map_or_else(|| error.to_string(), |(_, message)| message.clone())
+    }
+
+    /// Records the message that [`Client::describe`] returns for `error`. The public error type has no field for it.
+    pub(super) fn explained(&self, host: &str, error: RegistryError, message: String) -> RegistryError {
+        let mut explanations = self.inner.explanations.write().unwrap_or_else(PoisonError::into_inner);
+        explanations.insert(host.to_owned(), (error.clone(), message));
+        error
     }
 
     /// Goes by these facts from now on.
@@ -113,7 +168,7 @@ impl Client {
         self.inner.counts.clone()
     }
 
-    /// Where the registry is.
+    /// The first URL of the registry.
     pub fn base(&self) -> &BaseUrl {
         &self.inner.config.base
     }

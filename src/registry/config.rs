@@ -140,7 +140,7 @@ impl Client {
     pub async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError> {
         let reply =
             self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), EFFECTIVE).await?;
-        if reply.is_not_found() {
+        if reply.is_not_found() || reply.status == 403 {
             return Ok(Comparison::default());
         }
         let body: LevelBody = successful(&reply)?;
@@ -197,7 +197,8 @@ impl Client {
             self.update(|known| known.enforces_mode = false);
             return Ok(Mode::Readwrite);
         }
-        if reply.is_not_found() {
+        // If the account may not read the mode, the write itself reports a read-only subject.
+        if reply.is_not_found() || reply.status == 403 {
             return Ok(Mode::Readwrite);
         }
         mode_in(&reply)

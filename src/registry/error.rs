@@ -18,13 +18,13 @@ pub enum RegistryError {
         cause: Cause,
     },
     /// 401: it asks for credentials.
-    #[error("{host} asks for credentials (401), which cannot be given yet: let the operator in without")]
+    #[error("{host} requires authentication (401); set spec.auth on the SchemaRegistry")]
     Unauthorized {
         /// Who answered.
         host: String,
     },
     /// 403, or what a registry answers in its place.
-    #[error("{host} does not allow this ({status}){}", because(message))]
+    #[error("{host} denied access ({status}){}; check the permissions of the operator's account", because(message))]
     Forbidden {
         /// Who answered.
         host: String,
@@ -127,7 +127,7 @@ pub enum RegistryError {
         /// The cap, in bytes.
         limit: usize,
     },
-    /// The client cannot be built on this machine (no TLS roots, for instance).
+    /// The client cannot be built on this machine, or has no usable credentials.
     #[error("no client can be made for {host}: {why}")]
     NoClient {
         /// Who was to be asked.

@@ -9,10 +9,35 @@ use tokio::time::Instant;
 /// The longest that a registry is left alone because it asked for it.
 const LONGEST_REST: Duration = Duration::from_secs(60);
 
+/// Bounds of the rate after HTTP 429, in requests a second. Confluent Cloud allows 75 reads and 25 writes.
+const THROTTLED_RATE: (u32, u32) = (5, 50);
+
+/// Halves the request rate on HTTP 429, then raises it by one request a second, each second. Pure.
+#[derive(Debug)]
+struct Throttle {
+    limit: u32,
+    lowered: Option<(u32, Instant)>,
+}
+
+impl Throttle {
+    fn rate(&self, now: Instant) -> u32 {
+        let Some((rate, since)) = self.lowered else { return self.limit };
+        rate.saturating_add(now.duration_since(since).as_secs().try_into().unwrap_or(u32::MAX)).min(self.limit)
+    }
+
+    fn slow_down(&mut self, now: Instant) {
+        // Concurrent requests are rejected together and count once.
+        if self.lowered.is_none_or(|(_, since)| now.duration_since(since) >= Duration::from_secs(1)) {
+            self.lowered = Some(((self.rate(now) / 2).clamp(THROTTLED_RATE.0, THROTTLED_RATE.1), now));
+        }
+    }
+}
+
 /// A token bucket whose callers are served in the order in which they came.
 #[derive(Debug)]
 pub struct Bucket {
     tokens: Mutex<Tokens>,
+    throttle: std::sync::Mutex<Throttle>,
     /// Until when there are no tokens at all. Beside the tokens, whose lock is held while waiting.
     not_before: std::sync::Mutex<Option<Instant>>,
 }
@@ -29,7 +54,8 @@ struct Tokens {
 impl Bucket {
     /// A bucket that gives `per_second` tokens a second (at least 1) and holds one second's worth.
     pub fn new(per_second: u32) -> Bucket {
-        Bucket { tokens: Mutex::new(Tokens::new(per_second)), not_before: std::sync::Mutex::default() }
+        let throttle = Throttle { limit: per_second.max(1), lowered: None }.into();
+        Bucket { throttle, tokens: Mutex::new(Tokens::new(per_second)), not_before: std::sync::Mutex::default() }
     }
 
     /// Waits for a token. The lock is held while waiting: tokio's is fair, so callers queue up in it.
@@ -38,6 +64,7 @@ impl Bucket {
         let mut tokens = self.tokens.lock().await;
         loop {
             let now = Instant::now();
+            tokens.interval = tokens.burst / self.throttle.lock().unwrap_or_else(PoisonError::into_inner).rate(now);
             let wait = tokens.wait(now).max(self.rest_left(now));
             if wait.is_zero() {
                 return tokens.take(now);
@@ -51,6 +78,11 @@ impl Bucket {
         let until = now + time.min(LONGEST_REST);
         let mut not_before = self.not_before.lock().unwrap_or_else(PoisonError::into_inner);
         *not_before = Some(not_before.map_or(until, |known| known.max(until)));
+    }
+
+    /// Lowers the rate for a while: the registry answered HTTP 429.
+    pub(super) fn slow_down(&self, now: Instant) {
+        self.throttle.lock().unwrap_or_else(PoisonError::into_inner).slow_down(now);
     }
 
     fn rest_left(&self, now: Instant) -> Duration {
@@ -121,6 +153,17 @@ impl Permits {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_rate_is_halved_once_a_second_and_recovers() {
+        let (mut throttle, start) = (Throttle { limit: 100, lowered: None }, Instant::now());
+        let at = |seconds| start + Duration::from_secs(seconds);
+        for (second, rate) in [(0, 50), (0, 50), (1, 25), (2, 13), (3, 7), (4, 5)] {
+            throttle.slow_down(at(second));
+            assert_eq!(throttle.rate(at(second)), rate);
+        }
+        assert_eq!([throttle.rate(at(14)), throttle.rate(at(1000))], [15, 100]);
+    }
     use futures::FutureExt;
     use rstest::rstest;
 

@@ -2,6 +2,7 @@
 //!
 //! May use `api` and `schema`. Everything that a registry answers is taken for hostile until it is one of the types here.
 
+pub(crate) mod auth;
 mod base_url;
 mod breaker;
 mod calls;
@@ -9,15 +10,20 @@ mod candidate;
 mod check;
 mod client;
 mod config;
+mod diagnosis;
 mod error;
 mod facts;
+mod failover;
 mod limits;
+pub(crate) mod network;
+pub(crate) mod oauth;
 mod probe;
 mod refusal;
 mod register;
 mod reply;
 mod subjects;
 mod text;
+pub(crate) mod tls;
 mod transport;
 mod wire;
 
@@ -26,6 +32,7 @@ pub use breaker::Breaker;
 pub use calls::{CallCount, CallCounts, Outcome, Route};
 pub use check::Check;
 pub use client::{Candidate, Client, ClientConfig, DEFAULT_MAX_REPLY_BYTES, Placement};
+pub(crate) use client::{ClientOptions, Submission};
 pub use config::{Comparison, GlobalSettings, LevelInForce, LevelSource, SetLevel};
 pub use error::{Cause, Problem, RegistryError, Unknown};
 pub use facts::{Capabilities, Facts, Implementation};

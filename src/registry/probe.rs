@@ -57,6 +57,13 @@ impl Client {
     ///
     /// An error means that the settings could not be read: the registry is down, refuses us, or is none.
     pub async fn probe(&self) -> Result<Facts, RegistryError> {
+        // Test the credentials first, so that a wrong password costs one failed login instead of five.
+        if self.channel()?.sends_secrets() {
+            let reply = self.get(Route::GetGlobalLevel, "/config", "").await?;
+            if reply.status == 401 {
+                return Err(reply.error());
+            }
+        }
         let Identity { implementation, version, cluster_id } = self.identify().await?;
         let capabilities = Capabilities::of(implementation, version.as_deref());
         let global = self.global_of(&capabilities).await?;

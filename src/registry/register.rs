@@ -1,7 +1,7 @@
 //! Registering a schema: the one call that makes a version. Never retried here; see [`RegistryError::OutcomeUnknown`].
 
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement};
+use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
 use super::refusal::Refusal;
 use super::reply::Reply;
@@ -52,8 +52,18 @@ impl Client {
         candidate: &Candidate,
         placement: Placement,
     ) -> Result<Register, RegistryError> {
-        let (path, query) = (versions_path(subject, None), normalize_query(candidate.normalize));
-        let reply = self.send_candidate(Route::Register, &path, query, candidate, placement).await?.about(subject)?;
+        self.register_submission(subject, candidate.into(), placement).await
+    }
+
+    /// [`Client::register`] with references.
+    pub(crate) async fn register_submission(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        placement: Placement,
+    ) -> Result<Register, RegistryError> {
+        let (path, query) = (versions_path(subject, None), normalize_query(submission.candidate.normalize));
+        let reply = self.send_candidate(Route::Register, &path, query, submission, placement).await?.about(subject)?;
         self.decision(&reply)
     }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::calls::Route;
-use super::client::{Candidate, Client, Placement};
+use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
 use super::reply::Reply;
 use super::transport::versions_path;
@@ -122,10 +122,20 @@ impl Client {
         candidate: &Candidate,
         normalize: bool,
     ) -> Result<Lookup, RegistryError> {
+        self.lookup_submission(subject, candidate.into(), normalize).await
+    }
+
+    /// [`Client::lookup`] with references.
+    pub(crate) async fn lookup_submission(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        normalize: bool,
+    ) -> Result<Lookup, RegistryError> {
         let path = format!("/subjects/{}", segment(subject.as_str()));
         let query = if normalize { "normalize=true" } else { "" };
         let reply =
-            self.send_candidate(Route::Lookup, &path, query, candidate, Placement::Append).await?.about(subject)?;
+            self.send_candidate(Route::Lookup, &path, query, submission, Placement::Append).await?.about(subject)?;
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body: StoredBody = successful(&reply)?;
@@ -136,7 +146,8 @@ impl Client {
                 }
             }
             (404, _) if reply.is_not_found() => Ok(Lookup::Absent),
-            (422, Some(42201 | 422)) => Ok(Lookup::Invalid(reply.about_schema())),
+            // 44302: Karapace does not support references in JSON Schema.
+            (422, Some(42201 | 44302 | 422)) => Ok(Lookup::Invalid(reply.about_schema())),
             (500, _) if reply.is_candidate_failure() && self.capabilities().invalid_schema_is_500 => {
                 Ok(Lookup::Invalid(reply.about_schema()))
             }

@@ -1,7 +1,6 @@
-//! Sends one request: waits for a token, reads the answer up to the cap, tries again what is safe to try again.
+//! Sends one request, with rate limiting, authentication, failover and the retries that are safe.
 
-use std::error::Error;
-use std::io;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderName, LOCATION, RETRY_AFTER, SERVER};
@@ -11,10 +10,15 @@ use tokio::time::Instant;
 use tracing::debug;
 use url::Url;
 
-use super::base_url::segment;
+use super::auth::Channel;
+use super::base_url::{BaseUrl, segment};
 use super::calls::{Outcome, Route};
 use super::client::Client;
+use super::diagnosis::{Diagnosis, demands_tls, diagnose};
 use super::error::{Cause, RegistryError, Unknown};
+use super::failover::{self, Failover};
+use super::network::host_and_port;
+use super::oauth::TokenError;
 use super::reply::Reply;
 use crate::schema::Subject;
 
@@ -32,17 +36,21 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// The longest pause that a registry's Retry-After can ask of a retry.
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 
+/// The pause after HTTP 429 without a Retry-After header.
+const RATE_LIMIT_PAUSE: Duration = Duration::from_secs(1);
+
 /// A call: a route, and what fills its template in.
 pub(super) struct Call {
     route: Route,
-    url: Url,
+    /// The same request at each of the registry's URLs.
+    urls: Vec<Url>,
     body: Option<Vec<u8>>,
 }
 
 impl Client {
     /// Makes a call without a body.
     pub(super) async fn get(&self, route: Route, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, url: self.base().call(path, query), body: None }).await
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: None }).await
     }
 
     /// Makes a call without a body about a subject, which is in the path.
@@ -58,7 +66,7 @@ impl Client {
 
     /// Makes a call beside the base URL's prefix, on the same server.
     pub(super) async fn get_at_root(&self, route: Route, path: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, url: self.base().at_root(path, ""), body: None }).await
+        self.send(Call { route, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
     }
 
     /// Makes a call with a JSON body.
@@ -71,15 +79,25 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         // The bodies are structs of strings and numbers: they always serialize.
         let body = serde_json::to_vec(body).unwrap_or_default();
-        self.send(Call { route, url: self.base().call(path, query), body: Some(body) }).await
+        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: Some(body) }).await
+    }
+
+    fn urls(&self, at: impl Fn(&BaseUrl) -> Url) -> Vec<Url> {
+        std::iter::once(self.base()).chain(&self.inner.options.fallbacks).map(at).collect()
     }
 
     /// Every HTTP status is an answer here; what it means is for the call to say.
     async fn send(&self, call: Call) -> Result<Reply, RegistryError> {
         let mut retries = if call.route.method() == "GET" { RETRIES } else { 0 };
         let mut pause = PAUSE;
+        let mut rate_limit_retries = self.inner.options.rate_limit_retries;
         loop {
-            let result = self.send_once(&call).await;
+            let result = self.send_authenticated(&call).await;
+            if rate_limit_retries > 0 && is_briefly_rate_limited(&result) {
+                // The request was not processed, and the bucket delays the next attempt.
+                rate_limit_retries -= 1;
+                continue;
+            }
             if retries == 0 || !may_pass(&result) {
                 return result;
             }
@@ -89,17 +107,93 @@ impl Client {
         }
     }
 
-    async fn send_once(&self, call: &Call) -> Result<Reply, RegistryError> {
+    async fn send_authenticated(&self, call: &Call) -> Result<Reply, RegistryError> {
+        let channel = self.channel()?;
+        let is_rejected = |reply: &Reply| reply.status == 401 && !call.route.is_detection();
+        let token = self.admit(&channel).await?;
+        let mut reply = self.send_with_failover(call, &channel, token.as_deref()).await?;
+        // A token can be revoked before it expires.
+        if is_rejected(&reply)
+            && let (Some(tokens), Some(token)) = (&channel.tokens, &token)
+        {
+            tokens.invalidate(token).await;
+            reply = self.send_with_failover(call, &channel, self.admit(&channel).await?.as_deref()).await?;
+        }
+        if is_rejected(&reply) && channel.sends_secrets() {
+            let fix = match token {
+                Some(_) => "check that it trusts the token's issuer, audience and scopes",
+                None => "correct the Secret that the SchemaRegistry names",
+            };
+            let message = format!("{} rejected the credentials (401); {fix}", reply.host);
+            channel.suspension().on_rejected(self.explained(&reply.host, reply.error(), message), Instant::now());
+        } else if reply.status < 300 {
+            channel.suspension().on_accepted();
+        }
+        Ok(reply)
+    }
+
+    /// Waits for the rate limit, then returns the OAuth2 token, if one is used. Fails while credentials are suspended.
+    async fn admit(&self, channel: &Channel) -> Result<Option<String>, RegistryError> {
         self.inner.bucket.take().await;
+        channel.suspension().check(Instant::now())?;
+        let Some(tokens) = &channel.tokens else { return Ok(None) };
+        tokens.token().await.map(Some).map_err(|failure| {
+            let host = tokens.host();
+            let message = format!("token endpoint {host} {failure}");
+            let error = match failure {
+                TokenError::Unreachable(cause, _) => RegistryError::Unreachable { host, cause },
+                TokenError::Unavailable(_) => RegistryError::Unreachable { host, cause: Cause::Other },
+                TokenError::Rejected(_) | TokenError::NoToken => {
+                    let error = RegistryError::Unauthorized { host };
+                    channel.suspension().on_rejected(error.clone(), Instant::now());
+                    error
+                }
+            };
+            self.explained(&tokens.host(), error, message)
+        })
+    }
+
+    /// Tries each URL at most once, starting with the active one.
+    async fn send_with_failover(
+        &self,
+        call: &Call,
+        channel: &Channel,
+        token: Option<&str>,
+    ) -> Result<Reply, RegistryError> {
+        let active = &self.inner.active_url;
+        let first = active.load(Ordering::Relaxed);
+        let mut index = first;
+        loop {
+            let result = self.send_once(call, &call.urls[index], channel, token).await;
+            let (decision, next) = (failover::decide(call.route, &result), (index + 1) % call.urls.len());
+            if decision != Failover::Stay {
+                // Fails if a concurrent request has switched already.
+                let _ = active.compare_exchange(index, next, Ordering::Relaxed, Ordering::Relaxed);
+            }
+            if decision != Failover::Resend || next == first {
+                return result;
+            }
+            index = next;
+        }
+    }
+
+    async fn send_once(
+        &self,
+        call: &Call,
+        url: &Url,
+        channel: &Channel,
+        token: Option<&str>,
+    ) -> Result<Reply, RegistryError> {
         let started = Instant::now();
-        let result = self.exchange(call).await;
-        if let Ok(Reply { status: 429, retry_after: Some(time), .. }) = &result {
-            self.inner.bucket.rest(*time, Instant::now());
+        let result = self.exchange(call, url, channel, token).await;
+        if let Ok(Reply { status: 429, retry_after, .. }) = &result {
+            self.inner.bucket.rest(retry_after.unwrap_or(RATE_LIMIT_PAUSE), Instant::now());
+            self.inner.bucket.slow_down(Instant::now());
         }
         let outcome = result.as_ref().map_or(Outcome::NoAnswer, |reply| Outcome::of(reply.status));
         self.inner.counts.add(call.route, outcome);
         debug!(
-            host = self.inner.host,
+            host = host_and_port(url),
             route = %call.route,
             status = result.as_ref().map_or(0, |reply| reply.status),
             elapsed_ms = started.elapsed().as_millis(),
@@ -109,30 +203,47 @@ impl Client {
         result
     }
 
-    async fn exchange(&self, call: &Call) -> Result<Reply, RegistryError> {
+    async fn exchange(
+        &self,
+        call: &Call,
+        url: &Url,
+        channel: &Channel,
+        token: Option<&str>,
+    ) -> Result<Reply, RegistryError> {
         let method = match call.route.method() {
             "POST" => Method::POST,
             "PUT" => Method::PUT,
             _ => Method::GET,
         };
-        let mut request = self.inner.http.request(method, call.url.clone()).header(ACCEPT, ACCEPTED);
+        let mut request =
+            channel.http.request(method, url.clone()).header(ACCEPT, ACCEPTED).headers(channel.headers.clone());
+        if let Some(token) = token {
+            request = request.bearer_auth(token);
+        }
         if let Some(body) = &call.body {
             request = request.header(CONTENT_TYPE, JSON).body(body.clone());
         }
-        let response = request.send().await.map_err(|error| self.no_answer(call.route, &error))?;
-        self.read(call.route, response).await
+        let response = request.send().await.map_err(|error| self.no_answer(call.route, url, &error))?;
+        let mut reply = self.read(call.route, url, response).await?;
+        if url.scheme() == "http" && demands_tls(reply.status, &reply.body) {
+            return Err(self.unreachable(url, Cause::Tls, Some(Diagnosis::NotHttp)));
+        }
+        if reply.status >= 300 {
+            channel.redact(&mut reply.body, token);
+        }
+        Ok(reply)
     }
 
     /// Reads an answer, to its end or to the cap.
-    async fn read(&self, route: Route, mut response: Response) -> Result<Reply, RegistryError> {
+    async fn read(&self, route: Route, url: &Url, mut response: Response) -> Result<Reply, RegistryError> {
         let limit = self.inner.config.max_reply_bytes;
         let headers = response.headers();
         let mut reply = Reply {
-            host: self.inner.host.clone(),
+            host: host_and_port(url),
             route,
             status: response.status().as_u16(),
             retry_after: asked_rest(response.status(), headers),
-            redirect_to: header(headers, LOCATION).map(|target| target_host(&self.inner.host, target)),
+            redirect_to: header(headers, LOCATION).map(|target| target_host(&host_and_port(url), target)),
             server: header(headers, SERVER).map(str::to_owned),
             content_type: header(headers, CONTENT_TYPE).map(str::to_owned),
             body: Vec::new(),
@@ -142,24 +253,31 @@ impl Client {
                 Ok(None) => return Ok(reply),
                 Ok(Some(chunk)) if reply.body.len() + chunk.len() <= limit => reply.body.extend_from_slice(&chunk),
                 Ok(Some(_)) => {
-                    return Err(if is_write(route) {
+                    return Err(if route.is_write() {
                         reply.unreadable_write()
                     } else {
                         RegistryError::ReplyTooLarge { host: reply.host, route, limit }
                     });
                 }
-                Err(error) => return Err(self.no_answer(route, &error)),
+                Err(error) => return Err(self.no_answer(route, url, &error)),
             }
         }
     }
 
     /// What a connection that failed means: a write may have been done once its request was on the way.
-    fn no_answer(&self, route: Route, error: &reqwest::Error) -> RegistryError {
-        let (host, cause) = (self.inner.host.clone(), cause_of(error));
-        if is_write(route) && !error.is_connect() {
-            return RegistryError::OutcomeUnknown { host, why: Unknown::NoAnswer(cause) };
+    fn no_answer(&self, route: Route, url: &Url, error: &reqwest::Error) -> RegistryError {
+        let (cause, diagnosis) = diagnose(error, url);
+        if route.is_write() && !error.is_connect() {
+            return RegistryError::OutcomeUnknown { host: host_and_port(url), why: Unknown::NoAnswer(cause) };
         }
-        RegistryError::Unreachable { host, cause }
+        self.unreachable(url, cause, diagnosis)
+    }
+
+    fn unreachable(&self, url: &Url, cause: Cause, diagnosis: Option<Diagnosis>) -> RegistryError {
+        let host = host_and_port(url);
+        let error = RegistryError::Unreachable { host: host.clone(), cause };
+        let message = diagnosis.map_or_else(|| error.to_string(), |diagnosis| format!("{error}: {diagnosis}"));
+        self.explained(&host, error, message)
     }
 }
 
@@ -178,8 +296,8 @@ pub(super) fn normalize_query(normalize: Option<bool>) -> &'static str {
     }
 }
 
-fn is_write(route: Route) -> bool {
-    matches!(route, Route::Register | Route::SetLevel)
+fn is_briefly_rate_limited(result: &Result<Reply, RegistryError>) -> bool {
+    result.as_ref().is_ok_and(|reply| reply.status == 429 && reply.retry_after <= Some(LONGEST_PAUSE))
 }
 
 /// Whether the same GET may pass in a moment. One that timed out has waited long enough.
@@ -212,47 +330,6 @@ fn header(headers: &HeaderMap, name: HeaderName) -> Option<&str> {
 fn target_host(same: &str, location: &str) -> String {
     let target = Url::parse(location).ok().and_then(|url| url.host_str().map(str::to_owned));
     target.unwrap_or_else(|| same.to_owned())
-}
-
-/// Why a connection failed, from the errors beneath reqwest's own, whose text names the whole URL.
-fn cause_of(error: &reqwest::Error) -> Cause {
-    if error.is_timeout() {
-        return Cause::Timeout;
-    }
-    let mut beneath: Option<&(dyn Error + 'static)> = error.source();
-    while let Some(error) = beneath {
-        if let Some(cause) = error.downcast_ref::<io::Error>().and_then(io_cause) {
-            return cause;
-        }
-        // The resolver's error has no type that can be named.
-        if error.to_string().starts_with("dns error") {
-            return Cause::Dns;
-        }
-        beneath = error.source();
-    }
-    // What is left of a connection that was there: the peer closed it before, or within, its answer.
-    if error.is_connect() { Cause::Other } else { Cause::Reset }
-}
-
-/// An IO error may hold another one, which is no source of it.
-fn io_cause(error: &io::Error) -> Option<Cause> {
-    if let Some(inner) = error.get_ref() {
-        if inner.is::<rustls::Error>() {
-            return Some(Cause::Tls);
-        }
-        if let Some(cause) = inner.downcast_ref::<io::Error>().and_then(io_cause) {
-            return Some(cause);
-        }
-    }
-    match error.kind() {
-        io::ErrorKind::ConnectionRefused => Some(Cause::Refused),
-        io::ErrorKind::ConnectionReset
-        | io::ErrorKind::ConnectionAborted
-        | io::ErrorKind::BrokenPipe
-        | io::ErrorKind::UnexpectedEof => Some(Cause::Reset),
-        io::ErrorKind::TimedOut => Some(Cause::Timeout),
-        _ => None,
-    }
 }
 
 #[cfg(test)]

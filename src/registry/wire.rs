@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::client::{Candidate, Placement};
+use super::client::{Placement, Submission};
 
 /// What is sent about a candidate. Only what is needed: old Confluent and Redpanda refuse keys that they do not know,
 /// and null where nothing is meant. Whatever a candidate carries later is added here and nowhere else.
@@ -15,12 +15,21 @@ pub(super) struct CandidateBody<'a> {
     schema_type: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<i32>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    references: Vec<ReferenceBody>,
 }
 
 impl<'a> CandidateBody<'a> {
     /// A lookup and a check take no other placement than `Append`.
-    pub fn new(candidate: &'a Candidate, placement: Placement, names_type: bool) -> Self {
+    pub fn new(submission: impl Into<Submission<'a>>, placement: Placement, names_type: bool) -> Self {
+        let Submission { candidate, references } = submission.into();
+        let references = references.iter().cloned().map(|it| ReferenceBody {
+            name: it.name,
+            subject: it.subject,
+            version: it.version,
+        });
         CandidateBody {
+            references: references.collect(),
             schema: &candidate.text,
             schema_type: names_type.then(|| candidate.schema_type.spelling()),
             version: (placement == Placement::MakeLatest).then_some(-1),
@@ -50,7 +59,7 @@ pub(super) struct StoredBody {
 }
 
 /// What a version refers to.
-#[derive(Default, Deserialize)]
+#[derive(Default, Deserialize, Serialize)]
 #[serde(default)]
 pub(super) struct ReferenceBody {
     pub name: String,
@@ -99,6 +108,7 @@ pub(super) struct ModeBody {
 mod tests {
     use super::*;
     use crate::api::SchemaType;
+    use crate::registry::Candidate;
     use rstest::rstest;
 
     #[rstest]

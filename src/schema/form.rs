@@ -3,13 +3,14 @@
 //! Avro and JSON Schema are compared as parsed values, key order ignored; Avro with redundant spellings folded;
 //! Protobuf as tokens without comments. A registry may see more texts as the same: its lookup is asked as well.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::text::{TextError, parse_json, refuse_blank, without_comments};
-use super::{avro_form, protobuf_form};
+use super::{Subject, avro_form, protobuf_form};
 use crate::api::SchemaType;
 
 /// The number of the algorithm below. A fingerprint with another number is computed anew from the version that it
@@ -21,6 +22,8 @@ const ALGORITHM: u32 = 1;
 pub struct Form {
     schema_type: SchemaType,
     text: String,
+    /// Name, qualified subject and version of each reference. Their order does not matter.
+    references: BTreeSet<(String, String, i64)>,
 }
 
 /// Says whether another text is the same schema, in status: `1:sha256:…`.
@@ -36,7 +39,27 @@ impl Form {
             SchemaType::Json => written(&parse_json(text)?),
             SchemaType::Protobuf => protobuf_form::tokens(text)?,
         };
-        Ok(Form { schema_type, text })
+        Ok(Form { schema_type, text, references: BTreeSet::new() })
+    }
+
+    /// The same text as a version of `subject` with these references: name, subject and version.
+    pub(crate) fn with_references<'a>(
+        self,
+        subject: &Subject,
+        references: impl IntoIterator<Item = (&'a str, &'a str, i64)>,
+    ) -> Form {
+        let qualified = references.into_iter().map(|(name, to, version)| (name.into(), subject.qualify(to), version));
+        Form { references: qualified.collect(), ..self }
+    }
+
+    /// The text alone.
+    pub(crate) fn without_references(&self) -> Form {
+        Form { references: BTreeSet::new(), ..self.clone() }
+    }
+
+    /// Name, qualified subject and version of each reference.
+    pub(crate) fn references(&self) -> &BTreeSet<(String, String, i64)> {
+        &self.references
     }
 
     /// The format.
@@ -60,6 +83,9 @@ impl Form {
         hash.update(self.schema_type.spelling());
         hash.update(b"\n");
         hash.update(&self.text);
+        for (name, subject, version) in &self.references {
+            hash.update(format!("\0{}:{name}{}:{subject}{version}", name.len(), subject.len()));
+        }
         let mut written = format!("{ALGORITHM}:sha256:");
         for byte in hash.finalize() {
             // Writing to a String cannot fail.

@@ -2,6 +2,7 @@
 
 pub mod avro;
 mod avro_form;
+pub(crate) mod encoding;
 mod form;
 pub(crate) mod java;
 pub mod json;

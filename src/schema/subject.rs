@@ -65,6 +65,19 @@ impl Subject {
         &self.0
     }
 
+    /// The name of the context, unless it is the default one.
+    pub(crate) fn context(&self) -> Option<&str> {
+        Some(self.0.strip_prefix(":.")?.split_once(':')?.0).filter(|context| !context.is_empty())
+    }
+
+    /// The full name of a subject that this one references. An unqualified name is in this subject's context.
+    pub(crate) fn qualify(&self, referenced: &str) -> String {
+        match self.context() {
+            Some(context) if !referenced.starts_with(":.") => format!(":.{context}:{referenced}"),
+            _ => referenced.strip_prefix(":.:").unwrap_or(referenced).to_owned(),
+        }
+    }
+
     /// The name in a sentence, with all in it that would not be seen.
     pub fn shown(&self) -> Cow<'_, str> {
         shown::name(&self.0)
@@ -89,6 +102,16 @@ impl fmt::Display for Subject {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[rstest::rstest]
+    #[case("orders", "money", "money")]
+    #[case(":.:orders", "money", "money")]
+    #[case(":.shop:orders", "money", ":.shop:money")]
+    #[case(":.shop:orders", ":.bank:money", ":.bank:money")]
+    #[case(":.shop:orders", ":.:money", "money")]
+    fn a_reference_inherits_the_context(#[case] from: &str, #[case] to: &str, #[case] expected: &str) {
+        assert_eq!(Subject::parse(from).unwrap().qualify(to), expected);
+    }
     use rstest::rstest;
 
     #[rstest]

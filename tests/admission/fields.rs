@@ -19,7 +19,10 @@ const QUERY: &str = "a URL has no query, no fragment and no white space; write o
 #[case("SchemaRegistry", json!({"urls": ["http://apicurio:8080/apis/ccompat/v7"]}), TAKEN)]
 #[case("SchemaRegistry", json!({"urls": ["http://[::1]:8081/"]}), TAKEN)]
 #[case("SchemaRegistry", json!({"urls": []}), "spec.urls: Invalid value: 0: spec.urls in body should have at least 1 items")]
-#[case("SchemaRegistry", json!({"urls": ["http://a:8081", "http://b:8081"]}), "spec.urls: Too many: 2: must have at most 1 item")]
+#[case("SchemaRegistry", json!({"urls": ["http://a:8081", "http://b:8081"]}), TAKEN)]
+#[case("SchemaRegistry", json!({"urls": vec!["http://a:8081"; 9]}), "must have at most 8 items")]
+#[case("SchemaRegistry", json!({"auth": {"basic": {"secretRef": {"name": "a"}}, "bearer": {"secretRef": {"name": "a"}}}}), "at most one of")]
+#[case("SchemaRegistry", json!({"headers": [{"name": "a"}]}), "exactly one of value and secretKeyRef")]
 #[case("SchemaRegistry", json!({"urls": ["registry:8081"]}), NO_SCHEME)]
 #[case("SchemaRegistry", json!({"urls": ["ftp://registry"]}), NO_SCHEME)]
 #[case("SchemaRegistry", json!({"urls": ["http:///path"]}), NO_SCHEME)]
@@ -84,7 +87,13 @@ const QUERY: &str = "a URL has no query, no fragment and no white space; write o
 // schema: what is no schema is told on the resource, in words
 #[case("Schema", json!({"schema": ""}), TAKEN)]
 #[case("Schema", json!({"schema": "no schema at all"}), TAKEN)]
-#[case("Schema", json!({"schema": null}), "spec.schema: ")]
+#[case("Schema", json!({"schema": null}), "exactly one of schema and schemaFrom")]
+#[case("Schema", json!({"schemaFrom": {"configMapKeyRef": {"name": "a", "key": "b"}}}), "exactly one of schema and schemaFrom")]
+#[case("Schema", json!({"references": [{"name": "a"}]}), "exactly one of schemaRef and subject")]
+#[case("Schema", json!({"references": [{"name": "a", "subject": "a"}]}), "subject needs a version")]
+#[case("Schema", json!({"references": [{"name": "a", "subject": "a", "version": 0}]}), "greater than or equal to 1")]
+#[case("Schema", json!({"references": [{"name": "a", "subject": "a", "version": "newest"}]}), "^latest$")]
+#[case("Schema", json!({"references": [{"name": "a", "subject": "a", "version": "latest"}]}), TAKEN)]
 #[case("Schema", json!({"schema": {"type": "string"}}), "spec.schema in body must be of type string")]
 // normalize
 #[case("Schema", json!({"normalize": true}), TAKEN)]
@@ -147,7 +156,7 @@ async fn a_lasting_value_is_taken_or_refused(#[case] kind: &str, #[case] fields:
 
 #[rstest]
 #[case("SchemaRegistry", "spec.urls: Required value")]
-#[case("Schema", "spec.schema: Required value")]
+#[case("Schema", "exactly one of schema and schemaFrom")]
 #[case("SubjectConfig", TAKEN)]
 #[tokio::test]
 async fn a_spec_without_any_field_is(#[case] kind: &str, #[case] expected: &str) {

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::cache;
-pub use super::programs::{helm, kubernetes};
 
 /// etcd.
 pub fn build_etcd() -> PathBuf {

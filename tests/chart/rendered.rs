@@ -67,6 +67,8 @@ async fn the_role_has_exactly_what_the_operator_asks_for() {
             "resources": ["schemaregistries/status", "schemas/status", "subjectconfigs/status"],
             "verbs": ["patch"],
         },
+        {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]},
+        {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "watch"]},
         {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create", "patch"]},
     ]);
     assert_eq!(the("ClusterRole", &documents)["rules"], rules);

@@ -46,7 +46,7 @@ async fn a_text_that_is_no_schema_is_told_so() {
             "unknown-type",
             "AVRO",
             unknown,
-            "in field a, unknown type strng; a Schema cannot refer to other subjects yet",
+            "in field a, unknown type strng; define it in the schema, or add it to spec.references",
         ),
         ("no-name", "AVRO", r#"{"type": "record", "fields": []}"#, "AVRO schema"),
         ("field-twice", "AVRO", twice, "AVRO schema: record R has two fields a"),

@@ -106,10 +106,7 @@ async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them(
         stage.apply(&schema(name, "Update", BILL)).await;
         let refused = stage.until_schema_is(name, "False", "InvalidSchema").await;
         let message = refused.message();
-        assert!(
-            message.contains("common.Money") && message.contains("cannot refer to other subjects yet"),
-            "{message}"
-        );
+        assert!(message.contains("common.Money") && message.contains("add it to spec.references"), "{message}");
         assert_eq!(stage.registry.versions(&stage.subject(name)).await, versions, "{name}");
     }
 

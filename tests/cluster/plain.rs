@@ -30,7 +30,12 @@ pub struct Answer {
 impl Plain {
     /// For the registry with this base URL.
     pub fn new(url: &str) -> Self {
-        Self { url: url.to_owned(), client: bed::http() }
+        Self::with_client(url, bed::http())
+    }
+
+    /// For a registry that needs the credentials of `client`.
+    pub fn with_client(url: &str, client: reqwest::Client) -> Self {
+        Self { url: url.to_owned(), client }
     }
 
     /// Its base URL.
@@ -64,8 +69,8 @@ impl Plain {
     }
 
     /// The version which the registry says is this schema.
-    pub async fn lookup(&self, subject: &str, schema_type: &str, text: &str) -> Option<i64> {
-        let body = json!({"schema": text, "schemaType": schema_type});
+    pub async fn lookup(&self, subject: &str, schema_type: &str, text: &str, references: &Value) -> Option<i64> {
+        let body = json!({"schema": text, "schemaType": schema_type, "references": references});
         let answer = self.ask(Method::POST, &format!("/subjects/{}", encoded(subject)), Some(body)).await;
         answer.body["version"].as_i64().filter(|_| answer.status == 200)
     }

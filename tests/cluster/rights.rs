@@ -19,7 +19,10 @@ const BROKEN: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": 
 async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
     let world = World::start("cluster-rights").await;
     let stage = Stage::bare(&world, "rights", &shared_registry().await.url()).await;
-    stage.apply(&stage.default_registry()).await;
+    stage.apply_secret("key", json!({"key": "value"})).await;
+    stage.connect(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]})).await;
+    stage.apply_config_map("schemas", json!({"file": V1})).await;
+    stage.apply(&super::config_maps::schema(&stage, "file")).await;
     stage.apply(&stage.config("orders", "FULL")).await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;

@@ -111,3 +111,10 @@ impl std::fmt::Display for Snapshot {
         write!(f, "{kind} {name}{gone}, generation {generation}, status {:#}", self.object["status"])
     }
 }
+
+impl Snapshot {
+    /// The message of the advice with this code.
+    pub fn advice(&self, code: &str) -> Option<&str> {
+        self.object["status"]["advice"].as_array()?.iter().find(|advice| advice["code"] == code)?["message"].as_str()
+    }
+}

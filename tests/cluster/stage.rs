@@ -71,8 +71,12 @@ impl<'world> Stage<'world> {
         self.vet().await;
         self.world.assert_nothing_forbidden();
         // What nobody looks at any more is not to keep the operator and the registry busy.
+        // A new client: the API server may be closing the idle connections of the old one.
+        let client = self.world.server.client().await;
         for kind in KINDS {
-            let deleted = self.api(kind).delete_collection(&DeleteParams::default(), &ListParams::default()).await;
+            let deleted = api(&client, &self.namespace, kind)
+                .delete_collection(&DeleteParams::default(), &ListParams::default())
+                .await;
             deleted.expect("the administrator may delete");
         }
     }
@@ -131,6 +135,43 @@ impl<'world> Stage<'world> {
         let params = PatchParams::apply("user").force();
         let answer = self.api(kind_of(resource)).patch(name, &params, &Patch::Apply(resource)).await;
         self.note(answer.unwrap_or_else(|error| panic!("cannot apply {name}: {error}")));
+    }
+
+    /// Applies a Secret with the credentials label.
+    pub async fn apply_secret(&self, name: &str, data: Value) {
+        let labels = json!({"schemaregistrar.dev/credentials": "true"});
+        let metadata = json!({"name": name, "namespace": self.namespace, "labels": labels});
+        self.kubectl_apply(&[json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data})])
+            .await;
+    }
+
+    /// Applies a ConfigMap.
+    pub async fn apply_config_map(&self, name: &str, data: Value) {
+        let metadata = json!({"name": name, "namespace": self.namespace});
+        self.kubectl_apply(&[json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})])
+            .await;
+    }
+
+    /// Applies the SchemaRegistry `default` with these fields added to its spec.
+    pub async fn connect(&self, fields: Value) {
+        self.apply(&with_spec(self.default_registry(), fields)).await;
+    }
+
+    /// Waits until the Ready message of an object contains `part`.
+    pub async fn until_message(&self, kind: &'static str, name: &str, part: &str) -> Arc<Snapshot> {
+        self.until(kind, name, part, PATIENCE, |it| it.message().contains(part)).await
+    }
+
+    /// Waits until a Schema is Ready at this version.
+    pub async fn until_version(&self, name: &str, version: i64) -> Arc<Snapshot> {
+        let is = |it: &Snapshot| it.is("Ready") && it.latest() == Some(version);
+        self.until("Schema", name, &format!("Ready at version {version}"), PATIENCE, is).await
+    }
+
+    /// Runs kubectl in this namespace.
+    pub async fn kubectl(&self, line: &str) -> String {
+        let arguments: Vec<_> = ["--namespace", &self.namespace].into_iter().chain(line.split(' ')).collect();
+        self.world.server.kubectl(&arguments, "").await.ok()
     }
 
     /// Changes parts of an object by a merge patch.
@@ -272,6 +313,14 @@ impl Drop for Stage<'_> {
     fn drop(&mut self) {
         assert!(self.ended.get() || std::thread::panicking(), "the test in {} does not end its stage", self.namespace);
     }
+}
+
+/// A resource with these fields added to its spec.
+pub fn with_spec(mut resource: Value, fields: Value) -> Value {
+    for (key, value) in fields.as_object().expect("fields are an object") {
+        resource["spec"][key] = value.clone();
+    }
+    resource
 }
 
 fn kind_of(resource: &Value) -> &str {

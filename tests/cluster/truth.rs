@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::plain::Plain;
 use super::snapshot::Snapshot;
@@ -64,7 +64,11 @@ impl Truth {
         assert_eq!(stored["id"], snapshot.object["status"]["id"], "another id than the registry's: {snapshot}");
         let schema_type = snapshot.text("/spec/schemaType");
         let same_text = same_json(stored["schema"].as_str().unwrap_or_default(), &text);
-        let same = same_text || registry.lookup(&subject, schema_type, &text).await == Some(version);
+        let references = without_ids(&snapshot.object["status"]["references"]);
+        // The text of a ConfigMap is not recorded; its tests compare it themselves.
+        let same_text = same_text || snapshot.object["spec"]["schemaFrom"].is_object();
+        let same = (same_text && references == without_ids(&stored["references"]))
+            || registry.lookup(&subject, schema_type, &text, &references).await == Some(version);
         assert!(same, "Ready, and version {version} is another schema, {stored}: {snapshot}\n{text}");
     }
 }
@@ -122,6 +126,11 @@ fn is_plain_in_sync(snapshot: &Snapshot) -> bool {
     let advice = snapshot.object.pointer("/status/advice").and_then(Value::as_array);
     snapshot.reason() == "InSync"
         && !advice.is_some_and(|advice| advice.iter().any(|it| it["code"] == "RegistryIgnoredChange"))
+}
+
+fn without_ids(references: &Value) -> Value {
+    let all = references.as_array().into_iter().flatten();
+    all.map(|it| json!({"name": it["name"], "subject": it["subject"], "version": it["version"]})).collect()
 }
 
 fn same_json(a: &str, b: &str) -> bool {

@@ -55,6 +55,21 @@ impl World {
         self.was_killed.store(false, Ordering::SeqCst);
     }
 
+    /// Restarts the operator with other arguments and environment variables.
+    pub async fn restart_operator_with(&self, arguments: &[&str], env: &[(&str, &str)]) {
+        let mut operator = self.operator().await;
+        operator.sigkill();
+        *operator =
+            Operator::start_with_env(&self.kubeconfig, arguments, env, &self.server.folder().join("operator.log"));
+        operator.ready(PATIENCE).await;
+    }
+
+    /// The operator's log so far.
+    pub fn log(&self) -> String {
+        let log = std::fs::read(self.server.folder().join("operator.log")).expect("the log is readable");
+        String::from_utf8_lossy(&log).into_owned()
+    }
+
     /// Panics with the end of its log if the operator has ended by itself.
     pub async fn assert_operator_runs(&self) {
         let mut operator = self.operator().await;

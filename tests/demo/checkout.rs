@@ -24,12 +24,7 @@ pub struct Edit {
 impl Checkout {
     /// Copies the examples to `folder`, which must not exist.
     pub fn make(folder: PathBuf, registry: &str) -> Result<Self, Failure> {
-        let copies = folder.join("examples");
-        fs::create_dir_all(&copies)?;
-        for file in examples()? {
-            let text = fs::read_to_string(&file)?.replace(PLACEHOLDER, registry);
-            fs::write(copies.join(file.file_name().unwrap_or_default()), text)?;
-        }
+        copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples"), &folder.join("examples"), registry)?;
         Ok(Self(folder))
     }
 
@@ -62,15 +57,16 @@ impl Checkout {
     }
 }
 
-/// Every file of `examples/`, in order.
-pub fn examples() -> Result<Vec<PathBuf>, Failure> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        files.push(entry?.path());
+fn copy(from: &Path, to: &Path, registry: &str) -> Result<(), Failure> {
+    if from.is_file() {
+        return Ok(fs::write(to, fs::read_to_string(from)?.replace(PLACEHOLDER, registry))?);
     }
-    files.sort();
-    Ok(files)
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        copy(&entry.path(), &to.join(entry.file_name()), registry)?;
+    }
+    Ok(())
 }
 
 /// The lines between those that both texts begin with and those that both end with.

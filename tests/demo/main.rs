@@ -100,9 +100,9 @@ async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     shell.screen.title("Everything keeps running. In another terminal:");
-    let tools = bed::go::kubernetes().kubectl;
+    let tools = bed::programs::kubernetes().kubectl;
     let folder = |tool: &Path| tool.parent().map(|folder| folder.display().to_string()).unwrap_or_default();
-    let path = format!("{}:{}", folder(&tools), folder(&bed::go::helm()));
+    let path = format!("{}:{}", folder(&tools), folder(&bed::programs::helm()));
     for line in [
         format!("export KUBECONFIG={}", stage.server.admin().display()),
         format!("export REGISTRY={}", stage.registry.url()),
@@ -110,7 +110,7 @@ async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
         format!("cd {}", shell.checkout.folder().display()),
         String::new(),
         "kubectl get registrar".to_owned(),
-        "curl $REGISTRY/subjects".to_owned(),
+        "curl -K curlrc $REGISTRY/subjects".to_owned(),
         format!("curl {}/metrics", stage.operator_url()),
         format!("tail -f {}", stage.folder().join("operator.log").display()),
         String::new(),

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::bed::{self, Output, go, tools};
+use super::bed::{Output, programs, tools};
 use super::checkout::Checkout;
 use super::screen::Screen;
 use super::stage::Stage;
@@ -47,6 +47,7 @@ pub struct Shell {
     pub checkout: Checkout,
     kubeconfig: PathBuf,
     registry: String,
+    http: reqwest::Client,
 }
 
 impl Shell {
@@ -55,7 +56,13 @@ impl Shell {
         let folder = stage.folder().join(NAMESPACE);
         let registry = stage.registry.url();
         let checkout = Checkout::make(folder, &registry)?;
-        let shell = Self { screen, checkout, kubeconfig: stage.server.admin().to_owned(), registry };
+        let shell = Self {
+            screen,
+            checkout,
+            kubeconfig: stage.server.admin().to_owned(),
+            registry,
+            http: stage.registry.http(),
+        };
         shell.quietly(&format!("kubectl create namespace {NAMESPACE}")).await?;
         shell.quietly(&format!("kubectl config set-context --current --namespace={NAMESPACE}")).await?;
         Ok(shell)
@@ -83,7 +90,7 @@ impl Shell {
 
     /// Asks the registry, and shows that as curl would.
     pub async fn curl(&self, path: &str) -> Result<Value, Failure> {
-        self.screen.command(&format!("curl $REGISTRY{path}"));
+        self.screen.command(&format!("curl -K curlrc $REGISTRY{path}"));
         let text = self.get(path).await?;
         self.screen.output(&text);
         Ok(serde_json::from_str(&text)?)
@@ -91,10 +98,10 @@ impl Shell {
 
     /// Registers the schema in a file, as someone with curl would who does not know of the operator.
     pub async fn curl_register(&self, subject: &str, file: &str) -> Result<Value, Failure> {
-        self.screen.command(&format!("curl --json @{file} $REGISTRY/subjects/{subject}/versions"));
+        self.screen.command(&format!("curl -K curlrc --json @{file} $REGISTRY/subjects/{subject}/versions"));
         let body = self.checkout.read(file)?;
         let url = format!("{}/subjects/{subject}/versions", self.registry);
-        let answer = bed::http().post(url).header("content-type", "application/json").body(body).send().await?;
+        let answer = self.http.post(url).header("content-type", "application/json").body(body).send().await?;
         let text = answer.error_for_status()?.text().await?;
         self.screen.output(&text);
         Ok(serde_json::from_str(&text)?)
@@ -126,7 +133,7 @@ impl Shell {
     async fn start(&self, line: &str) -> Output {
         let mut words = line.split_whitespace();
         assert_eq!(words.next(), Some("kubectl"), "the only program of this shell");
-        let mut command = Command::new(go::kubernetes().kubectl);
+        let mut command = Command::new(programs::kubernetes().kubectl);
         let home = self.kubeconfig.parent().unwrap_or(self.checkout.folder());
         command.env("KUBECONFIG", &self.kubeconfig).env("HOME", home).env_remove("KUBECACHEDIR");
         command.current_dir(self.checkout.folder()).args(words);
@@ -134,7 +141,7 @@ impl Shell {
     }
 
     async fn get(&self, path: &str) -> Result<String, Failure> {
-        let answer = bed::http().get(format!("{}{path}", self.registry)).send().await?;
+        let answer = self.http.get(format!("{}{path}", self.registry)).send().await?;
         Ok(answer.error_for_status()?.text().await?)
     }
 }

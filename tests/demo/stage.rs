@@ -3,14 +3,19 @@
 use std::path::Path;
 use std::time::Instant;
 
-use super::bed::{ApiServer, Operator, Registry, Release, Storage, chart};
+use super::bed::{ApiServer, Auth, Operator, Pki, Registry, Role, Security, User, chart};
 use super::screen::Screen;
 use super::shell::Failure;
+
+/// The registry account of the operator.
+pub const ACCOUNT: User = User { name: "registrar", password: "demo-password", role: Role::Admin };
 
 /// The servers, the last started first: that is the order in which they are stopped.
 #[derive(Debug)]
 pub struct Stage {
     operator: Operator,
+    /// The CA of the registry's certificate, as PEM.
+    pub ca: String,
     /// The registry; its registry-wide level is BACKWARD.
     pub registry: Registry,
     /// The control plane.
@@ -27,17 +32,18 @@ impl Stage {
         let server = ApiServer::start("demo").await;
         started("etcd, kube-apiserver, kube-controller-manager", begun);
         let begun = Instant::now();
-        let release = Release::V3_3_3;
-        let registry = Registry::start("demo-registry", release, Storage::Memory).await;
+        let pki = Pki::new();
+        let security = Security { tls: Some(&pki), auth: Auth::Basic(&[ACCOUNT]), ..Security::default() };
+        let registry = Registry::start_secured("demo-registry", security).await;
         registry.set_global_level("BACKWARD").await;
-        started(&format!("Apicurio Registry {release}, registry-wide level BACKWARD"), begun);
+        started("Apicurio Registry 3.3.3 with TLS and basic auth, level BACKWARD", begun);
         let begun = Instant::now();
         chart::install(&server).await;
         started("the chart, with Helm: definitions, ServiceAccount, RBAC", begun);
         let begun = Instant::now();
         let operator = chart::start_operator(&server).await;
         started("the operator, as that ServiceAccount", begun);
-        Self { operator, registry, server }
+        Self { operator, ca: pki.ca().to_owned(), registry, server }
     }
 
     /// Where the operator is asked how it is.

@@ -2,19 +2,21 @@
 
 use serde_json::{Value, json};
 
-use super::bed::{Request, chart};
+use super::bed::{Request, User, chart};
 use super::readme;
 use super::shell::{Failure, Shell};
-use super::stage::Stage;
+use super::stage::{ACCOUNT, Stage};
 
 const ORDERS: &str = "examples/orders-value.yaml";
 
 /// Tells it all.
 pub async fn tell(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
+    credentials(shell, stage).await?;
     first_version(shell).await?;
     compatible_change(shell).await?;
     incompatible_change(shell).await?;
     the_fix(shell).await?;
+    imports(shell).await?;
     formatting(shell, stage).await?;
     tightened(shell).await?;
     one_commit(shell).await?;
@@ -23,6 +25,56 @@ pub async fn tell(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
     taken_over(shell, stage).await?;
     advised(shell).await?;
     all_along(shell, stage)
+}
+
+async fn credentials(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
+    let file = "examples/registry.yaml";
+    shell.screen.step(
+        "Credentials",
+        "The registry has a private CA and needs a password. The password goes into a labelled Secret.",
+    );
+    let User { name, password, .. } = ACCOUNT;
+    shell.checkout.write("ca.crt", &stage.ca)?;
+    shell.checkout.write("login.env", &format!("username={name}\npassword={password}\n"))?;
+    shell.checkout.write("curlrc", &format!("cacert = ca.crt\nuser = {name}:{password}\n"))?;
+    shell.run("kubectl create configmap registry-ca --from-file=ca.crt").await?;
+    shell.run("kubectl create secret generic registry --from-env-file=login.env").await?;
+    shell.run("kubectl label secret registry schemaregistrar.dev/credentials=true").await?;
+    let secured =
+        "spec:\n  auth: {basic: {secretRef: {name: registry}}}\n  tls: {caRef: {kind: ConfigMap, name: registry-ca}}";
+    shell.edit(file, "spec:", secured)?;
+    shell.checkout.edit("examples/registry-observe.yaml", "spec:", secured)?;
+    apply(shell, file).await?;
+    shell.run(&ready("rregistry/default")).await?;
+    shell.screen.gap();
+    shell.check("the operator is connected", reason(&shell.object("rregistry", "default").await?), "Connected")
+}
+
+async fn imports(shell: &Shell) -> Result<(), Failure> {
+    let (refunds, money) = ("examples/references/refunds-value.yaml", "examples/references/money.yaml");
+    shell.screen.step("Protobuf imports, in the wrong order", "A schema is applied before the file that it imports.");
+    apply(shell, refunds).await?;
+    shell.quietly("kubectl wait --for=condition=Reconciling --timeout=2m rschema/refunds-value").await?;
+    shell.run("kubectl get rschema refunds-value --output=jsonpath={.status.conditions[0].message}").await?;
+    apply(shell, money).await?;
+    shell.run(&ready("rschema/refunds-value")).await?;
+    shell.run("kubectl get rschema money refunds-value").await?;
+    let stored = shell.curl("/subjects/refunds-value/versions/1").await?;
+    shell.screen.gap();
+    let expected = json!([{"name": "shop/money.proto", "subject": "money", "version": 1}]);
+    shell.check("refunds-value references version 1 of money", &stored["references"], &expected)?;
+
+    shell
+        .screen
+        .step("A breaking change in the import", "It is rejected, and status lists the dependents it would break.");
+    shell.edit(money, "int64 cents", "string cents")?;
+    apply(shell, money).await?;
+    shell.run(&stalled("rschema/money")).await?;
+    shell.run("kubectl get rschema money refunds-value").await?;
+    let broken = shell.run("kubectl get rschema money --output=jsonpath={.status.brokenDependents}").await?;
+    shell.screen.gap();
+    shell.check("money still has one version", shell.versions("money").await?, json!([1]))?;
+    shell.check("refunds-value is listed", broken.contains("refunds-value"), true)
 }
 
 async fn first_version(shell: &Shell) -> Result<(), Failure> {

@@ -29,15 +29,18 @@ fn root() -> &'static Path {
 fn examples() -> Vec<(String, String)> {
     let entries = fs::read_dir(root().join("examples")).expect("there is a folder examples");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("the folder is readable").path()).collect();
+    files.retain(|file| file.is_file());
     files.sort();
     let read = |file: PathBuf| (file.display().to_string(), fs::read_to_string(&file).expect("examples are text"));
     files.into_iter().map(read).collect()
 }
 
-/// The blocks of YAML in README.md.
+/// The manifests in README.md and docs/.
 fn blocks() -> Vec<String> {
-    let readme = fs::read_to_string(root().join("README.md")).expect("README.md is readable");
-    let blocks = readme.split("```yaml\n").skip(1);
+    let docs = fs::read_dir(root().join("docs")).expect("docs/ is readable").flatten().map(|entry| entry.path());
+    let pages = docs.filter(|path| path.is_file()).chain([root().join("README.md")]);
+    let text: String = pages.map(|page| fs::read_to_string(page).expect("pages are text")).collect();
+    let blocks = text.split("```yaml\n").skip(1).filter(|block| block.starts_with("apiVersion:"));
     blocks.map(|rest| rest.split_once("```").expect("a block ends").0.to_owned()).collect()
 }
 
@@ -64,7 +67,7 @@ async fn each_example_fits_the_definitions() {
 }
 
 #[tokio::test]
-async fn each_block_of_yaml_in_the_readme_fits_the_definitions() {
+async fn each_block_of_yaml_in_the_docs_fits_the_definitions() {
     let all = blocks();
     assert!(all.iter().any(|block| block.contains("kind: Schema\n")), "a first Schema is shown");
     for block in all {
@@ -85,5 +88,13 @@ async fn all_examples_become_ready_together() {
         let wait = ["wait", "--namespace=examples", "--for=condition=Ready", "--timeout=60s", "--all", short];
         let ready = server.kubectl(&wait, "").await.ok().lines().count();
         assert_eq!(ready, all.matches(&format!("kind: {kind}\n")).count(), "each {kind} of the examples is ready");
+    }
+    for (flag, folder, names) in
+        [("-f", "references", ["money", "refunds-value"]), ("-k", "kustomize", ["reviews-value", "stock-value"])]
+    {
+        let folder = root().join("examples").join(folder).display().to_string();
+        server.kubectl(&["apply", "--namespace=examples", flag, &folder], "").await.ok();
+        let wait = ["wait", "--namespace=examples", "--for=condition=Ready", "--timeout=60s", "rschema"];
+        server.kubectl(&[&wait[..], &names].concat(), "").await.ok();
     }
 }

@@ -5,29 +5,57 @@ mod bed;
 
 use std::time::Duration;
 
-use bed::{Auth, Keycloak, OAuthClient, Registry, Role, Security, until};
+use bed::{ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, chart, until};
 use reqwest::StatusCode;
+use serde_json::{Value, json};
 
 #[tokio::test]
-async fn the_registry_accepts_a_keycloak_token_until_it_expires() {
-    let client =
-        OAuthClient { id: "operator", secret: "secret", role: Role::Developer, token_lifetime: Duration::from_secs(5) };
+async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
+    let client = OAuthClient {
+        id: "operator",
+        secret: "canary+/:=secret",
+        role: Role::Developer,
+        token_lifetime: Duration::from_secs(5),
+    };
     let keycloak = Keycloak::start("oauth-keycloak", &[client]).await;
     let security = Security { auth: Auth::Oidc(&keycloak), ..Security::default() };
     let registry = Registry::start_secured("oauth-registry", security).await;
-    registry.set_global_level("BACKWARD").await;
-    let http = bed::http();
-    let list =
-        async |token: &str| http.get(registry.url() + "/subjects").bearer_auth(token).send().await.unwrap().status();
+    let server = ApiServer::start("oauth").await;
+    chart::install(&server).await;
+    let _operator = chart::start_operator(&server).await;
+    let apply = async |object: Value| server.kubectl(&["apply", "-f", "-"], &object.to_string()).await.ok();
+    let wait =
+        async |condition, object| server.kubectl(&["wait", "--timeout=90s", "--for", condition, object], "").await.ok();
+    let secret = |value| {
+        let metadata = json!({"name": "sr", "labels": {"schemaregistrar.dev/credentials": "true"}});
+        let data = json!({"id": client.id, "secret": value});
+        json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data})
+    };
+    let resource = |kind, name, spec: Value| {
+        let version = "schemaregistrar.dev/v1alpha1";
+        json!({"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec})
+    };
+    let key = |key| json!({"name": "sr", "key": key});
+    let oauth2 = json!({"tokenUrl": keycloak.token_url(), "clientIdRef": key("id"), "clientSecretRef": key("secret")});
 
-    assert_eq!(keycloak.token(client.id, "wrong").await, Err(StatusCode::UNAUTHORIZED));
+    apply(secret("canary-wrong")).await;
+    apply(resource("SchemaRegistry", "default", json!({"urls": [registry.url()], "auth": {"oauth2": oauth2}}))).await;
+    wait("jsonpath={.status.conditions[0].reason}=RegistryUnauthorized", "rregistry/default").await;
+    apply(secret(client.secret)).await;
+    apply(resource("Schema", "before", json!({"schema": r#""int""#}))).await;
+    wait("condition=Ready", "rschema/before").await;
+    assert_eq!(keycloak.logins_rejected(client.id), 1);
+
+    // This token is newer than the operator's, so that one has expired when this one has.
     let token = keycloak.token(client.id, client.secret).await.unwrap();
-    assert_eq!(list(&token).await, StatusCode::OK);
-    until("the token to expire", Duration::from_secs(20), async || match list(&token).await {
-        StatusCode::UNAUTHORIZED => Ok(()),
-        status => Err(status),
+    let issued = keycloak.tokens_issued(client.id);
+    until("the token to expire", Duration::from_secs(30), async || {
+        let status = bed::http().get(registry.url() + "/subjects").bearer_auth(&token).send().await.unwrap().status();
+        (status == StatusCode::UNAUTHORIZED).then_some(()).ok_or(status)
     })
     .await;
-    assert_eq!((keycloak.tokens_issued(client.id), keycloak.logins_rejected(client.id)), (1, 1));
-    assert_eq!(list(&keycloak.token(client.id, client.secret).await.unwrap()).await, StatusCode::OK);
+    apply(resource("Schema", "after", json!({"schema": r#""long""#}))).await;
+    wait("condition=Ready", "rschema/after").await;
+    assert!(keycloak.tokens_issued(client.id) > issued);
+    assert!(!std::fs::read_to_string(server.folder().join("operator.log")).unwrap().contains("canary"));
 }

@@ -60,7 +60,8 @@ fn everything_has_a_type_that_the_walk_understands() {
     let types = ["object", "array", "string", "integer", "boolean"];
     let strange = breaking(|schema| {
         let schema_type = schema["type"].as_str().unwrap_or_default();
-        types.contains(&schema_type) && schema.as_object().unwrap().keys().all(understood)
+        schema["x-kubernetes-int-or-string"] == true
+            || types.contains(&schema_type) && schema.as_object().unwrap().keys().all(understood)
     });
     assert_eq!(strange, [""; 0]);
 }

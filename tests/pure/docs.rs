@@ -1,4 +1,4 @@
-//! README.md says what is so: fields, reasons, annotations, flags and metrics.
+//! docs/reference.md matches the code: fields, reasons, annotations, flags and metrics.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,17 +13,17 @@ use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
 use serde_json::Value;
 
 fn path() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("README.md")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference.md")
 }
 
-fn readme() -> String {
-    fs::read_to_string(path()).expect("README.md is readable")
+fn page() -> String {
+    fs::read_to_string(path()).expect("docs/reference.md is readable")
 }
 
 /// The first cell of each row of the table whose head begins with `head`, without its backquotes; none where there is no such table.
 fn first_cells(head: &str) -> BTreeSet<String> {
-    let readme = readme();
-    let table = readme.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();
+    let page = page();
+    let table = page.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();
     let rows = table.lines().skip(2).take_while(|line| line.starts_with('|'));
     let cells = rows.map(|row| row.split('|').nth(1).expect("a row has cells").trim().trim_matches('`').to_owned());
     cells.collect()
@@ -35,7 +35,7 @@ fn set<'a>(words: impl IntoIterator<Item = &'a str>) -> BTreeSet<String> {
 
 #[test]
 fn the_fields_are_those_of_the_definitions() {
-    let mut wanted = readme();
+    let mut wanted = page();
     for crd in crds() {
         let kind = crd.spec.names.kind.clone();
         let mark = format!("<!-- fields of {kind}: written by UPDATE_README=1 cargo test --test pure -->\n");
@@ -48,11 +48,11 @@ fn the_fields_are_those_of_the_definitions() {
         wanted = format!("{head}{mark}{table}\n#{tail}");
     }
     if std::env::var_os("UPDATE_README").is_some() {
-        fs::write(path(), &wanted).expect("README.md is writable");
+        fs::write(path(), &wanted).expect("docs/reference.md is writable");
     }
-    let readme = readme();
-    let other = readme.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
-    assert!(readme == wanted, "{other:?}; write the fields anew: UPDATE_README=1 cargo test --test pure");
+    let page = page();
+    let other = page.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
+    assert!(page == wanted, "{other:?}; write the fields anew: UPDATE_README=1 cargo test --test pure");
 }
 
 fn add_rows(table: &mut String, prefix: &str, object: &Value) {
@@ -71,13 +71,13 @@ fn every_reason_is_explained_and_no_other_word() {
     let source = include_str!("../../src/api/reason.rs");
     let words =
         source.lines().filter_map(|line| line.trim().strip_suffix("\",")?.split_once("=> \"")).map(|(_, word)| word);
-    assert_eq!(first_cells("reason | what is the case | what to do"), set(words));
+    assert_eq!(first_cells("reason | meaning | what to do"), set(words));
 }
 
 #[test]
 fn every_profile_is_named() {
-    let readme = readme();
-    let missing: Vec<_> = PROFILES.iter().filter(|it| !readme.contains(&format!("`{}`", it.name))).collect();
+    let page = include_str!("../../docs/compare.md");
+    let missing: Vec<_> = PROFILES.iter().filter(|it| !page.contains(&format!("`{}`", it.name))).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
@@ -95,12 +95,12 @@ fn the_flags_are_those_of_the_command() {
     let names: Vec<String> = flags.iter().map(|it| format!("--{}", it.get_long().expect("flags are long"))).collect();
     let named = first_cells("flag of `schema-registrar run` | environment | default");
     assert_eq!(named, set(names.iter().map(String::as_str)));
-    let readme = readme();
+    let page = page();
     for flag in flags {
         let variable = flag.get_env().expect("flags can be set by the environment").to_string_lossy();
-        let default = flag.get_default_values()[0].to_string_lossy();
+        let default = flag.get_default_values().first().map_or("false".into(), |value| value.to_string_lossy());
         let row = format!("| `--{}` | `{variable}` | `{default}`", flag.get_long().unwrap_or_default());
-        assert!(readme.contains(&row), "README.md has no row that begins with {row}");
+        assert!(page.contains(&row), "docs/reference.md has no row that begins with {row}");
     }
 }
 
@@ -117,4 +117,10 @@ fn the_metrics_are_those_that_are_served() {
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let names = types.map(|(name, of)| if of == "counter" { format!("{name}_total") } else { name.to_owned() });
     assert_eq!(first_cells("metric | labels |"), names.collect::<BTreeSet<_>>());
+}
+
+#[test]
+fn the_readme_is_short() {
+    let bytes = include_str!("../../README.md").len();
+    assert!(bytes <= 9000, "README.md has {bytes} bytes; move details to docs/");
 }

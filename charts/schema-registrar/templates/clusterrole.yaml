@@ -1,4 +1,4 @@
-# Exactly what the operator does. It never writes to a spec, and reads no Secrets.
+# Exactly what the operator does. It never writes to a spec.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -12,6 +12,14 @@ rules:
 - apiGroups: [schemaregistrar.dev]
   resources: [schemaregistries/status, schemas/status, subjectconfigs/status]
   verbs: [patch]
+# Only the Secrets that a SchemaRegistry names. They cannot be listed or watched.
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [get]
+# For schemaFrom and caRef. List and watch request metadata only.
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [get, list, watch]
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]

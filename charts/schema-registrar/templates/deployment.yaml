@@ -50,12 +50,18 @@ spec:
         - --listen=0.0.0.0:8080
         - {{ printf "--log-format=%s" .Values.log.format | quote }}
         - {{ printf "--log=%s" .Values.log.filter | quote }}
+        {{- if .Values.allowLinkLocal }}
+        - --allow-link-local
+        {{- end }}
         env:
         # Events say which pod told them.
         - name: POD_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        {{- with .Values.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         ports:
         - name: metrics
           containerPort: 8080

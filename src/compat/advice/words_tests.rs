@@ -191,6 +191,7 @@ On resources there is also what the registry makes of a change:
 |---|---|---|
 | `RegistryIgnoredChange` | the registry takes its latest version for this schema, though the text differs: in doc, aliases or the default of an enum, for example | what has to be stored goes with another change, such as a new field |
 | `VerdictsDiffer` | registry and operator disagree on the change, and the registry decided | read what the operator's own check says; `verdict` on the SchemaRegistry says who has to accept a change |
+| `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
 | `UnknownCode` | `spec.acknowledge` names a code that there is none of | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
 ";

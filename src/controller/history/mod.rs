@@ -1,7 +1,7 @@
 //! The live versions of a subject as our own check compares them: their texts, what they refer to, under which policy,
 //! and which of them count. Reads the registry; decides nothing.
 
-mod references;
+pub mod references;
 
 use std::collections::BTreeMap;
 
@@ -12,8 +12,8 @@ use crate::compat::engine::{self, Parsed, Unreadable};
 use crate::compat::history::Past;
 use crate::compat::{Policy, Profile};
 use crate::registry::{Comparison, Implementation, Stored};
-use crate::schema::{Reference, SchemaId, Subject, Version};
-use references::{Named, Referents};
+use crate::schema::{Reading, SchemaId, Subject, Version};
+use references::{Named, borrowed};
 
 /// So many of the newest versions are read; what a transitive level says of older ones is the registry's word alone.
 const MAX_VERSIONS: usize = 50;
@@ -30,7 +30,6 @@ const MAX_PARSED_BYTES: usize = 4 << 20;
 #[derive(Debug, Default)]
 pub struct Texts {
     versions: BTreeMap<Version, Stored>,
-    referents: Referents,
 }
 
 /// The live versions that a schema is compared with, oldest first.
@@ -128,7 +127,7 @@ async fn whole(
     let Some(stored) = texts.versions.get(&version).cloned() else {
         return Ok(Err("the version went while it was being read".to_owned()));
     };
-    let references = references::resolve(&stored, connection, &mut texts.referents).await?;
+    let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
     Ok(references.map(|references| Whole { stored, references }).map_err(|error| error.to_string()))
 }
 
@@ -161,16 +160,16 @@ fn keep_group(versions: &mut Vec<(Version, Result<Whole, String>)>, group: &str)
 
 impl Whole {
     fn bytes(&self) -> usize {
-        self.stored.text.len() + self.references.iter().map(|(_, text)| text.len()).sum::<usize>()
+        self.stored.text.len() + self.references.iter().map(|named| named.stored.text.len()).sum::<usize>()
     }
 
     fn group(&self, property: &str) -> Option<String> {
         self.stored.properties.get(property).cloned()
     }
 
-    fn read(&self, candidates: &[Reference<'_>], profile: &Profile) -> Result<Parsed, Unreadable> {
-        let own: Vec<Reference> = self.references.iter().map(|(name, text)| Reference { name, text }).collect();
-        engine::read_stored(self.stored.schema_type, &self.stored.text, &own, candidates, profile)
+    /// Always with its own references. Apicurio uses the candidate's instead, and so misses breaking changes in them.
+    fn read(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
+        engine::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), Reading::Stored, profile)
     }
 }
 
@@ -204,17 +203,27 @@ impl History {
         self.stored(version).map(|stored| &*stored.text)
     }
 
-    fn stored(&self, version: Version) -> Option<&Stored> {
+    /// The names among `references` that have another text in the newest version.
+    pub fn changed_references<'a>(&self, references: &'a [Named]) -> Vec<&'a str> {
+        let Some((_, Ok(newest))) = self.versions.last() else { return Vec::new() };
+        let differs = |new: &&Named| {
+            newest.references.iter().any(|old| old.name == new.name && old.stored.text != new.stored.text)
+        };
+        references.iter().filter(differs).map(|named| named.name.as_str()).collect()
+    }
+
+    /// A version, if it was read.
+    pub fn stored(&self, version: Version) -> Option<&Stored> {
         let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
         whole.as_ref().ok().map(|whole| &whole.stored)
     }
 
-    /// A version, parsed by a registry's rules, for a candidate that refers to these. Parsed, they take many times the
+    /// A version, parsed by a registry's rules. Parsed, they take many times the
     /// memory of their texts: no more of them are held than are needed at once.
-    pub fn parse(&self, version: Version, candidates: &[Reference<'_>], profile: &Profile) -> Option<Past> {
+    pub fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
         let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
         let whole = whole.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
-        Some(Past { version, schema: whole.and_then(|whole| whole.read(candidates, profile)) })
+        Some(Past { version, schema: whole.and_then(|whole| whole.read(profile)) })
     }
 
     /// The versions, oldest first, parsed to be compared with each other: the newest ones that there is memory for.
@@ -226,7 +235,7 @@ impl History {
             let too_large = "the versions are too large to be compared with each other";
             newest_first.push(match room {
                 0 => Some(Past { version: *version, schema: Err(Unreadable::Unsupported(too_large.to_owned())) }),
-                _ => self.parse(*version, &[], profile),
+                _ => self.parse(*version, profile),
             });
         }
         newest_first.into_iter().rev().flatten().collect()

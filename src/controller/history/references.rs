@@ -1,22 +1,28 @@
 //! Reads what a version refers to, and what that refers to, so that it can be compared as a whole. Reads only.
 
-use std::collections::{BTreeMap, HashSet};
-use std::sync::Arc;
+use std::collections::HashSet;
 
 use super::{readable, version_of};
 use crate::controller::connection::Connection;
 use crate::controller::trouble::Trouble;
 use crate::registry::{Stored, StoredReference};
-use crate::schema::{Subject, Version};
+use crate::schema::{Reference, Subject};
 
 /// So many versions at most are read for one; the largest known schema refers to 54.
 const MAX_REFERENCES: usize = 256;
 
-/// Versions of other subjects as read: they never change.
-pub type Referents = BTreeMap<(Subject, Version), Stored>;
+/// A directly or indirectly referenced version.
+#[derive(Clone, Debug)]
+pub struct Named {
+    /// The name that the referring text uses.
+    pub name: String,
+    pub stored: Stored,
+}
 
-/// A referred text under the name that it is referred to by.
-pub type Named = (String, Arc<str>);
+/// References in the form that the engine reads.
+pub fn borrowed(all: &[Named]) -> Vec<Reference<'_>> {
+    all.iter().map(|named| Reference { name: &named.name, text: &named.stored.text }).collect()
+}
 
 /// Why a version cannot be compared as a whole.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,13 +47,15 @@ pub enum Unresolved {
 }
 
 /// Everything that a version refers to, what others need first. A name counts once, as registries take it.
+/// `replacement` stands in for every version of its subject, to evaluate a version before anything references it.
 pub async fn resolve(
-    version: &Stored,
+    subject: &str,
+    references: &[StoredReference],
     connection: &Connection,
-    known: &mut Referents,
+    replacement: Option<&Stored>,
 ) -> Result<Result<Vec<Named>, Unresolved>, Trouble> {
     let (mut found, mut names) = (Vec::new(), HashSet::new());
-    let mut next: Vec<Step> = steps(version);
+    let mut next: Vec<Step> = steps(subject, references);
     while let Some(step) = next.pop() {
         match step {
             Step::Give(named) => found.push(named),
@@ -58,13 +66,14 @@ pub async fn resolve(
                 if names.len() > MAX_REFERENCES {
                     return Ok(Err(Unresolved::TooMany));
                 }
-                let referent = match referent(&parent, &reference, connection, known).await? {
+                let referent = match referent(&parent, &reference, connection, replacement).await? {
                     Ok(Some(referent)) => referent,
                     Ok(None) => return Ok(Err(missing(&reference))),
                     Err(why) => return Ok(Err(Unresolved::Unreadable { why })),
                 };
-                next.push(Step::Give((reference.name, referent.text.clone())));
-                next.extend(steps(&referent));
+                let nested = steps(&referent.subject, &referent.references);
+                next.push(Step::Give(Named { name: reference.name, stored: referent }));
+                next.extend(nested);
             }
         }
     }
@@ -77,64 +86,37 @@ enum Step {
 }
 
 /// The last one is taken first.
-fn steps(version: &Stored) -> Vec<Step> {
-    let read =
-        |reference: &StoredReference| Step::Read { parent: version.subject.clone(), reference: reference.clone() };
-    version.references.iter().rev().map(read).collect()
+fn steps(subject: &str, references: &[StoredReference]) -> Vec<Step> {
+    let read = |reference: &StoredReference| Step::Read { parent: subject.to_owned(), reference: reference.clone() };
+    references.iter().rev().map(read).collect()
 }
 
 async fn referent(
     parent: &str,
     reference: &StoredReference,
     connection: &Connection,
-    known: &mut Referents,
+    replacement: Option<&Stored>,
 ) -> Result<Result<Option<Stored>, String>, Trouble> {
-    let Ok(subject) = Subject::parse(&in_context_of(parent, &reference.subject)) else { return Ok(Ok(None)) };
+    let subject = Subject::parse(parent).and_then(|parent| Subject::parse(&parent.qualify(&reference.subject)));
+    let Ok(subject) = subject else { return Ok(Ok(None)) };
+    if let Some(replacement) = replacement.filter(|it| it.subject == subject.as_str()) {
+        return Ok(Ok(Some(replacement.clone())));
+    }
     let Some(version) = reference.version else {
         let latest = connection.client.latest(&subject).await;
         return readable(connection.track(latest), || format!("the latest version of subject {}", subject.shown()));
     };
-    let key = (subject, version);
-    if let Some(stored) = known.get(&key) {
-        return Ok(Ok(Some(stored.clone())));
+    if let Some(stored) = connection.versions.get(&subject, version) {
+        return Ok(Ok(Some(stored)));
     }
-    let stored = version_of(connection, &key.0, version).await?;
+    let stored = version_of(connection, &subject, version).await?;
     if let Ok(Some(stored)) = &stored {
-        known.insert(key, stored.clone());
+        connection.versions.insert(&subject, stored);
     }
     Ok(stored)
-}
-
-/// A subject without a context is in the one of the version that refers to it.
-fn in_context_of(parent: &str, subject: &str) -> String {
-    let context = parent.strip_prefix(":.").and_then(|rest| rest.split_once(':')).map(|(context, _)| context);
-    match context {
-        Some(context) if !context.is_empty() && !subject.starts_with(":.") => format!(":.{context}:{subject}"),
-        _ => subject.to_owned(),
-    }
 }
 
 fn missing(reference: &StoredReference) -> Unresolved {
     let version = reference.version.map_or_else(|| "latest".to_owned(), |version| version.to_string());
     Unresolved::Missing { subject: reference.subject.clone(), version }
-}
-
-#[cfg(test)]
-mod tests {
-    use rstest::rstest;
-
-    use super::*;
-
-    #[rstest]
-    #[case::no_context("orders", "money", "money")]
-    #[case::default_context(":.:orders", "money", "money")]
-    #[case::the_same_context(":.eu:orders", "money", ":.eu:money")]
-    #[case::a_context_of_its_own(":.eu:orders", ":.us:money", ":.us:money")]
-    fn a_reference_stays_in_the_context_of_who_refers(
-        #[case] parent: &str,
-        #[case] subject: &str,
-        #[case] found: &str,
-    ) {
-        assert_eq!(in_context_of(parent, subject), found);
-    }
 }

@@ -5,9 +5,11 @@ use std::collections::HashSet;
 use super::decision::{InSync, Plan, Refused};
 use super::observed::{EngineAnswer, Observed};
 use super::words;
-use crate::api::{Acknowledgement, AdviceStatus, SchemaStatus};
-use crate::compat::advice::Code;
+use crate::api::{Acknowledgement, AdviceStatus, Follow, ReferenceStatus, SchemaStatus};
+use crate::compat::advice::{Code, pinned_reference};
+use crate::controller::conditions::one_line;
 use crate::controller::words::advice_status;
+use crate::schema::Version;
 
 /// The registry takes the latest version for the spec, though it holds another text.
 pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
@@ -15,11 +17,15 @@ pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
 const VERDICTS_DIFFER: &str = "VerdictsDiffer";
 /// An acknowledgement names advice that there is none of.
 const UNKNOWN_CODE: &str = "UnknownCode";
+/// A newer version of a referenced schema exists.
+const REFERENCE_BEHIND: &str = "ReferenceBehind";
 /// Stands for what was cut.
 const MORE: &str = "MoreAdvice";
 
 /// How much advice is listed.
 const MAX_ADVICE: usize = 12;
+/// How much advice about references is listed.
+const MAX_REFERENCE_ADVICE: usize = 4;
 /// How many acknowledgements of no advice are listed.
 const MAX_UNKNOWN: usize = 8;
 
@@ -35,12 +41,14 @@ pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<
         (None, Some(told)) => all.extend(told.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
         (None, None) => {}
     }
-    all.retain(|advice| !seen.acknowledged.iter().any(|known| acknowledges(known, advice)));
+    let is_new = |advice: &AdviceStatus| !seen.acknowledged.iter().any(|known| acknowledges(known, advice));
+    all.retain(is_new);
     let more = all.len().saturating_sub(MAX_ADVICE);
     if more > 0 {
         all.truncate(MAX_ADVICE);
         all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
     }
+    all.extend(reference_advice(seen).filter(is_new).take(MAX_REFERENCE_ADVICE));
     let mut told = HashSet::new();
     all.extend(seen.acknowledged.iter().filter(|known| told.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
     all
@@ -48,7 +56,24 @@ pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<
 
 /// Whether the advice came with a change, and stays until the next one.
 fn is_of_change(code: &str) -> bool {
-    code == VERDICTS_DIFFER || code == MORE || code.parse::<Code>().is_ok()
+    code == VERDICTS_DIFFER
+        || code == MORE
+        || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
+}
+
+/// References that are behind, then references that are pinned to a number.
+fn reference_advice(seen: &Observed) -> impl Iterator<Item = AdviceStatus> {
+    let pairs = seen.inputs.declared.iter().zip(seen.inputs.resolved.iter().flatten());
+    let behind = pairs.clone().filter(|(declared, _)| declared.follow == Follow::OnOwnChange).filter_map(|(declared, used)| {
+let ReferenceStatus { name, subject, version, .. } = used;
+let newer = declared.current().ok().filter(|current| current > version)?;
+let message = format!("reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the next change of this schema, or now with follow: Always");
+Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
+});
+    let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
+        Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
+    });
+    behind.chain(pinned)
 }
 
 fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
@@ -57,7 +82,9 @@ fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
 
 /// A code that is misspelt silences nothing, which nobody would notice.
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = known.code == REGISTRY_IGNORED_CHANGE || is_of_change(&known.code);
+    let is_known = [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, Code::PinnedReferenceNotPortable.as_str()]
+        .contains(&&*known.code)
+        || is_of_change(&known.code);
     let message =
         || format!("spec.acknowledge names {}, which is the code of no advice; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))

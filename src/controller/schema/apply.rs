@@ -4,8 +4,9 @@
 use super::decision::{Change, Step};
 use super::judge;
 use super::memory::{SchemaMemory, UnreadWrite};
-use super::observe::{self, Target};
+use super::observe;
 use super::observed::{Answer, Applied, EngineAnswer, Observed, Sameness};
+use super::target::Target;
 use tokio::time::Instant;
 
 use crate::api::SchemaType;
@@ -74,7 +75,7 @@ async fn register(change: Change, seen: &mut Observed, target: &Target, memory: 
         return Effect::None;
     }
     let connection = &target.session.connection;
-    let result = connection.client.register(&target.subject, &target.candidate, change.placement()).await;
+    let result = connection.client.register_submission(&target.subject, target.submission(), change.placement()).await;
     connection.note(&result);
     let answer = match result {
         Ok(Register::Accepted { id }) => {
@@ -176,7 +177,14 @@ async fn read_text(target: &Target) -> Answer {
 async fn check(seen: &Observed, target: &Target) -> Result<Answer, Failure> {
     let connection = &target.session.connection;
     let Some(level) = seen.reading().map(|reading| reading.level.level) else { return Ok(Answer::WouldTake) };
-    Ok(match connection.track(connection.client.check(&target.subject, &target.candidate, level).await) {
+    if seen.reading().is_some_and(|reading| !reading.can_check) {
+        if !seen.engine_refuses() {
+            return Ok(Answer::WouldTake);
+        }
+        let refusal = Refusal { message: String::new(), violations: Vec::new() };
+        return Ok(Answer::Incompatible { refusal, compared: compared(seen, target).await });
+    }
+    Ok(match connection.track(connection.client.check_submission(&target.subject, target.submission(), level).await) {
         // A registry without the call says what it thinks when it is written to.
         Ok(Check::Compatible | Check::Unavailable) => Answer::WouldTake,
         Ok(Check::Incompatible(refusal)) => Answer::Incompatible { refusal, compared: compared(seen, target).await },
@@ -222,7 +230,8 @@ async fn incompatible(mut refusal: Refusal, seen: &Observed, target: &Target) ->
     let client = &target.session.connection.client;
     let level = seen.reading().map(|reading| reading.level.level);
     if let (true, true, Some(level)) = (refusal.violations.is_empty(), client.capabilities().check_gives_reasons, level)
-        && let Ok(Check::Incompatible(explained)) = client.check(&target.subject, &target.candidate, level).await
+        && let Ok(Check::Incompatible(explained)) =
+            client.check_submission(&target.subject, target.submission(), level).await
         && !explained.violations.is_empty()
     {
         refusal.violations = explained.violations;

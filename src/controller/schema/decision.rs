@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::api::{Level, Reason};
 use crate::controller::trouble::Trouble;
+use crate::reconcile::input_error::InputError;
 use crate::registry::{Placement, Refusal};
 use crate::schema::Version;
 
@@ -70,6 +71,8 @@ pub enum Wait {
     RegistryNotFound,
     /// The registry.
     RegistryAway(Trouble),
+    /// A ConfigMap or a reference.
+    Input(InputError),
     /// A write to show up.
     Readback,
     /// The subject's SubjectConfig.
@@ -122,6 +125,8 @@ pub enum Blocked {
     RegistryNotFound,
     /// The registry's trouble does not pass by itself.
     RegistryTrouble(Trouble),
+    /// A ConfigMap or a reference cannot be used.
+    Input(InputError),
     /// The version last applied is gone.
     VersionMissing {
         /// That version.
@@ -195,6 +200,7 @@ impl Blocked {
             Blocked::Conflict { .. } => Reason::SubjectConflict,
             Blocked::RegistryNotFound => Reason::RegistryNotFound,
             Blocked::RegistryTrouble(trouble) => trouble.reason,
+            Blocked::Input(error) => error.reason(),
             Blocked::VersionMissing { .. } => Reason::VersionMissing,
             Blocked::Drifted { .. } => Reason::Drifted,
             Blocked::NotLatest { .. } => Reason::NotLatest,

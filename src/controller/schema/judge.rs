@@ -1,8 +1,8 @@
 //! Has our own check compare a schema with the live versions, and puts what it says into words. Reads only.
 
 use super::memory::SchemaMemory;
-use super::observe::Target;
 use super::observed::{EngineAnswer, Explained, Judged, Observed};
+use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Advice, Advised, Change, Code};
 use crate::compat::effort::Effort;
@@ -11,11 +11,12 @@ use crate::compat::hint::{self, Candidate, Older, Terms};
 use crate::compat::history::{Past, judge_one_by_one};
 use crate::compat::levels::{Direction, UpgradeOrder, Verdict, Violation, compared};
 use crate::compat::{CONFLUENT_8_3, Harm, Policy, Profile, Taken};
+use crate::controller::history::references::{Named, borrowed};
 use crate::controller::history::{self, History};
 use crate::controller::memory::Memory;
 use crate::controller::profile::choose;
 use crate::controller::trouble::Trouble;
-use crate::registry::Implementation;
+use crate::registry::{Implementation, Stored};
 use crate::schema::{Fingerprint, Reading, SchemaId, Version, is_plainly_another_type, json};
 
 /// For so many violations a hint is tried out; status lists fewer.
@@ -37,7 +38,7 @@ pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaM
     {
         return Ok(judged.clone());
     }
-    let judged = compare(seen, target, history, Reading::New).await;
+    let judged = compare(seen, target, history, Reading::New).await?;
     memory.own.judged = Some((question, judged.clone()));
     Ok(judged)
 }
@@ -75,29 +76,61 @@ pub async fn judge_latest(
         history::read(&target.session, &target.subject, &mut memory.own.texts).await?.before(latest)
     };
     memory.own.texts.forget();
-    Ok(compare(seen, target, history, Reading::Stored).await)
+    compare(seen, target, history, Reading::Stored).await
 }
 
-async fn compare(seen: &Observed, target: &Target, history: History, reading: Reading) -> Judged {
+async fn compare(seen: &Observed, target: &Target, history: History, reading: Reading) -> Result<Judged, Trouble> {
+    let Ok(references) = target.referenced().await? else { return Ok(cannot_tell()) };
+    let changed = history.changed_references(&references);
+    let has_same_text = seen.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
+    let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
+    // Apicurio accepts any change inside a referenced schema, so its verdict cannot be relied on for one.
+    let is_unchecked = !changed.is_empty() && target.session.facts.implementation == Implementation::Apicurio;
     let work = Work {
+        references,
         schema_type: target.candidate.schema_type,
         text: target.candidate.text.clone(),
         reading,
         history,
         level: level(seen),
-        profile: profile(target),
+        profile: if is_unchecked { profile_or_confluent(target) } else { profile(target) },
         is_key: advice::names_a_key(target.subject.as_str()),
     };
-    target.session.blocking(move || work.judge()).await.unwrap_or_else(cannot_tell)
+    let mut judged = target.session.blocking(move || work.judge()).await.unwrap_or_else(cannot_tell);
+    judged.advice.extend(bump);
+    Ok(judged)
+}
+
+/// The first reason why `dependent` could not be registered again with other references.
+pub async fn first_violation(
+    target: &Target,
+    dependent: Stored,
+    references: Vec<Named>,
+    history: History,
+    level: Level,
+) -> Option<String> {
+    let (Stored { schema_type, text, .. }, profile) = (dependent, profile_or_confluent(target));
+    let work = Work { schema_type, text, references, reading: Reading::New, history, level, profile, is_key: false };
+    let first = move || match work.parse(profile) {
+        Err(Unreadable::Undefined(why)) => Some(why),
+        _ => work.judge().violations.into_iter().next().map(|violation| violation.message),
+    };
+    target.session.blocking(first).await.flatten()
+}
+
+/// The registry's rules, or Confluent's if the registry's are unknown for this format.
+fn profile_or_confluent(target: &Target) -> &'static Profile {
+    Some(profile(target)).filter(|own| own.judges(target.candidate.schema_type)).unwrap_or(&CONFLUENT_8_3)
 }
 
 /// What our own reading finds wrong with the candidate, which may simply be of another format than it is said to be. Where
 /// the registry's rules are not known, by those of Confluent's: what is no schema to one is none to the other.
 pub async fn why_invalid(target: &Target) -> Option<String> {
     let (schema_type, text, own) = (target.candidate.schema_type, target.candidate.text.clone(), profile(target));
+    let references = target.referenced().await.ok()?.ok()?;
     let read = move || {
         [own, &CONFLUENT_8_3].into_iter().find_map(|profile| {
-            let error = engine::read(schema_type, &text, &[], Reading::New, profile).err()?;
+            let error = engine::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
             let of_another_type = || is_plainly_another_type(schema_type, &text).map(|error| error.to_string());
             error.is_refusal().then(|| of_another_type().unwrap_or_else(|| error.to_string()))
         })
@@ -107,27 +140,30 @@ pub async fn why_invalid(target: &Target) -> Option<String> {
 
 /// What the candidate names and does not define. Where the latest version `refers` to others, a URL is taken for one of
 /// them, though a registry might fetch it; Apicurio never does.
-pub async fn undefined(target: &Target, refers: bool) -> Option<String> {
-    let (schema_type, text, own) = (target.candidate.schema_type, target.candidate.text.clone(), profile(target));
-    let profile = if own.judges(schema_type) { own } else { &CONFLUENT_8_3 };
+pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, Trouble> {
+    let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
+    let profile = profile_or_confluent(target);
+    let Ok(references) = target.referenced().await? else { return Ok(None) };
     let counts_urls = refers || target.session.facts.implementation == Implementation::Apicurio;
     let read = move || {
         if schema_type == SchemaType::Json {
-            let first = json::dangling(&text).into_iter().find(|one| counts_urls || !one.is_url)?;
+            let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));
+            let first = dangling.find(|one| counts_urls || !one.is_url)?;
             return Some(format!("\"$ref\": \"{}\" leads to nothing in this schema", first.reference));
         }
-        let error = engine::read(schema_type, &text, &[], Reading::New, profile).err()?;
+        let error = engine::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
         let is_undefined =
             matches!(error, Unreadable::Undefined(_)) && is_plainly_another_type(schema_type, &text).is_none();
         is_undefined.then(|| error.to_string())
     };
-    target.session.blocking(read).await.flatten()
+    Ok(target.session.blocking(read).await.flatten())
 }
 
 /// A schema, and all that it is compared with.
 struct Work {
     schema_type: SchemaType,
     text: std::sync::Arc<str>,
+    references: Vec<Named>,
     reading: Reading,
     history: History,
     level: Level,
@@ -136,8 +172,12 @@ struct Work {
 }
 
 impl Work {
+    fn parse(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
+        engine::read(self.schema_type, &self.text, &borrowed(&self.references), self.reading, profile)
+    }
+
     fn judge(&self) -> Judged {
-        let schema = engine::read(self.schema_type, &self.text, &[], self.reading, self.profile);
+        let schema = self.parse(self.profile);
         let live = self.history.numbers();
         let newest_first = live.iter().rev().filter_map(|version| self.past(*version));
         let (level, policy) = (self.level, self.history.policy);
@@ -199,7 +239,7 @@ impl Work {
     }
 
     fn past(&self, version: Version) -> Option<Past> {
-        self.history.parse(version, &[], self.profile)
+        self.history.parse(version, self.profile)
     }
 
     fn violations(&self, all: &[Violation], effort: Effort) -> Vec<Explained> {
@@ -225,7 +265,8 @@ impl Work {
             let read = schema.as_ref().ok().zip(self.history.text(*version));
             older.extend(read.map(|(schema, text)| Older { version: *version, schema, text, name }));
         }
-        let candidate = Candidate { schema_type: self.schema_type, text: &self.text, references: &[] };
+        let candidate =
+            Candidate { schema_type: self.schema_type, text: &self.text, references: &borrowed(&self.references) };
         let terms = Terms { level: self.level, profile: self.profile, policy: self.history.policy };
         hint::hints(&candidate, &older, violations, MAX_HINTS, &terms, &mut effort)
     }
@@ -236,8 +277,8 @@ impl Work {
         if self.profile.judges(self.schema_type) || self.schema_type != SchemaType::Protobuf {
             return self.advice_on(schema, newest.and_then(|newest| self.past(newest)).as_ref());
         }
-        let schema = engine::read(self.schema_type, &self.text, &[], self.reading, &CONFLUENT_8_3);
-        let newest = newest.and_then(|newest| self.history.parse(newest, &[], &CONFLUENT_8_3));
+        let schema = self.parse(&CONFLUENT_8_3);
+        let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
         let mut advised = self.advice_on(&schema, newest.as_ref());
         // What the registry compares is not known.
         advised.advice.retain(|advice| advice.code != Code::NotCompared);
@@ -338,7 +379,6 @@ mod tests {
 
     use super::*;
     use crate::compat::APICURIO_3;
-    use crate::registry::Stored;
 
     fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {
         let stored = |(text, number): (&&str, i64)| Stored {
@@ -353,6 +393,7 @@ mod tests {
         Work {
             schema_type,
             text: new.into(),
+            references: Vec::new(),
             reading: Reading::New,
             history: History::of(old.iter().zip(1..).map(stored)),
             level: Level::Backward,

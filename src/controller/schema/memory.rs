@@ -15,6 +15,7 @@ use crate::api::{Level, SchemaStatus};
 use crate::controller::failures::{Failed, Failures};
 use crate::controller::history::Texts;
 use crate::controller::status_write::Written;
+use crate::reconcile::input_error::InputError;
 use crate::registry::{Placement, Stored};
 use crate::schema::{Fingerprint, Form, SchemaId, TextError, Version};
 
@@ -28,6 +29,12 @@ pub struct SchemaMemory {
     pub written: Option<Written<SchemaStatus>>,
     /// The form of the spec at a generation.
     pub form: Option<(i64, ReadForm)>,
+    /// The SHA-256 of the text behind `form`. Text in a ConfigMap changes without a new generation.
+    pub(crate) text_digest: [u8; 32],
+    /// The current input error, and when it first occurred.
+    pub(crate) input_error: Option<(InputError, Instant)>,
+    /// Cached verdicts on the Schemas that reference this one.
+    pub(crate) dependents: super::dependents::Cache,
     /// A write whose effect was not read yet.
     pub unread_write: Option<UnreadWrite>,
     /// What a write of the present spec brought about, when it first shows.
@@ -68,6 +75,13 @@ pub struct UnreadWrite {
 }
 
 impl SchemaMemory {
+    /// How long the same input error has been observed.
+    pub(crate) fn input_error_age(&mut self, error: Option<&InputError>, now: Instant) -> Duration {
+        let since = self.input_error.take().filter(|(known, _)| Some(known) == error).map_or(now, |(_, since)| since);
+        self.input_error = error.map(|error| (error.clone(), since));
+        now.duration_since(since)
+    }
+
     /// How the registry failed over the spec, if it did the last time.
     pub fn failed(&self, seen: &Observed, now: Instant) -> Option<Failed> {
         self.failures.of(&asked(seen)?, now)
@@ -222,6 +236,7 @@ pub(super) mod tests {
             may_be_tightened: None,
             config: ConfigSeen::Settled,
             undefined: None,
+            inputs: Default::default(),
             unread_write: None,
             missing: None,
             grace_left: None,

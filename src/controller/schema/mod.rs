@@ -3,6 +3,7 @@
 mod advice;
 mod apply;
 pub mod decision;
+mod dependents;
 mod forms;
 mod judge;
 mod memory;
@@ -10,8 +11,11 @@ mod observe;
 pub mod observed;
 pub mod plan;
 mod reading;
+mod referents;
 mod report;
+mod resolve;
 pub mod status;
+mod target;
 mod words;
 
 use std::sync::Arc;
@@ -59,7 +63,7 @@ async fn look_back(
     why: InSync,
     seen: &mut Observed,
     before: &SchemaStatus,
-    target: &observe::Target,
+    target: &target::Target,
     memory: &mut Memory<SchemaMemory>,
 ) {
     let Some(reading) = seen.reading() else { return };
@@ -78,7 +82,7 @@ async fn look_back(
 }
 
 /// What was edited, deleted or paused meanwhile is not written any more; its next look is on its way.
-fn is_still_asked_for(schema: &Schema, context: &Arc<Context>, target: &observe::Target) -> bool {
+fn is_still_asked_for(schema: &Schema, context: &Arc<Context>, target: &target::Target) -> bool {
     context.is_still_asked_for(&context.schemas, schema, &schema.spec.registry_ref, &target.session.connection)
 }
 
@@ -87,6 +91,7 @@ async fn look(schema: &Schema, context: &Arc<Context>, memory: &mut Memory<Schem
     let before = status_write::newest(schema.status.as_ref(), version, memory.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     let observe::Look { mut seen, target } = observe::observe(schema, &before, context, memory).await;
+    seen.inputs.error_age = memory.own.input_error_age(seen.inputs.error.as_ref(), tokio::time::Instant::now());
     let mut effect = apply::Effect::None;
     let mut plan = plan::plan(&seen);
     for _ in 0..STEPS {
@@ -115,6 +120,10 @@ async fn look(schema: &Schema, context: &Arc<Context>, memory: &mut Memory<Schem
     }
     if let (Plan::InSync(why), Some(target)) = (&plan, &target) {
         look_back(*why, &mut seen, &before, target, memory).await;
+    }
+    if let (Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_), Some(target)) = (&plan, &target) {
+        seen.inputs.broken_dependents =
+            dependents::broken(schema, &seen, target, &mut memory.own.dependents).await.ok();
     }
     // Texts are kept only for a change that is looked at again and again.
     if seen.judged.is_none() {

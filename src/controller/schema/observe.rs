@@ -6,23 +6,25 @@ use std::time::Duration;
 use kube::ResourceExt;
 use tokio::time::Instant;
 
-use super::forms::form_of;
-use super::judge;
+use super::forms::{form_of, with_references};
 use super::memory::{ReadForm, SchemaMemory};
-use super::observed::{ConfigSeen, Observed, Reading, RegistrySeen, Sameness, Spec};
+use super::observed::{ConfigSeen, Inputs, Observed, Reading, RegistrySeen, Sameness, Spec};
 use super::reading::{level, reading};
+use super::resolve::{self, Unresolved};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
+use super::target::Target;
+use super::{judge, referents};
 use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SubjectConfig, VerdictChoice};
 use crate::controller::context::Context;
-use crate::controller::look::{self, NoSession, Session};
+use crate::controller::look::{self, NoSession};
 use crate::controller::memory::{Memory, within_the_hour};
 use crate::controller::ownership::Claim;
 use crate::controller::scope::key_of;
-use crate::controller::subject_config::{demanded_level, is_unsettled, sets_its_level};
+use crate::controller::subject_config::{demanded_level, is_converged, is_unsettled, sets_its_level};
+
 use crate::controller::trouble::Trouble;
-use crate::controller::turns::Turn;
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
-use crate::schema::{Form, Subject, Version};
+use crate::schema::Subject;
 
 /// How long after a change of spec or level a refusal is looked at once more before it is reported.
 const GRACE: Duration = Duration::from_secs(5);
@@ -34,28 +36,6 @@ pub struct Look {
     pub target: Option<Target>,
 }
 
-/// Where and what to register.
-pub struct Target {
-    /// A place in the registry's connection.
-    pub session: Session,
-    /// The subject.
-    pub subject: Subject,
-    /// The spec, as the registry is asked about it.
-    pub candidate: Candidate,
-    /// The spec's form.
-    pub form: Arc<Form>,
-    /// Nobody else looks at the subject meanwhile.
-    _turn: Turn,
-}
-
-impl Target {
-    /// The live versions of the subject.
-    pub async fn versions(&self) -> Result<Vec<Version>, Trouble> {
-        let connection = &self.session.connection;
-        connection.track(connection.client.versions(&self.subject).await)
-    }
-}
-
 /// Looks at a resource and its subject. `before` is its status as it now stands.
 pub async fn observe(
     schema: &Schema,
@@ -64,8 +44,9 @@ pub async fn observe(
     memory: &mut Memory<SchemaMemory>,
 ) -> Look {
     let key = key_of(schema);
-    let form = form_of(schema, context, memory).await;
     let generation = schema.metadata.generation.unwrap_or_default();
+    let (text, inputs) = read_text(schema, context).await;
+    let form = form_of(schema.spec.schema_type, &text, generation, context, memory).await;
     let now = Instant::now();
     let age = memory.generation_age(generation, before.observed_generation, now);
     let mut seen = Observed {
@@ -82,6 +63,7 @@ pub async fn observe(
         may_be_tightened: context.config_of(&key).and(age).and_then(|age| GRACE.checked_sub(age)),
         config: ConfigSeen::Settled,
         undefined: None,
+        inputs,
         unread_write: None,
         missing: None,
         grace_left: age.and_then(|age| GRACE.checked_sub(age)),
@@ -102,6 +84,15 @@ pub async fn observe(
     let (Ok((form, _)), Ok(subject)) = (form, seen.spec.subject.clone()) else {
         return Look { seen, target: None };
     };
+    match referents::declared(schema, &subject, context) {
+        Ok(declared) => seen.inputs.declared = declared,
+        Err(error) => {
+            seen.spec.fingerprint = Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
+            seen.inputs.error = Some(error);
+            return Look { seen, target: None };
+        }
+    }
+    resolve::estimate_fingerprint(&mut seen, &subject, &form, &before.references);
     let priority = if seen.is_pending() { Priority::Change } else { Priority::Drift };
     let session = match look::begin(context, &namespace, &schema.spec.registry_ref, priority, memory).await {
         Ok(session) => session,
@@ -126,12 +117,18 @@ pub async fn observe(
     if seen.claim != Claim::Owner {
         return Look { seen, target: None };
     }
-    let candidate = Candidate {
-        schema_type: schema.spec.schema_type,
-        text: schema.spec.schema.as_str().into(),
-        normalize: schema.spec.normalize,
-    };
-    let target = Target { session, subject, candidate, form, _turn: turn };
+    let candidate = Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize };
+    let mut target = Target { session, subject, candidate, references: Vec::new(), form, _lock: turn };
+    if let Err(unresolved) = resolve::resolve(&mut seen, &mut target, &before.references, age).await {
+        match unresolved {
+            Unresolved::Input(error) => seen.inputs.error = Some(error),
+            Unresolved::Settling(left) => seen.inputs.settling = Some(left),
+            Unresolved::Registry(error) => {
+                seen.registry = RegistrySeen::Away(target.session.connection.as_shown(error).await)
+            }
+        }
+        return Look { seen, target: None };
+    }
     read(&mut seen, &target, memory).await;
     // Asked last: the status of a SubjectConfig that settled meanwhile is the fresher one.
     let config = context.config_of(&key).and_then(|key| context.configs.get(&key));
@@ -139,6 +136,15 @@ pub async fn observe(
         take_in_config(&mut seen, config, &target, memory).await;
     }
     Look { seen, target: Some(target) }
+}
+
+/// The schema text, inline or from the ConfigMap. Empty if the ConfigMap cannot be read.
+async fn read_text(schema: &Schema, context: &Context) -> (Arc<str>, Inputs) {
+    let Some(source) = &schema.spec.schema_from else { return (schema.spec.schema.as_str().into(), Inputs::default()) };
+    match context.config_maps.read(&context.client, &key_of(schema).namespace, &source.config_map_key_ref).await {
+        Ok((text, config_map_version)) => (text.into(), Inputs { config_map_version, ..Inputs::default() }),
+        Err(error) => ("".into(), Inputs { error: Some(error), ..Inputs::default() }),
+    }
 }
 
 /// Where the SubjectConfig of the subject stands, and whether the level that it demands is in force. With `management:
@@ -155,6 +161,13 @@ async fn take_in_config(
         return;
     }
     let Some(demanded) = demanded_level(config, context) else { return };
+    if seen.reading().is_some_and(|reading| !reading.level_is_known) {
+        // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
+        if !is_converged(config) {
+            seen.config = ConfigSeen::NotHeld { demanded };
+        }
+        return;
+    }
     let differs = |seen: &Observed| seen.reading().is_some_and(|reading| reading.level.level != demanded);
     // It may have been set since it was read.
     if differs(seen) {
@@ -184,7 +197,8 @@ fn unheld(demanded: Level, in_force: Level, is_set_next: bool) -> ConfigSeen {
 /// Reads the level anew.
 async fn read_level(seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) {
     match level(target).await {
-        Ok(level) => {
+        Ok(None) => {}
+        Ok(Some(level)) => {
             take_in_age(seen, level.level, memory);
             if let RegistrySeen::Read(reading) = &mut seen.registry {
                 reading.level = level;
@@ -216,26 +230,28 @@ pub async fn read(seen: &mut Observed, target: &Target, memory: &mut Memory<Sche
     seen.unread_write = memory.own.unread(seen, &reading, now);
     seen.missing = memory.own.missing_for(&reading, now);
     take_in_age(seen, reading.level.level, memory);
-    seen.undefined = undefined(seen, &reading, target).await;
-    seen.registry = RegistrySeen::Read(Box::new(reading));
+    (seen.undefined, seen.registry) = match undefined(seen, &reading, target).await {
+        Ok(undefined) => (undefined, RegistrySeen::Read(Box::new(reading))),
+        Err(error) => (None, RegistrySeen::Away(error)),
+    };
     seen.failed = memory.own.failed(seen, now);
 }
 
 /// Not every registry asks whether what a schema names is defined; to whoever reads the version, it has to be.
-async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Option<String> {
+async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Result<Option<String>, Trouble> {
     let latest = reading.latest.as_ref();
     let is_known = reading.spec_at.is_some() || latest.is_some_and(|latest| latest.sameness != Sameness::Other);
     if !seen.is_pending() || is_known {
-        return None;
+        return Ok(None);
     }
-    let referring = latest.filter(|latest| latest.refers);
+    let referring = latest.filter(|latest| latest.refers && target.references.is_empty());
     if referring.is_none() && target.session.connection.verdict == VerdictChoice::Registry {
-        return None;
+        return Ok(None);
     }
-    let undefined = judge::undefined(target, referring.is_some()).await;
+    let undefined = judge::undefined(target, referring.is_some()).await?;
     // The same text, registered anew, would only lose its references.
-    let again = referring.filter(|latest| latest.stored.as_ref() == seen.spec.fingerprint.as_ref().ok());
-    undefined.or_else(|| again.map(|latest| format!("version {} has this text, and references", latest.version)))
+    let again = referring.filter(|latest| latest.has_same_text);
+    Ok(undefined.or_else(|| again.map(|latest| format!("version {} has this text, and references", latest.version))))
 }
 
 fn spec(spec: &SchemaSpec, name: &str, form: &ReadForm) -> Spec {

@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use crate::api::{Acknowledgement, Adoption, DriftPolicy, Level, LevelVerdicts, Management, Mode, SchemaType};
+use crate::api::{
+    Acknowledgement, Adoption, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management, Mode,
+    ReferenceStatus, SchemaType,
+};
 use crate::compat::advice::Advice;
 use crate::compat::content::Changes;
 pub use crate::compat::history::Answer as EngineAnswer;
@@ -12,6 +15,8 @@ use crate::compat::levels::UpgradeOrder;
 use crate::controller::failures::Failed;
 use crate::controller::ownership::Claim;
 use crate::controller::trouble::Trouble;
+use crate::reconcile::input_error::InputError;
+use crate::reconcile::references::Declared;
 use crate::registry::{LevelInForce, LevelSource, Refusal};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
@@ -43,8 +48,10 @@ pub struct Observed {
     pub may_be_tightened: Option<Duration>,
     /// Where that stands.
     pub config: ConfigSeen,
-    /// What the spec names and does not define, where it is not in the registry: a Schema cannot refer to other subjects yet.
+    /// What the spec names and does not define, where it is not in the registry.
     pub undefined: Option<String>,
+    /// The state of its ConfigMap, references and dependents.
+    pub inputs: Inputs,
     /// A write was sent that no reading has shown yet.
     pub unread_write: Option<Unread>,
     /// The version last applied was there, and every reading since, for this long, has not shown it.
@@ -59,6 +66,23 @@ pub struct Observed {
     pub judged: Option<Judged>,
     /// Advice that is silenced: its code, and the path where only one is meant.
     pub acknowledged: Vec<Acknowledgement>,
+}
+
+/// The state of a Schema's ConfigMap, references and dependents.
+#[derive(Clone, Debug, Default)]
+pub struct Inputs {
+    /// Why the text or a reference is unavailable.
+    pub(crate) error: Option<InputError>,
+    /// How long that error has lasted.
+    pub(crate) error_age: Duration,
+    /// The time left for referenced Schemas of the same apply to arrive.
+    pub(crate) settling: Option<Duration>,
+    pub(crate) config_map_version: Option<String>,
+    pub(crate) declared: Vec<Declared>,
+    /// The version chosen for each entry of `declared`.
+    pub(crate) resolved: Option<Vec<ReferenceStatus>>,
+    /// None if the dependents were not evaluated.
+    pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }
 
 /// What our own check says to the candidate.
@@ -154,6 +178,10 @@ pub struct Reading {
     pub applied_is_there: bool,
     /// The level in force.
     pub level: LevelInForce,
+    /// False if the account may not read the level. `level` is then a placeholder, and the registry decides alone.
+    pub level_is_known: bool,
+    /// Whether the registry's compatibility endpoint works for this candidate. Apicurio's fails on any reference.
+    pub can_check: bool,
     /// The mode in force.
     pub mode: Mode,
     /// Whether the registry can make an older version the latest.
@@ -179,8 +207,10 @@ pub struct Latest {
     pub schema_type: SchemaType,
     /// Whether it is what the spec says.
     pub sameness: Sameness,
-    /// Whether it refers to versions of other subjects, which a Schema cannot yet.
+    /// Whether it refers to versions of other subjects.
     pub refers: bool,
+    /// Whether its text is that of the spec, whatever the references.
+    pub has_same_text: bool,
     /// What identifies its text, where that can be read and is not the spec's.
     pub stored: Option<Fingerprint>,
 }
@@ -252,6 +282,16 @@ pub enum Answer {
     Away(Trouble),
 }
 
+impl Inputs {
+    /// Whether a `follow: Always` reference has yet to move.
+    pub(crate) fn is_following(&self) -> bool {
+        self.declared.iter().zip(self.resolved.iter().flatten()).any(|(declared, used)| {
+            let is_behind = declared.current().is_ok_and(|current| current > used.version);
+            declared.is_awaited() || (declared.follow == Follow::Always && is_behind)
+        })
+    }
+}
+
 impl Latest {
     /// The spec, as brought about by this version.
     pub fn applied(&self, fingerprint: Fingerprint) -> Applied {
@@ -284,12 +324,18 @@ impl Observed {
 
     /// The level that our own check holds the change to.
     pub fn judged_level(&self) -> Option<Level> {
-        self.unheld_level().or_else(|| self.reading().map(|reading| reading.level.level))
+        self.unheld_level().or_else(|| self.known_level())
+    }
+
+    /// The level in force, if it could be read.
+    pub(crate) fn known_level(&self) -> Option<Level> {
+        self.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level.level)
     }
 
     /// What our own check says to the candidate, where it went by the level that the registry goes by.
     pub fn judged_like_registry(&self) -> Option<&Judged> {
-        self.judged.as_ref().filter(|judged| judged.is_of_candidate && self.unheld_level().is_none())
+        let is_same_level = self.unheld_level().is_none() && self.known_level().is_some();
+        self.judged.as_ref().filter(|judged| judged.is_of_candidate && is_same_level)
     }
 
     /// Whether the level is one that `management: Observe` keeps from being set.

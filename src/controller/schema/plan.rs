@@ -43,6 +43,7 @@ const RULES: &[Rule] = &[
     paused,
     subject_conflict,
     registry_missing,
+    input_unavailable,
     invalid_text,
     registry_away,
     awaiting_readback,
@@ -99,6 +100,18 @@ fn registry_missing(seen: &Observed) -> Option<Plan> {
         }
         RegistrySeen::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
         _ => None,
+    }
+}
+
+/// The ConfigMap or a reference is missing or not ready, or a referenced Schema may be about to change.
+fn input_unavailable(seen: &Observed) -> Option<Plan> {
+    let inputs = &seen.inputs;
+    match inputs.error.clone() {
+        Some(error) if error.is_stalled(inputs.error_age >= MISSING_PATIENCE) => {
+            Some(Plan::Blocked(Blocked::Input(error)))
+        }
+        Some(error) => Some(Plan::Wait(Wait::Input(error))),
+        None => inputs.settling.map(|left| Plan::Wait(Wait::Grace { left })),
     }
 }
 

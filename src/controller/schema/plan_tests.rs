@@ -55,6 +55,8 @@ fn seen() -> Seen {
         can_make_latest: true,
         one_type_a_subject: false,
         engine_binds: true,
+        level_is_known: true,
+        can_check: true,
         from_latest: None,
         lost: None,
     };
@@ -79,6 +81,7 @@ fn seen() -> Seen {
         may_be_tightened: None,
         config: ConfigSeen::Settled,
         undefined: None,
+        inputs: Default::default(),
         unread_write: None,
         missing: None,
         grace_left: None,
@@ -224,6 +227,7 @@ impl Seen {
                 None => Sameness::Other,
             },
             refers: false,
+            has_same_text: false,
             stored: None,
         });
         reading.spec_at = at(spec).filter(|_| latest != Some(spec));
@@ -235,8 +239,15 @@ impl Seen {
     /// The latest version, in a way that a history of texts cannot say.
     fn latest(self, schema_type: SchemaType, sameness: Sameness) -> Self {
         self.reading(|reading| {
-            reading.latest =
-                Some(Latest { version: v(1), id: SchemaId(1), schema_type, sameness, refers: false, stored: None })
+            reading.latest = Some(Latest {
+                version: v(1),
+                id: SchemaId(1),
+                schema_type,
+                sameness,
+                refers: false,
+                has_same_text: false,
+                stored: None,
+            })
         })
     }
 }

@@ -1,15 +1,19 @@
 //! Reads one subject, and what that says of the spec and of what was last applied. Reads only.
 
-use super::forms::form_in;
+use super::forms::{form_in, references_of, with_references};
 use super::memory::SchemaMemory;
-use super::observe::Target;
 use super::observed::{Applied, Latest, Observed, Reading, Sameness};
-use crate::api::{Adoption, Mode};
+use super::target::Target;
+use crate::api::{Adoption, Level, Mode};
 use crate::compat::content::{Changes, Content};
 use crate::controller::profile::choose;
 use crate::controller::trouble::Trouble;
-use crate::registry::{LevelInForce, Lookup, RegistryError, Stored};
+use crate::registry::{Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored};
 use crate::schema::{Fingerprint, Form, Version};
+
+/// The placeholder for a level that may not be read.
+const UNKNOWN_LEVEL: LevelInForce =
+    LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
 
 /// Reads the subject.
 pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMemory) -> Result<Reading, Trouble> {
@@ -28,7 +32,10 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     recompute_applied(seen, target).await?;
     let (mut latest, mut spec_at) = (None, None);
     if let Some(stored) = &stored {
-        let is_spec = stored.references.is_empty() && form.as_ref() == Some(&*target.form);
+        let is_spec = form.as_ref() == Some(&*target.form);
+        if let (Some(applied), Some(form)) = (&mut seen.last_applied, &form) {
+            add_references(applied, stored, form);
+        }
         let kept = form.as_ref().filter(|_| !is_spec).map(Form::fingerprint);
         let found =
             if is_spec { (Sameness::Same, None) } else { sameness(seen, target, stored, kept.as_ref()).await? };
@@ -39,6 +46,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
             schema_type: stored.schema_type,
             sameness: found.0,
             refers: !stored.references.is_empty(),
+            has_same_text: form.as_ref().is_some_and(|form| form.text() == target.form.text()),
             stored: kept,
         });
     }
@@ -52,7 +60,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     }
     let applied_is_there = is_spec || applied_is_there(seen, target, stored.as_ref(), spec_at).await?;
     // What was read before a write of this look holds for it: level and mode are not read twice.
-    let known = seen.reading().map(|before| (before.level, before.mode));
+    let known = seen.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
     let (level, mode) = match known {
         Some(known) => known,
         None => (level(target).await?, mode(target, latest.as_ref()).await?),
@@ -67,13 +75,16 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         Some(stored) => differences(seen, target, stored).await?,
         None => (None, None),
     };
+    let has_references = !target.references.is_empty() || latest.as_ref().is_some_and(|latest| latest.refers);
     Ok(Reading {
         management,
         latest,
         spec_at,
         lags,
         applied_is_there,
-        level,
+        level: level.unwrap_or(UNKNOWN_LEVEL),
+        level_is_known: level.is_some(),
+        can_check: !(has_references && facts.implementation == Implementation::Apicurio),
         mode,
         can_make_latest: capabilities.make_latest,
         one_type_a_subject: capabilities.one_type_a_subject,
@@ -104,18 +115,40 @@ async fn differences(
     let Some(theirs) = form_in(target, latest).await else { return Ok((None, None)) };
     let ours = target.form.clone();
     let told = target.session.blocking(move || {
-        let (theirs, ours) = (Content::of(&theirs)?, Content::of(&ours)?);
-        let base = base.as_ref().and_then(Content::of);
-        let lost = base.and_then(|base| theirs.changes_that_are_not_in(&base, &ours));
-        Some((theirs.changes_to(&ours), lost))
+        let (their_content, our_content) = (Content::of(&theirs)?, Content::of(&ours)?);
+        let lost = base.and_then(|base| their_content.changes_that_are_not_in(&Content::of(&base)?, &our_content));
+        Some((diff_references(their_content.changes_to(&our_content), &theirs, &ours), lost))
     });
     Ok(told.await.flatten().map_or((None, None), |(from_latest, lost)| (Some(from_latest), lost)))
 }
 
-/// The level in force.
-pub async fn level(target: &Target) -> Result<LevelInForce, Trouble> {
+/// Adds the references that differ to a list of changes.
+fn diff_references(mut changes: Changes, from: &Form, to: &Form) -> Changes {
+    let describe = |(name, subject, version): &(String, String, i64)| {
+        format!("reference {name:?} to version {version} of {subject:?}")
+    };
+    changes.added.extend(to.references().difference(from.references()).map(describe));
+    changes.removed.extend(from.references().difference(to.references()).map(describe));
+    changes
+}
+
+/// Release 0.1.0 left a version's references out of `lastApplied.stored`.
+fn add_references(applied: &mut Applied, stored: &Stored, form: &Form) {
+    if applied.id == stored.id
+        && !stored.references.is_empty()
+        && applied.stored == Some(form.without_references().fingerprint())
+    {
+        applied.stored = Some(form.fingerprint());
+    }
+}
+
+/// The level in force; none if the account may not read it.
+pub async fn level(target: &Target) -> Result<Option<LevelInForce>, Trouble> {
     let connection = &target.session.connection;
-    connection.track(connection.client.level(&target.subject, &target.session.facts.global).await)
+    match connection.client.level(&target.subject, &target.session.facts.global).await {
+        Err(RegistryError::Forbidden { .. }) => Ok(None),
+        result => connection.track(result).map(Some),
+    }
 }
 
 /// The mode matters only where something may be written.
@@ -141,7 +174,7 @@ async fn sameness(
     // A registry that stored one form can miss a lookup of the other.
     for normalize in [normalize, !normalize] {
         let connection = &target.session.connection;
-        let lookup = connection.client.lookup(&target.subject, &target.candidate, normalize).await;
+        let lookup = connection.client.lookup_submission(&target.subject, target.submission(), normalize).await;
         // What trips over this schema alone is asked to take it: that is counted, and ends with a person.
         if let Err(RegistryError::CandidateFailed { .. }) = lookup {
             break;
@@ -149,7 +182,10 @@ async fn sameness(
         match connection.track(lookup)? {
             // What the registry serves as another format is not the spec to any reader, whatever was sent.
             Lookup::Found(version) if version == latest.version => {
-                let is_same = latest.schema_type == target.candidate.schema_type;
+                // A lookup may match on the resolved text alone; declared references still have to be registered.
+                let registered = with_references((*target.form).clone(), &target.subject, &references_of(latest));
+                let has_references = target.references.is_empty() || registered == *target.form;
+                let is_same = latest.schema_type == target.candidate.schema_type && has_references;
                 return Ok((if is_same { Sameness::SameToRegistry } else { Sameness::Other }, None));
             }
             Lookup::Found(version) => return Ok((Sameness::Other, Some(version))),
@@ -197,10 +233,11 @@ async fn applied_is_there(
 
 /// Whether a version is what was applied, by its text. The id says so only where the text cannot be read.
 async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool {
-    match form_in(target, stored).await.map(|form| form.fingerprint()) {
-        Some(kept) => kept == applied.fingerprint || applied.stored.as_ref() == Some(&kept),
-        None => stored.id == applied.id,
-    }
+    let Some(form) = form_in(target, stored).await else { return stored.id == applied.id };
+    let mut applied = applied.clone();
+    add_references(&mut applied, stored, &form);
+    let kept = form.fingerprint();
+    kept == applied.fingerprint || applied.stored == Some(kept)
 }
 
 /// A fingerprint by another algorithm is computed anew from the version that it stands for.

@@ -18,12 +18,17 @@ use crate::controller::context::Context;
 use crate::controller::events::Transition;
 use crate::controller::memory::{Memory, backoff};
 use crate::controller::status_write::{self, Importance, StatusError};
+use crate::reconcile::input_error::InputError;
+
 use crate::telemetry::RefusedBy;
 
 /// A write that is not seen yet is looked for this often.
 const READBACK_EVERY: Duration = Duration::from_secs(1);
 /// A SubjectConfig that settles wakes its Schema; should that be missed, this is when it is noticed.
 const CONFIG_EVERY: Duration = Duration::from_secs(30);
+
+/// Fallback interval while a ConfigMap or reference is unavailable.
+const INPUT_EVERY: Duration = Duration::from_secs(10);
 
 /// Tells what was seen and done.
 pub async fn report(
@@ -90,6 +95,11 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
         let rest = seen.failed.as_ref().and_then(|failed| failed.rest);
         return Action::requeue(rest.filter(|_| seen.unread_write.is_none()).unwrap_or(READBACK_EVERY));
     }
+    // Watches usually trigger sooner, but do not cover subjects that others register, or indirect references.
+    let is_following = matches!(plan, Plan::InSync(_)) && seen.inputs.is_following();
+    if is_following || matches!(plan, Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. }))) {
+        return again_soon(memory);
+    }
     let Plan::Wait(wait) = plan else {
         memory.waits = 0;
         // What was decided on while something else was done is done now.
@@ -98,6 +108,7 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
     let after = match (wait, &seen.registry) {
         (Wait::RegistryNotFound, RegistrySeen::NotFound { missed_for }) => until_more_is_said(*missed_for),
         (Wait::Readback, _) if seen.unread_write.is_some() || seen.missing.is_some() => READBACK_EVERY,
+        (Wait::Input(_), _) => INPUT_EVERY,
         (Wait::Config, _) => CONFIG_EVERY,
         (Wait::Grace { left }, _) => *left,
         // Without a write of ours that is to show, a registry that contradicts itself may do so for good.

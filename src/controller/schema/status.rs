@@ -59,8 +59,19 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
     let told = is_told.then_some(before);
     let compatibility = compatibility(seen, plan, before, told);
     let verdict = with_level(verdict(seen, plan), seen, plan, compatibility.as_ref());
+    let (broken_dependents, broken_dependent_count) = match &seen.inputs.broken_dependents {
+        Some(all) => (
+            all.iter().take(MAX_VIOLATIONS).cloned().collect(),
+            i64::try_from(all.len()).ok().filter(|count| *count > 0),
+        ),
+        None => told.map(|told| (told.broken_dependents.clone(), told.broken_dependent_count)).unwrap_or_default(),
+    };
     SchemaStatus {
         observed_generation: Some(seen.generation),
+        references: seen.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
+        broken_dependents,
+        broken_dependent_count,
+        config_map_version: seen.inputs.config_map_version.clone(),
         subject: seen.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         id,
@@ -109,6 +120,9 @@ fn compatibility(
     told: Option<&SchemaStatus>,
 ) -> Option<CompatibilityStatus> {
     let level = match seen.reading() {
+        Some(reading) if !reading.level_is_known => {
+            CompatibilityStatus { level_source: Some("Unknown".to_owned()), ..CompatibilityStatus::default() }
+        }
         Some(reading) => CompatibilityStatus {
             level: Some(reading.level.level),
             level_source: Some(reading.level.source.to_string()),
@@ -181,7 +195,7 @@ fn with_answer(levels: LevelVerdicts, seen: &Observed, plan: &Plan) -> LevelVerd
         Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
         _ => return levels,
     };
-    seen.reading().map_or(levels, |reading| levels.or(reading.level.level, answer))
+    seen.known_level().map_or(levels, |level| levels.or(level, answer))
 }
 
 /// Whether the version that the registry holds is known to break the level in force, which was another one when it came.
@@ -243,7 +257,11 @@ pub fn is_ready(status: &SchemaStatus) -> bool {
 
 /// What a status may say that is not so any more once the registry is away, or another one: that nobody looks, or what
 /// was wrong with the registry.
-const PASSING: [Reason; 7] = [
+const PASSING: [Reason; 11] = [
+    Reason::InvalidCredentials,
+    Reason::ConfigMapNotFound,
+    Reason::ReferenceNotFound,
+    Reason::ReferenceCycle,
     Reason::Paused,
     Reason::RegistryNotFound,
     Reason::RegistryUnavailable,
@@ -291,6 +309,7 @@ fn wait_reason(wait: &Wait) -> Reason {
     match wait {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
         Wait::RegistryAway(trouble) => trouble.reason,
+        Wait::Input(error) => error.reason(),
         Wait::Readback => Reason::AwaitingReadback,
         Wait::Config => Reason::WaitingForConfig,
         Wait::Grace { .. } => Reason::Progressing,

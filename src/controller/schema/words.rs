@@ -38,6 +38,11 @@ pub fn compatible(seen: &Observed, plan: &Plan) -> String {
         Plan::Planned(_) if seen.has_planned_level() => {
             format!("nothing is known to break {level}, which the SubjectConfig would set first; nothing was written")
         }
+        Plan::Planned(_)
+            if has_versions(seen) && !is_known_to_pass(seen) && seen.reading().is_some_and(|it| !it.can_check) =>
+        {
+            "not checked: this registry checks a schema with references only when it is registered".to_owned()
+        }
         Plan::Planned(_) => "nothing breaks the level in force; nothing was written".to_owned(),
         _ => "not judged, see Ready".to_owned(),
     }
@@ -100,6 +105,7 @@ fn waiting(seen: &Observed, wait: &Wait) -> String {
                 format!("a version of subject {subject} was sent, and the registry does not show it yet; looking again")
             }
         },
+        Wait::Input(error) => error.to_string(),
         Wait::Config => {
             format!("waiting for the SubjectConfig of subject {subject} to settle, so that its level counts")
         }
@@ -147,15 +153,11 @@ fn refused(seen: &Observed, refused: &Refused) -> String {
 
 /// What the schema names and does not define.
 fn undefined(seen: &Observed, why: &str) -> String {
-    let or_leave = match latest_refers(seen) {
-        true => format!(
-            ", or leave subject {}, whose version {} refers to others, to what registers it now",
-            subject(seen),
-            latest_number(seen)
-        ),
+    let example = match latest_refers(seen) {
+        true => format!(" (version {} in the registry has references)", latest_number(seen)),
         false => String::new(),
     };
-    format!("{}; a Schema cannot refer to other subjects yet: define it in spec.schema{or_leave}", one_line(why, 400))
+    format!("{}; define it in the schema, or add it to spec.references{example}", one_line(why, 400))
 }
 
 /// The verdict in one line: how many violations of which level, against what, and the first of them.
@@ -228,7 +230,7 @@ pub fn only_registry_refuses(seen: &Observed) -> String {
 }
 
 fn level(seen: &Observed) -> String {
-    seen.reading().map(|reading| reading.level.level.to_string()).unwrap_or_default()
+    seen.known_level().map_or_else(|| "the subject's level".to_owned(), |level| level.to_string())
 }
 
 /// The level that our own check goes by.
@@ -271,6 +273,7 @@ fn blocked(seen: &Observed, blocked: &Blocked) -> String {
             "there is no SchemaRegistry {} in this namespace; create it, or create this resource anew with the right registryRef",
             seen.registry_name
         ),
+        Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(trouble) => trouble.message.clone(),
         Blocked::VersionMissing { applied } => format!(
             "registry {} no longer has this resource's schema as version {applied} of subject {subject}: someone deleted it, or the registry was emptied{}; nothing is written until a person has looked: recreate this resource{} to register the schema anew",
@@ -449,17 +452,12 @@ fn latest_refers(seen: &Observed) -> bool {
 }
 
 fn take_over(seen: &Observed, latest: Version) -> String {
-    match latest_refers(seen) {
-        true => format!(
-            "version {latest} refers to other subjects, which a Schema cannot do yet: leave the subject to what registers it now"
-        ),
-        false => format!("put version {latest} in spec.schema to take it over"),
-    }
+    format!("put version {latest} in spec.schema{} to take it over", with_referred(seen))
 }
 
 /// What else `put version 3 in spec.schema` takes.
 fn with_referred(seen: &Observed) -> &'static str {
-    if latest_refers(seen) { ", with all that it refers to defined there" } else { "" }
+    if latest_refers(seen) { " and its references in spec.references" } else { "" }
 }
 
 fn latest_number(seen: &Observed) -> String {

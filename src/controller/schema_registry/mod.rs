@@ -37,13 +37,13 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = status_write::newest(registry.status.as_ref(), version, memory.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let seen = observe(registry, context).await;
+    let seen = observe(registry, context, memory.is_asked_anew).await;
     let action = report::report(registry, &before, &seen, context, &mut memory).await;
     context.registry_memories.put(key, memory, |key| context.registries.get(key).is_some());
     action
 }
 
-async fn observe(registry: &SchemaRegistry, context: &Arc<Context>) -> Seen {
+async fn observe(registry: &SchemaRegistry, context: &Arc<Context>, reconnect: bool) -> Seen {
     if is_paused(registry) {
         return Seen::Paused;
     }
@@ -51,6 +51,9 @@ async fn observe(registry: &SchemaRegistry, context: &Arc<Context>) -> Seen {
         Ok(connection) => connection,
         Err(trouble) => return Seen::Trouble(trouble),
     };
+    if reconnect {
+        connection.reconnect.notify_one();
+    }
     match connection.facts().await {
         Ok(facts) => match connection.shown_trouble() {
             None => Seen::Connected { identity: connection.identity(), facts },

@@ -1,9 +1,11 @@
 //! The status of a `SchemaRegistry`. Pure.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use super::Seen;
-use crate::api::{ImplementationStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus};
+use crate::api::{
+    ImplementationStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
+};
 use crate::controller::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::controller::profile;
 use crate::registry::Facts;
@@ -20,10 +22,21 @@ pub fn status(
 ) -> SchemaRegistryStatus {
     let generation = registry.metadata.generation.unwrap_or_default();
     let verdict = verdict(registry, seen);
-    let conditions = match seen {
+    let mut conditions = match seen {
         Seen::Paused => frozen(&verdict, &before.conditions, before.observed_generation, now),
         _ => conditions(&verdict, &before.conditions, generation, now),
     };
+    if registry.spec.tls.as_ref().is_some_and(|tls| tls.insecure_skip_verify) {
+        let since = find_condition(&before.conditions, condition::INSECURE).map(|known| &known.last_transition_time);
+        conditions.push(Condition {
+            type_: condition::INSECURE.to_owned(),
+            status: "True".to_owned(),
+            reason: Reason::InsecureSkipVerify.to_string(),
+            message: "the registry's certificate is not verified; replace insecureSkipVerify with caRef".to_owned(),
+            observed_generation: conditions.first().and_then(|ready| ready.observed_generation),
+            last_transition_time: since.unwrap_or(now).clone(),
+        });
+    }
     match seen {
         Seen::Paused => SchemaRegistryStatus { conditions, ..before.clone() },
         Seen::Trouble(_) => {

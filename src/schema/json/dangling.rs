@@ -6,6 +6,7 @@ use std::collections::HashSet;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
+use crate::schema::Reference;
 use crate::schema::text::parse_json;
 
 /// A `$ref` that leads to nothing in its schema.
@@ -15,6 +16,21 @@ pub struct Dangling {
     pub reference: String,
     /// Whether it is a URL, which someone may be able to fetch.
     pub is_url: bool,
+}
+
+impl Dangling {
+    /// Whether one of the referenced schemas may be the target, by its name or an `$id`.
+    pub(crate) fn may_be_in(&self, references: &[Reference<'_>]) -> bool {
+        let document = self.reference.split('#').next().unwrap_or_default();
+        let provides = |reference: &Reference| {
+            let schema = parse_json(reference.text).unwrap_or_default();
+            let mut named = Named::default();
+            named.add(reference.name, false);
+            named.collect(&schema, false);
+            named.documents.contains(last_segment(document))
+        };
+        !document.is_empty() && references.iter().any(provides)
+    }
 }
 
 /// All of them; none of a text that is not JSON.

@@ -1,0 +1,7 @@
+# Makes kustomize write the generated name, with its hash suffix, into schemaFrom.
+nameReference:
+  - kind: ConfigMap
+    fieldSpecs:
+      - group: schemaregistrar.dev
+        kind: Schema
+        path: spec/schemaFrom/configMapKeyRef/name

@@ -1,0 +1,16 @@
+apiVersion: schemaregistrar.dev/v1alpha1
+kind: Schema
+metadata:
+  name: reviews-value
+spec:
+  schemaFrom:
+    configMapKeyRef: {name: schemas, key: review.avsc}
+---
+apiVersion: schemaregistrar.dev/v1alpha1
+kind: Schema
+metadata:
+  name: stock-value
+spec:
+  schemaType: PROTOBUF
+  schemaFrom:
+    configMapKeyRef: {name: schemas, key: stock.proto}

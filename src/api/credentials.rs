@@ -1,0 +1,181 @@
+//! Authentication, TLS and extra headers of a `SchemaRegistry`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::common::{DATA_KEY, KeyRef, LocalRef, OBJECT_NAME};
+
+/// How the operator authenticates to the registry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+#[schemars(extend("x-kubernetes-validations" = [{
+    "rule": "(has(self.basic) ? 1 : 0) + (has(self.bearer) ? 1 : 0) + (has(self.oauth2) ? 1 : 0) <= 1",
+    "message": "set at most one of basic, bearer and oauth2",
+}]))]
+pub struct Auth {
+    /// HTTP basic authentication. On Confluent Cloud, the API key and secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub basic: Option<BasicAuth>,
+    /// A static bearer token.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bearer: Option<BearerAuth>,
+    /// The OAuth2 client credentials grant. Tokens are renewed before they expire.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oauth2: Option<OAuth2>,
+}
+
+/// HTTP basic authentication.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BasicAuth {
+    /// The Secret with the user name and password.
+    pub secret_ref: LocalRef,
+    /// The key of the user name. Default: username.
+    #[serde(default = "username_key")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub username_key: String,
+    /// The key of the password. Default: password.
+    #[serde(default = "password_key")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub password_key: String,
+}
+
+/// A static bearer token.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BearerAuth {
+    /// The Secret with the token.
+    pub secret_ref: LocalRef,
+    /// The key of the token. Default: token.
+    #[serde(default = "token_key")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub token_key: String,
+}
+
+/// The OAuth2 client credentials grant.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OAuth2 {
+    /// The token endpoint of the identity provider.
+    #[schemars(length(min = 1, max = 2048), extend("x-kubernetes-validations" = [{
+        "rule": r"self.matches(r'^(?i:https?)://[^/?#@\s]+([/?][^#\s]*)?$')",
+        "message": "tokenUrl must be an http:// or https:// URL without a user, password or fragment",
+    }]))]
+    pub token_url: String,
+    /// The Secret key with the client id.
+    pub client_id_ref: KeyRef,
+    /// The Secret key with the client secret.
+    pub client_secret_ref: KeyRef,
+    /// The scopes to request.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), extend("items" = {
+        "description": "One OAuth2 scope.", "type": "string", "minLength": 1, "maxLength": 512,
+    }))]
+    pub scopes: Vec<String>,
+    /// The registry's cluster id on Confluent Cloud, such as lsrc-abc123. Sent as the header target-sr-cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 256))]
+    pub logical_cluster: Option<String>,
+    /// The identity pool on Confluent Cloud, such as pool-abcd. Sent as the header Confluent-Identity-Pool-Id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 256))]
+    pub identity_pool_id: Option<String>,
+}
+
+/// TLS settings for https:// URLs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Tls {
+    /// The PEM certificates to trust for the registry. Unset: the system's CA bundle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca_ref: Option<CaRef>,
+    /// A Secret with tls.crt and tls.key, for mutual TLS.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_certificate_ref: Option<LocalRef>,
+    /// The name that the registry's certificate must have. Unset: the host of the URL.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub server_name: Option<String>,
+    /// Accept any certificate from the registry. For testing only; reported as the condition Insecure. Default: false.
+    #[serde(default)]
+    pub insecure_skip_verify: bool,
+}
+
+/// The location of a CA bundle.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct CaRef {
+    /// Secret (default) or ConfigMap.
+    #[serde(default)]
+    pub kind: DataKind,
+    /// The name of the object, in the namespace of this resource.
+    #[schemars(length(min = 1, max = 253), regex(pattern = OBJECT_NAME))]
+    pub name: String,
+    /// The key of the certificates. Default: ca.crt.
+    #[serde(default = "ca_key")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = DATA_KEY))]
+    pub key: String,
+}
+
+/// The kinds of object that hold data under keys.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub enum DataKind {
+    /// A Secret.
+    #[default]
+    Secret,
+    /// A ConfigMap.
+    ConfigMap,
+}
+
+impl std::fmt::Display for DataKind {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            DataKind::Secret => "Secret",
+            DataKind::ConfigMap => "ConfigMap",
+        })
+    }
+}
+
+/// A header that is sent with every registry request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+#[schemars(extend("x-kubernetes-validations" = [{
+    "rule": "has(self.value) != has(self.secretKeyRef)",
+    "message": "set exactly one of value and secretKeyRef",
+}]))]
+pub struct Header {
+    /// The name of the header, such as X-Registry-GroupId.
+    #[schemars(length(min = 1, max = 256))]
+    pub name: String,
+    /// A literal value, visible to everyone who can read this resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 4096))]
+    pub value: Option<String>,
+    /// The Secret key with the value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secret_key_ref: Option<KeyRef>,
+}
+
+fn username_key() -> String {
+    "username".to_owned()
+}
+
+fn password_key() -> String {
+    "password".to_owned()
+}
+
+fn token_key() -> String {
+    "token".to_owned()
+}
+
+fn ca_key() -> String {
+    "ca.crt".to_owned()
+}

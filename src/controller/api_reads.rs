@@ -1,0 +1,42 @@
+//! Uncached reads of Secrets and ConfigMaps.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::ConfigMap;
+use kube::core::NamespaceResourceScope;
+use kube::{Api, Client, Resource};
+use serde::de::DeserializeOwned;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A failed read. Never quotes the response, which may hold Secret data.
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    #[error("the API server denied access (403); give the operator the ClusterRole of this release's chart")]
+    Forbidden,
+    #[error("the API server is unavailable")]
+    Unavailable,
+}
+
+/// Gets one object, if it exists.
+pub async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, ReadError>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + DeserializeOwned + std::fmt::Debug,
+{
+    // The name becomes part of a URL path. The CRD validates it too, but may have been installed modified.
+    if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte)) {
+        return Ok(None);
+    }
+    match tokio::time::timeout(TIMEOUT, Api::namespaced(client.clone(), namespace).get_opt(name)).await {
+        Ok(Ok(object)) => Ok(object),
+        Ok(Err(kube::Error::Api(status))) if status.code == 403 => Err(ReadError::Forbidden),
+        _ => Err(ReadError::Unavailable),
+    }
+}
+
+/// The entries of `data` and `binaryData`.
+pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
+    let text = config_map.data.into_iter().flatten().map(|(key, value)| (key, value.into_bytes()));
+    text.chain(config_map.binary_data.into_iter().flatten().map(|(key, value)| (key, value.0))).collect()
+}

@@ -1,0 +1,48 @@
+//! The subject and the candidate of one reconcile, with the registry session that serves them.
+
+use std::sync::Arc;
+
+use crate::api::ReferenceStatus;
+use crate::controller::history::references::{self, Named, Unresolved};
+use crate::controller::look::Session;
+use crate::controller::trouble::Trouble;
+use crate::controller::turns::Turn;
+use crate::registry::{Candidate, StoredReference, Submission};
+use crate::schema::{Form, Subject, Version};
+
+/// Where and what to register.
+pub struct Target {
+    pub session: Session,
+    pub subject: Subject,
+    pub candidate: Candidate,
+    /// The candidate's direct references.
+    pub references: Vec<ReferenceStatus>,
+    /// The canonical form of the candidate and its references.
+    pub form: Arc<Form>,
+    /// Keeps other reconciles away from the subject.
+    pub _lock: Turn,
+}
+
+impl Target {
+    /// The live versions of the subject.
+    pub async fn versions(&self) -> Result<Vec<Version>, Trouble> {
+        let connection = &self.session.connection;
+        connection.track(connection.client.versions(&self.subject).await)
+    }
+
+    pub fn submission(&self) -> Submission<'_> {
+        Submission { candidate: &self.candidate, references: &self.references }
+    }
+
+    /// The direct references, as the registry would store them.
+    pub fn stored_references(&self) -> Vec<StoredReference> {
+        let all = self.references.iter().cloned();
+        all.map(|it| StoredReference { name: it.name, subject: it.subject, version: Version::new(it.version) })
+            .collect()
+    }
+
+    /// Every version that the candidate references, directly or indirectly.
+    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>, Trouble> {
+        references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
+    }
+}

@@ -1,0 +1,98 @@
+//! Keeps a connection's credentials equal to its Secrets. Polls, because a watch would need `list` on all Secrets.
+
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Client, ResourceExt};
+use tokio::time::Instant;
+
+use super::api_reads::{self, ReadError};
+use super::connection::Connection;
+use super::schema::plan::MISSING_PATIENCE;
+use super::trouble::Trouble;
+use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
+use crate::reconcile::credentials::{self, CredentialsError, Object, Objects};
+
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Loads the credentials of one connection.
+pub struct CredentialLoader<'a> {
+    client: &'a Client,
+    connection: &'a Connection,
+    spec: &'a SchemaRegistrySpec,
+    /// The data behind the credentials in use.
+    loaded: Option<Objects>,
+    started: Instant,
+}
+
+impl<'a> CredentialLoader<'a> {
+    pub fn new(client: &'a Client, connection: &'a Connection, spec: &'a SchemaRegistrySpec) -> Self {
+        CredentialLoader { client, connection, spec, loaded: None, started: Instant::now() }
+    }
+
+    /// Returns once the connection has new credentials, or a new error in their place.
+    pub async fn changed(&mut self) {
+        loop {
+            if tokio::time::timeout(POLL_INTERVAL, self.connection.reconnect.notified()).await.is_ok() {
+                self.loaded = None;
+            }
+            if self.load().await {
+                return;
+            }
+        }
+    }
+
+    /// Reads the Secrets and updates the connection. Returns whether anything changed.
+    pub async fn load(&mut self) -> bool {
+        let mut objects = Objects::new();
+        for (kind, name) in credentials::required_objects(self.spec) {
+            match self.read(kind, &name).await {
+                Ok(object) => objects.extend(object.map(|object| ((kind, name), object))),
+                // An API server outage does not revoke working credentials.
+                Err(error) if self.loaded.is_some() => {
+                    tracing::warn!(%error, %kind, name, "cannot refresh credentials; keeping the current ones");
+                    return false;
+                }
+                Err(error) => return self.fail(&format!("cannot read {kind} {name:?}: {error}"), true),
+            }
+        }
+        if self.loaded.as_ref() == Some(&objects) {
+            return false;
+        }
+        match credentials::build(self.spec, &objects) {
+            Ok(credentials) => {
+                self.loaded = Some(objects);
+                self.connection.set_credentials(Ok(credentials))
+            }
+            Err(error) => {
+                // Another controller may be about to create the Secret.
+                let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
+                self.fail(&error.to_string(), is_missing && self.started.elapsed() < MISSING_PATIENCE)
+            }
+        }
+    }
+
+    fn fail(&mut self, why: &str, is_transient: bool) -> bool {
+        self.loaded = None;
+        self.connection.set_credentials(Err(Trouble {
+            reason: Reason::InvalidCredentials,
+            message: format!("registry {}: {why}", self.connection.registry.name),
+            passes: is_transient,
+            is_of_subject: false,
+        }))
+    }
+
+    async fn read(&self, kind: DataKind, name: &str) -> Result<Option<Object>, ReadError> {
+        let namespace = &self.connection.registry.namespace;
+        Ok(match kind {
+            DataKind::Secret => api_reads::get(self.client, namespace, name).await?.map(|secret: Secret| Object {
+                is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
+                data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
+            }),
+            DataKind::ConfigMap => {
+                let found = api_reads::get(self.client, namespace, name).await?;
+                found.map(|config_map| Object { is_labelled: false, data: api_reads::entries(config_map) })
+            }
+        })
+    }
+}

@@ -1,0 +1,260 @@
+//! Builds credentials from a `SchemaRegistry` and the data of its Secrets. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use http::header::{AUTHORIZATION, HeaderName, HeaderValue};
+use url::Url;
+
+use crate::api::{BasicAuth, CREDENTIALS_LABEL, DataKind, Header, OAuth2, SchemaRegistrySpec, Tls};
+use crate::registry::auth::Credentials;
+use crate::registry::oauth::ClientCredentials;
+use crate::registry::tls::{self, PemError};
+
+/// Headers that frame the request.
+const RESERVED_HEADERS: [&str; 6] =
+    ["connection", "content-length", "content-type", "host", "transfer-encoding", "upgrade"];
+
+/// The content of a Secret or ConfigMap. Not `Debug`: it holds secrets.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Object {
+    /// Whether it has the credentials label.
+    pub is_labelled: bool,
+    pub data: BTreeMap<String, Vec<u8>>,
+}
+
+/// The objects that exist, by kind and name.
+pub type Objects = BTreeMap<(DataKind, String), Object>;
+
+/// Why credentials cannot be built. Never contains a value from a Secret.
+#[derive(Debug, thiserror::Error)]
+pub enum CredentialsError {
+    /// One message for both cases, so that it does not reveal which Secrets exist.
+    #[error(
+        "Secret {0:?} does not exist in this namespace or lacks the label {CREDENTIALS_LABEL}=true; create or label it"
+    )]
+    SecretNotFound(String),
+    #[error("{0} does not exist in this namespace; create it, or correct spec.tls.caRef")]
+    CaNotFound(Location),
+    #[error("{0} is missing or empty; add it, or correct the key name")]
+    MissingKey(Location),
+    #[error("{0} is not UTF-8 text; save it as UTF-8, and certificates as PEM")]
+    NotText(Location),
+    #[error("{0} contains a newline or another control character; remove it")]
+    ControlCharacter(Location),
+    #[error("{0} contains a colon, which basic authentication does not allow in a user name")]
+    ColonInUsername(Location),
+    #[error("{0} {1}")]
+    Pem(Location, PemError),
+    #[error("{0:?} in spec.headers is not a valid header name; use letters, digits and hyphens")]
+    HeaderName(String),
+    #[error("the value of header {0:?} contains a newline or another control character; remove it")]
+    HeaderValue(String),
+    #[error("header {0:?} is listed twice or is set by the operator; remove it from spec.headers")]
+    HeaderConflict(String),
+    #[error("spec.auth.oauth2.tokenUrl is not a valid URL")]
+    TokenUrl,
+    #[error("spec.tls.serverName is not a host name; write it without a scheme or port")]
+    ServerName,
+}
+
+/// One key of a Secret or ConfigMap.
+#[derive(Clone, Debug)]
+pub struct Location {
+    kind: DataKind,
+    name: String,
+    key: String,
+}
+
+impl Location {
+    fn secret(name: &str, key: &str) -> Location {
+        Location { kind: DataKind::Secret, name: name.to_owned(), key: key.to_owned() }
+    }
+}
+
+impl std::fmt::Display for Location {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "key {:?} of {} {:?}", self.key, self.kind, self.name)
+    }
+}
+
+/// The Secrets and ConfigMaps that a spec names.
+pub fn required_objects(spec: &SchemaRegistrySpec) -> BTreeSet<(DataKind, String)> {
+    let mut secrets: Vec<&String> = spec.headers.iter().flat_map(|it| &it.secret_key_ref).map(|it| &it.name).collect();
+    if let Some(auth) = &spec.auth {
+        secrets.extend(auth.basic.iter().map(|basic| &basic.secret_ref.name));
+        secrets.extend(auth.bearer.iter().map(|bearer| &bearer.secret_ref.name));
+        secrets.extend(auth.oauth2.iter().flat_map(|it| [&it.client_id_ref.name, &it.client_secret_ref.name]));
+    }
+    secrets.extend(spec.tls.iter().flat_map(|tls| &tls.client_certificate_ref).map(|it| &it.name));
+    let ca = spec.tls.iter().flat_map(|tls| &tls.ca_ref).map(|ca| (ca.kind, ca.name.clone()));
+    secrets.into_iter().map(|name| (DataKind::Secret, name.clone())).chain(ca).collect()
+}
+
+/// Validates and combines everything that the spec names.
+pub fn build(spec: &SchemaRegistrySpec, objects: &Objects) -> Result<Credentials, CredentialsError> {
+    let mut builder = Builder { objects, credentials: Credentials::default() };
+    if let Some(auth) = &spec.auth {
+        if let Some(basic) = &auth.basic {
+            builder.basic(basic)?;
+        } else if let Some(bearer) = &auth.bearer {
+            let token = builder.secret_line(&bearer.secret_ref.name, &bearer.token_key)?;
+            builder.header(AUTHORIZATION.as_str(), &format!("Bearer {token}"))?;
+        } else if let Some(oauth2) = &auth.oauth2 {
+            builder.oauth2(oauth2)?;
+        }
+    }
+    for Header { name, value, secret_key_ref } in &spec.headers {
+        let value = match secret_key_ref {
+            Some(secret) => builder.secret_line(&secret.name, &secret.key)?,
+            None => value.clone().unwrap_or_default(),
+        };
+        builder.header(name, &value)?;
+    }
+    if let Some(tls) = &spec.tls {
+        builder.tls(tls)?;
+    }
+    Ok(builder.credentials)
+}
+
+struct Builder<'a> {
+    objects: &'a Objects,
+    credentials: Credentials,
+}
+
+impl<'a> Builder<'a> {
+    fn basic(&mut self, basic: &BasicAuth) -> Result<(), CredentialsError> {
+        let name = &basic.secret_ref.name;
+        let username = self.secret_line(name, &basic.username_key)?;
+        if username.contains(':') {
+            return Err(CredentialsError::ColonInUsername(Location::secret(name, &basic.username_key)));
+        }
+        let encoded = BASE64_STANDARD.encode(format!("{username}:{}", self.secret_line(name, &basic.password_key)?));
+        self.credentials.secrets.push(encoded.clone());
+        self.header(AUTHORIZATION.as_str(), &format!("Basic {encoded}"))
+    }
+
+    fn oauth2(&mut self, spec: &OAuth2) -> Result<(), CredentialsError> {
+        self.credentials.oauth = Some(ClientCredentials {
+            token_url: Url::parse(&spec.token_url).map_err(|_| CredentialsError::TokenUrl)?,
+            id: self.secret_line(&spec.client_id_ref.name, &spec.client_id_ref.key)?,
+            secret: self.secret_line(&spec.client_secret_ref.name, &spec.client_secret_ref.key)?,
+            scopes: spec.scopes.clone(),
+        });
+        if let Some(cluster) = &spec.logical_cluster {
+            self.header("target-sr-cluster", cluster)?;
+        }
+        if let Some(pool) = &spec.identity_pool_id {
+            self.header("Confluent-Identity-Pool-Id", pool)?;
+        }
+        Ok(())
+    }
+
+    fn header(&mut self, name: &str, value: &str) -> Result<(), CredentialsError> {
+        let parsed = HeaderName::try_from(name).map_err(|_| CredentialsError::HeaderName(name.to_owned()))?;
+        let mut value = HeaderValue::try_from(value).map_err(|_| CredentialsError::HeaderValue(name.to_owned()))?;
+        value.set_sensitive(true);
+        let is_reserved = RESERVED_HEADERS.contains(&parsed.as_str())
+            || (parsed == AUTHORIZATION && self.credentials.oauth.is_some());
+        if is_reserved || self.credentials.headers.insert(parsed, value).is_some() {
+            return Err(CredentialsError::HeaderConflict(name.to_owned()));
+        }
+        Ok(())
+    }
+
+    fn tls(&mut self, spec: &Tls) -> Result<(), CredentialsError> {
+        let invalid = |at| |error| CredentialsError::Pem(at, error);
+        if let Some(ca) = &spec.ca_ref {
+            // A CA bundle is never sent anywhere, so it needs no label.
+            let at = Location { kind: ca.kind, name: ca.name.clone(), key: ca.key.clone() };
+            let object = self.object(&at).filter(|object| object.data.contains_key(&ca.key));
+            let object = object.ok_or_else(|| CredentialsError::CaNotFound(at.clone()))?;
+            self.credentials.tls.ca = tls::certificates(text(object, &at)?).map_err(invalid(at))?;
+        }
+        if let Some(secret) = &spec.client_certificate_ref {
+            let [chain, key] = ["tls.crt", "tls.key"].map(|key| Location::secret(&secret.name, key));
+            let chain = tls::certificates(self.secret(&chain)?).map_err(invalid(chain))?;
+            self.credentials.tls.identity = Some(tls::identity(chain, self.secret(&key)?).map_err(invalid(key))?);
+        }
+        let server_name = spec.server_name.clone().map(TryInto::try_into).transpose();
+        self.credentials.tls.server_name = server_name.map_err(|_| CredentialsError::ServerName)?;
+        self.credentials.tls.skip_verify = spec.insecure_skip_verify;
+        Ok(())
+    }
+
+    /// A single-line value, which is also registered for redaction.
+    fn secret_line(&mut self, name: &str, key: &str) -> Result<String, CredentialsError> {
+        let at = Location::secret(name, key);
+        let value = self.secret(&at)?;
+        if value.contains(char::is_control) {
+            return Err(CredentialsError::ControlCharacter(at));
+        }
+        self.credentials.secrets.push(value.to_owned());
+        Ok(value.to_owned())
+    }
+
+    fn secret(&self, at: &Location) -> Result<&'a str, CredentialsError> {
+        let object = self.object(at).filter(|object| object.is_labelled);
+        text(object.ok_or_else(|| CredentialsError::SecretNotFound(at.name.clone()))?, at)
+    }
+
+    fn object(&self, at: &Location) -> Option<&'a Object> {
+        self.objects.get(&(at.kind, at.name.clone()))
+    }
+}
+
+/// A value without the byte order mark and final newline that `--from-file` and `echo | base64` leave in it.
+fn text<'a>(object: &'a Object, at: &Location) -> Result<&'a str, CredentialsError> {
+    let bytes = object.data.get(&at.key).map(Vec::as_slice).unwrap_or_default();
+    let text = str::from_utf8(bytes).map_err(|_| CredentialsError::NotText(at.clone()))?;
+    match text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']) {
+        "" => Err(CredentialsError::MissingKey(at.clone())),
+        text => Ok(text),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    /// Every named object has `value` under each key that the specs below use.
+    fn built(mut spec: Value, value: &[u8]) -> Result<Credentials, CredentialsError> {
+        spec["urls"] = json!([]);
+        let spec = serde_json::from_value(spec).unwrap();
+        let data = BTreeMap::from(["username", "password", "ca.crt", "tls.crt"].map(|key| (key.into(), value.into())));
+        let object = |name: &str| Object { is_labelled: name != "unlabelled", data: data.clone() };
+        build(&spec, &required_objects(&spec).into_iter().map(|key| (key.clone(), object(&key.1))).collect())
+    }
+
+    fn basic(name: &str) -> Value {
+        json!({"auth": {"basic": {"secretRef": {"name": name}}}})
+    }
+
+    #[rstest]
+    fn line_ends_and_a_byte_order_mark_are_ignored(#[values("ab", "ab\n", "\u{feff}ab\r\n")] value: &str) {
+        assert_eq!(built(basic("sr"), value.as_bytes()).unwrap().headers[AUTHORIZATION], "Basic YWI6YWI=");
+    }
+
+    #[rstest]
+    #[case(basic("unlabelled"), b"canary", "lacks the label")]
+    #[case(json!({"tls": {"clientCertificateRef": {"name": "unlabelled"}}}), b"canary", "lacks the label")]
+    #[case(json!({"headers": [{"name": "a", "secretKeyRef": {"name": "unlabelled", "key": "password"}}]}), b"canary", "lacks the label")]
+    #[case(basic("sr"), b"\n", "key \"username\" of Secret \"sr\" is missing or empty")]
+    #[case(basic("sr"), b"canary\nb", "contains a newline")]
+    #[case(basic("sr"), b"canary:b", "contains a colon")]
+    #[case(basic("sr"), b"\xff\xfecanary", "not UTF-8")]
+    #[case(json!({"tls": {"caRef": {"name": "unlabelled"}}}), b"-----BEGIN canary", "not a valid PEM")]
+    #[case(json!({"tls": {"serverName": "sr:8081"}}), b"", "not a host name")]
+    #[case(json!({"headers": [{"name": "a b", "value": ""}]}), b"", "not a valid header name")]
+    #[case(json!({"headers": [{"name": "a", "value": "canary\n"}]}), b"", "contains a newline")]
+    #[case(json!({"headers": [{"name": "Host", "value": ""}]}), b"", "set by the operator")]
+    #[case(json!({"headers": [{"name": "a", "value": ""}, {"name": "A", "value": ""}]}), b"", "listed twice")]
+    fn errors_name_the_cause_but_not_the_value(#[case] spec: Value, #[case] value: &[u8], #[case] expected: &str) {
+        let message = built(spec, value).err().unwrap().to_string();
+        assert!(message.contains(expected) && !message.contains("canary"), "{message}");
+    }
+}

@@ -1,0 +1,172 @@
+//! Schemas with references converge in any apply order, and references count in verdicts and adoption.
+
+use rstest::rstest;
+use serde_json::{Value, json};
+
+use super::fake::{Fake, Flavour};
+use super::stage::{Stage, with_spec};
+use super::world::{PATIENCE, shared};
+
+/// An Avro record with one field of each of these types. `revision` adds optional fields.
+pub fn record(name: &str, uses: &[&str], revision: usize) -> String {
+    let used = uses.iter().map(|used| json!({"name": used, "type": used}));
+    let added = (0..revision).map(|at| json!({"name": format!("added{at}"), "type": "int", "default": 0}));
+    json!({"type": "record", "name": name, "fields": used.chain(added).collect::<Vec<_>>()}).to_string()
+}
+
+fn node(stage: &Stage<'_>, name: &str, uses: &[&str], revision: usize, follow: &str) -> Value {
+    let references = uses.iter().map(|used| json!({"name": used, "schemaRef": {"name": used}, "follow": follow}));
+    with_spec(stage.schema(name, &record(name, uses, revision)), json!({"references": references.collect::<Value>()}))
+}
+
+/// The reference name, the referring text, and three referenced texts: original, compatible and breaking.
+fn texts(schema_type: &str) -> (&'static str, String, [String; 3]) {
+    match schema_type {
+        "AVRO" => {
+            let money = |kind| {
+                json!({"type": "record", "name": "Money", "fields": [{"name": "cents", "type": kind}]}).to_string()
+            };
+            ("Money", record("Order", &["Money"], 0), ["int", "long", "string"].map(money))
+        }
+        "PROTOBUF" => {
+            let order = r#"syntax = "proto3"; import "money.proto"; message Order { Money total = 1; }"#;
+            let money = |kind| format!(r#"syntax = "proto3"; message Money {{ {kind} cents = 1; }}"#);
+            ("money.proto", order.into(), ["int32", "int64", "string"].map(money))
+        }
+        _ => {
+            let draft = "http://json-schema.org/draft-07/schema#";
+            let order = json!({"$schema": draft, "type": "object", "properties": {"total": {"$ref": "money.json"}}});
+            let money = |kind| json!({"$schema": draft, "type": kind}).to_string();
+            ("money.json", order.to_string(), ["integer", "number", "string"].map(money))
+        }
+    }
+}
+
+#[rstest]
+#[case::avro_on_apicurio("AVRO", None)]
+#[case::protobuf_on_apicurio("PROTOBUF", None)]
+#[case::json_on_apicurio("JSON", None)]
+#[case::avro_on_confluent("AVRO", Some(Flavour::Confluent))]
+#[case::avro_on_karapace("AVRO", Some(Flavour::Karapace))]
+#[tokio::test]
+async fn a_reference_is_registered_adopted_followed_and_checked(
+    #[case] schema_type: &str,
+    #[case] flavour: Option<Flavour>,
+) {
+    let namespace = format!("refs-{schema_type}-{:?}", flavour.unwrap_or(Flavour::Apicurio)).to_lowercase();
+    let fake = futures::future::OptionFuture::from(flavour.map(Fake::start)).await;
+    let stage = match &fake {
+        Some(fake) => Stage::bare(shared().await, &namespace, &fake.url()).await,
+        None => Stage::new(&namespace).await,
+    };
+    stage.connect(json!({})).await;
+    stage.registry.set_level(&stage.subject("money"), "NONE").await;
+    let (name, order, money) = texts(schema_type);
+    let typed = |name, text| with_spec(stage.schema(name, text), json!({"schemaType": schema_type}));
+    let order = |follow| {
+        let reference = json!({"name": name, "schemaRef": {"name": "money"}, "follow": follow});
+        with_spec(typed("order", &order), json!({"references": [reference]}))
+    };
+
+    stage.apply(&order("OnOwnChange")).await;
+    assert!(stage.until_schema_is("order", "False", "ReferenceNotFound").await.message().contains(r#"Schema "money""#));
+    stage.apply(&typed("money", &money[0])).await;
+    let id = stage.until_version("money", 1).await.object["status"]["id"].clone();
+    let expected = json!([{"name": name, "subject": stage.subject("money"), "version": 1, "id": id}]);
+    assert_eq!(stage.until_version("order", 1).await.object["status"]["references"], expected);
+
+    stage.apply(&typed("money", &money[1])).await;
+    assert!(stage.until_version("money", 2).await.object["status"]["brokenDependents"].is_null());
+    stage.until("Schema", "order", "behind", PATIENCE, |it| it.advice("ReferenceBehind").is_some()).await;
+    stage.delete("Schema", "order").await;
+    stage.apply(&order("OnOwnChange")).await;
+    assert_eq!(stage.until_version("order", 1).await.object["status"]["references"], expected);
+    stage.apply(&order("Always")).await;
+    assert!(stage.until_version("order", 2).await.advice("ReferenceBump").is_some());
+
+    stage.apply(&typed("money", &money[2])).await;
+    let broken = stage.until_version("money", 3).await;
+    assert_eq!(broken.text("/status/brokenDependents/0/name"), "order", "{broken}");
+    assert!(stage.until_schema_is("order", "False", "Incompatible").await.message().contains("string"));
+    assert_eq!(stage.registry.versions(&stage.subject("order")).await, [1, 2]);
+    stage.delete("Schema", "order").await;
+    stage.until("Schema", "money", "unused", PATIENCE, |it| it.object["status"]["brokenDependents"].is_null()).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_subject_is_referenced_by_number_or_as_latest() {
+    let stage = Stage::new("refs-subject").await;
+    stage.watch_for_drift().await;
+    let money = stage.subject("money");
+    let order = |name, version: Value| {
+        let reference = json!({"name": "money", "subject": money, "version": version, "follow": "Always"});
+        with_spec(stage.schema(name, &record(name, &["money"], 0)), json!({"references": [reference]}))
+    };
+    stage.kubectl_apply(&[order("pinned", json!(1)), order("floating", json!("latest"))]).await;
+    stage.until_message("Schema", "pinned", r#"no version 1 of subject "refs-subject.money""#).await;
+    for version in [1, 2] {
+        stage.registry.register(&money, "AVRO", &record("money", &[], version as usize)).await.ok();
+        stage.until_version("floating", version).await;
+        assert!(stage.until_version("pinned", 1).await.advice("PinnedReferenceNotPortable").is_some());
+    }
+    stage.delete("Schema", "pinned").await;
+    stage.apply(&order("pinned", json!(2))).await;
+    let other = stage.until_schema_is("pinned", "False", "NotAdopted").await;
+    assert!(other.message().contains(r#"adds reference "money" to version 2"#), "{other}");
+
+    let back =
+        json!({"name": "floating", "subject": stage.subject("floating"), "version": "latest", "follow": "Always"});
+    stage.apply(&with_spec(stage.schema("money", &record("money", &[], 2)), json!({"references": [back]}))).await;
+    stage.until_message("Schema", "money", "refs-subject.money -> refs-subject.floating -> refs-subject.money").await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_cycle_is_named_on_every_member_and_clears_when_it_is_cut() {
+    let stage = Stage::new("refs-cycle").await;
+    for (name, used) in [("a", "b"), ("b", "c"), ("c", "a"), ("outside", "a")] {
+        stage.apply(&node(&stage, name, &[used], 0, "Always")).await;
+    }
+    for cycle in ["a -> b -> c -> a", "b -> c -> a -> b", "c -> a -> b -> c"] {
+        let member = stage.until_message("Schema", &cycle[..1], cycle).await;
+        assert!(member.reason() == "ReferenceCycle" && member.is("Stalled"), "{member}");
+    }
+    stage.until_message("Schema", "outside", r#"Schema "a" to become Ready (it is ReferenceCycle)"#).await;
+    stage.apply(&node(&stage, "c", &[], 0, "Always")).await;
+    stage.until_version("outside", 1).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_change_passes_through_a_diamond_as_one_version_each() {
+    let stage = Stage::new("refs-diamond").await;
+    let graph: [(&str, &[&str]); 4] =
+        [("top", &["base", "high"]), ("high", &["low"]), ("low", &["base"]), ("base", &[])];
+    stage.kubectl_apply(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
+    stage.until_version("top", 1).await;
+    stage.apply(&node(&stage, "base", &[], 1, "Always")).await;
+    let top = stage.until_version("top", 2).await;
+    assert!(top.object["status"]["references"].as_array().unwrap().iter().all(|it| it["version"] == 2), "{top}");
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_graph_of_200_schemas_converges_in_random_order() {
+    let stage = Stage::new("refs-graph").await;
+    let mut random = fastrand::Rng::with_seed(1);
+    let names: Vec<String> = (0..200).map(|at| format!("n{at}")).collect();
+    let layers: Vec<_> = names.chunks(40).collect();
+    let mut all = Vec::new();
+    for (at, name) in names.iter().enumerate() {
+        let below = (at / 40).checked_sub(1).map_or(&[][..], |depth| layers[depth]);
+        all.push(node(&stage, name, &random.choose_multiple(below.iter().map(String::as_str), 2), 0, "Always"));
+    }
+    random.shuffle(&mut all);
+    stage.kubectl_apply(&all).await;
+    for name in &names {
+        stage.until_version(name, 1).await;
+        assert_eq!(stage.registry.versions(&stage.subject(name)).await, [1]);
+    }
+    stage.end().await;
+}
