@@ -249,6 +249,11 @@ spec:
                     rule: has(self.value) != has(self.secretKeyRef)
                 maxItems: 16
                 type: array
+              identity:
+                description: "The name by which subject ownership identifies this registry. Set it if two registries report the same cluster id, to the same value on all resources for one registry. Unset: the cluster id, or else the URL."
+                maxLength: 253
+                minLength: 1
+                type: string
               implementation:
                 default: Auto
                 description: "Which product answers: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default): found out by asking. Name it where a gateway hides who answers."

@@ -93,6 +93,17 @@ spec:
                 - IfLatest
                 - Update
                 type: string
+              compatibility:
+                description: "The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With one, a change must pass both. Unset: not managed; the registry keeps its level."
+                enum:
+                - NONE
+                - BACKWARD
+                - BACKWARD_TRANSITIVE
+                - FORWARD
+                - FORWARD_TRANSITIVE
+                - FULL
+                - FULL_TRANSITIVE
+                type: string
               driftPolicy:
                 default: Report
                 description: "What to do when someone else registers a newer version. Report (default): say so, and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry can do that (Confluent from 7.6.4 on); else as Report. Ignore: accept the newer version."
@@ -327,7 +338,7 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it. Unknown: the account may not read the level."
+                    description: "Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it. Schema: spec.compatibility is stricter than the registry. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
@@ -502,6 +513,17 @@ spec:
                   carries.
                 format: int64
                 type: integer
+              inheritedSettings:
+                description: >-
+                  Settings copied from the global or context config. Confluent stops inheriting
+                  them once a subject has its own level, so the operator keeps the copies equal to
+                  their source. Absent if it does not maintain copies for this subject.
+                items:
+                  description: The name of a setting.
+                  maxLength: 64
+                  type: string
+                maxItems: 16
+                type: array
               lastApplied:
                 description: >-
                   The version that this resource last registered, or found to be its schema. It
@@ -536,6 +558,12 @@ spec:
                 description: The generation that the status speaks of; -1 before the first look.
                 format: int64
                 type: integer
+              observedUid:
+                description: >-
+                  The UID of the object that this status was written for. It differs if the
+                  status was restored from a backup.
+                maxLength: 64
+                type: string
               plan:
                 description: "What would be written, where the registry has management: Observe."
                 maxLength: 1024
@@ -569,6 +597,10 @@ spec:
                   type: object
                 maxItems: 100
                 type: array
+              registryEpoch:
+                description: The registry's accept-identity annotation when lastApplied was last confirmed.
+                maxLength: 128
+                type: string
               reverts:
                 description: >-
                   When the operator put its version back over someone else's, within the last

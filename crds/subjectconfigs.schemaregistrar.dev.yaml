@@ -103,6 +103,31 @@ spec:
               observedGeneration: -1
             description: What the registry holds for the subject.
             properties:
+              advice:
+                description: Warnings about the subject's configuration.
+                items:
+                  description: One thing worth knowing.
+                  properties:
+                    code:
+                      description: One word for it, such as RegistryIgnoredChange.
+                      maxLength: 64
+                      type: string
+                    message:
+                      description: What it means and what can be done.
+                      maxLength: 1024
+                      type: string
+                    path:
+                      description: >-
+                        Where in the schema, such as /fields/1. Absent where it is about the schema as
+                        a whole.
+                      maxLength: 512
+                      type: string
+                  required:
+                  - code
+                  - message
+                  type: object
+                maxItems: 32
+                type: array
               compatibility:
                 description: The compatibility level in force when last read.
                 properties:
@@ -261,6 +286,17 @@ spec:
                 - level
                 - summary
                 type: object
+              inheritedSettings:
+                description: >-
+                  Settings copied from the global or context config. Confluent stops inheriting
+                  them once a subject has its own level, so the operator keeps the copies equal to
+                  their source. Absent if it does not maintain copies for this subject.
+                items:
+                  description: The name of a setting.
+                  maxLength: 64
+                  type: string
+                maxItems: 16
+                type: array
               observedGeneration:
                 description: The generation that the status speaks of; -1 before the first look.
                 format: int64

@@ -13,6 +13,9 @@ pub const PAUSED_ANNOTATION: &str = "schemaregistrar.dev/paused";
 /// Any new value asks for a look at once.
 pub const RECONCILE_ANNOTATION: &str = "schemaregistrar.dev/reconcile-requested-at";
 
+/// A new value accepts the current content of a registry that was wiped, restored or replaced.
+pub(crate) const ACCEPT_IDENTITY_ANNOTATION: &str = "schemaregistrar.dev/accept-identity";
+
 /// A Secret is used as a credential only if it has this label with the value `true`.
 pub(crate) const CREDENTIALS_LABEL: &str = "schemaregistrar.dev/credentials";
 

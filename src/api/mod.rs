@@ -12,7 +12,7 @@ mod schema_registry;
 mod subject_config;
 mod vocabulary;
 
-pub(crate) use common::CREDENTIALS_LABEL;
+pub(crate) use common::{ACCEPT_IDENTITY_ANNOTATION, CREDENTIALS_LABEL};
 pub use common::{
     GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
     find_condition,

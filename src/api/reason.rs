@@ -72,6 +72,8 @@ pub enum Reason {
     DependencyNotReady,
     /// The Schema references itself, directly or through others.
     ReferenceCycle,
+    /// The registry has lost recorded versions: it was wiped, restored or replaced.
+    RegistryIdentityChanged,
 }
 
 impl Reason {
@@ -105,6 +107,7 @@ impl Reason {
             Reason::NotHeld => "NotHeld",
             Reason::Progressing => "Progressing",
             Reason::Paused => "Paused",
+            Reason::RegistryIdentityChanged => "RegistryIdentityChanged",
             Reason::InvalidCredentials => "InvalidCredentials",
             Reason::InsecureSkipVerify => "InsecureSkipVerify",
             Reason::ConfigMapNotFound => "ConfigMapNotFound",

@@ -83,6 +83,11 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub normalize: Option<bool>,
 
+    /// The compatibility level for changes of this schema. Without a SubjectConfig it is set as the subject's level. With
+    /// one, a change must pass both. Unset: not managed; the registry keeps its level.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compatibility: Option<Level>,
+
     /// What to do with a subject whose versions this resource did not make. IfLatest (default): take it over only if
     /// this schema is its latest version. Update: take it over, and make this schema its next version.
     #[serde(default)]
@@ -147,6 +152,22 @@ pub struct SchemaStatus {
     /// The generation that the status speaks of; -1 before the first look.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
+
+    /// The UID of the object that this status was written for. It differs if the status was restored from a backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64))]
+    pub observed_uid: Option<String>,
+
+    /// The registry's accept-identity annotation when lastApplied was last confirmed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 128))]
+    pub registry_epoch: Option<String>,
+
+    /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
+    /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16), extend("items" = {"description": "The name of a setting.", "type": "string", "maxLength": 64}))]
+    pub inherited_settings: Option<Vec<String>>,
 
     /// The subject that was looked at in the registry.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -252,6 +273,7 @@ pub struct CompatibilityStatus {
 
     /// Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which
     /// management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it.
+    /// Schema: spec.compatibility is stricter than the registry.
     /// Unknown: the account may not read the level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]

@@ -42,6 +42,12 @@ pub struct SchemaRegistrySpec {
     #[schemars(schema_with = "urls_schema")]
     pub urls: Vec<String>,
 
+    /// The name by which subject ownership identifies this registry. Set it if two registries report the same cluster id, to
+    /// the same value on all resources for one registry. Unset: the cluster id, or else the URL.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub identity: Option<String>,
+
     /// Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be
     /// in this namespace and have the label schemaregistrar.dev/credentials: "true".
     #[serde(default, skip_serializing_if = "Option::is_none")]

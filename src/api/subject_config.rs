@@ -81,6 +81,17 @@ pub struct SubjectConfigStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryStatus>,
 
+    /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
+    /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16), extend("items" = {"description": "The name of a setting.", "type": "string", "maxLength": 64}))]
+    pub inherited_settings: Option<Vec<String>>,
+
+    /// Warnings about the subject's configuration.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub advice: Vec<AdviceStatus>,
+
     /// What would be written, where the registry has management: Observe.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]

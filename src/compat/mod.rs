@@ -1,6 +1,7 @@
 //! Whether a reader can read what a writer wrote, as the registry would answer. Pure: no IO, no Kubernetes.
 
 pub mod advice;
+pub(crate) mod assess;
 pub mod avro;
 pub mod content;
 mod difference;

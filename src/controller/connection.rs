@@ -11,10 +11,12 @@ use tokio::time::Instant;
 use super::ownership::ObjectKey;
 use super::scope::key_of;
 use super::trouble::Trouble;
+use super::trust::Hold;
 use super::version_cache::VersionCache;
 use crate::api::{ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec, VerdictChoice};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
+use crate::registry::settings::GROUP_HEADER;
 use crate::registry::{
     BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings,
     Implementation, Permits, RegistryError,
@@ -22,9 +24,6 @@ use crate::registry::{
 
 /// Enough attempts for the request rate to fall below Confluent Cloud's limits.
 const RATE_LIMIT_RETRIES: u32 = 4;
-
-/// Apicurio keeps separate subjects for each value of this header.
-const GROUP_HEADER: &str = "X-Registry-GroupId";
 
 /// A connection to one registry.
 pub struct Connection {
@@ -51,7 +50,9 @@ pub struct Connection {
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
     pub versions: VersionCache,
-    url_identity: String,
+    /// Equal for connections that reach the same registry by the same URL.
+    pub url_identity: String,
+    declared_identity: Option<String>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -64,6 +65,7 @@ struct State {
     trouble: Option<Trouble>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<Trouble>,
+    hold: Option<Hold>,
     /// How the last read of the registry-wide settings failed, if it did. Stops no call.
     settings: Option<Trouble>,
     /// When the last call ended.
@@ -113,6 +115,7 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             url_identity: url_identity(spec),
+            declared_identity: spec.identity.clone(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::new(State {
@@ -120,6 +123,7 @@ impl Connection {
                 facts: None,
                 trouble: None,
                 credentials_error: None,
+                hold: None,
                 settings: None,
                 heard: Instant::now(),
             }),
@@ -136,7 +140,34 @@ impl Connection {
     pub fn trouble(&self) -> Option<Trouble> {
         let state = self.state();
         let unavailable = || state.trouble.clone().filter(|_| state.breaker.is_open() || state.facts.is_none());
-        state.credentials_error.clone().or_else(unavailable)
+        state
+            .credentials_error
+            .clone()
+            .or_else(unavailable)
+            .or_else(|| state.hold.as_ref().map(|hold| hold.error(&self.registry.name)))
+    }
+
+    pub fn hold(&self) -> Option<Hold> {
+        self.state().hold.clone()
+    }
+
+    pub fn set_hold(&self, hold: Option<Hold>) {
+        self.state().hold = hold;
+    }
+
+    /// Suspends the connection, unless it is suspended already. Returns the error to report.
+    pub fn suspend(&self, hold: Hold) -> Trouble {
+        let error = self.state().hold.get_or_insert(hold).error(&self.registry.name);
+        self.opened.notify_one();
+        error
+    }
+
+    /// Records that the registry ignored a request to make an older version the latest.
+    pub fn disable_make_latest(&self) {
+        if let Some(facts) = &mut self.state().facts {
+            Arc::make_mut(facts).capabilities.make_latest = false;
+            self.client.learn(facts);
+        }
     }
 
     /// Switches to new credentials, or stops all requests. Returns whether that is a change.
@@ -319,7 +350,7 @@ impl Connection {
     /// What makes this registry the same one as another resource's.
     pub fn identity(&self) -> String {
         let cluster = self.known_facts().and_then(|facts| facts.cluster_id.clone());
-        cluster.unwrap_or_else(|| self.url_identity.clone())
+        self.declared_identity.clone().or(cluster).unwrap_or_else(|| self.url_identity.clone())
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {

@@ -72,7 +72,7 @@ impl Connections {
             .get(&key_of(resource))
             .and_then(|kept| kept.connection.known_facts().map(|_| kept.connection.identity()));
         let reported = || resource.status.as_ref().and_then(|status| status.identity.clone());
-        learnt.or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
+        resource.spec.identity.clone().or(learnt).or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
     }
 
     /// Every connection, for metrics.

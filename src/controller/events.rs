@@ -4,8 +4,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::ObjectReference;
-use kube::Client;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, ObjectMeta};
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
+use kube::{Api, Client};
 use tokio::sync::Semaphore;
 
 use super::conditions::one_line;
@@ -13,6 +14,9 @@ use crate::api::Reason;
 
 /// Events carry at most 1 kB of note.
 const MAX_NOTE: usize = 1000;
+
+/// kube's recorder appends 17 characters to the object's name, and an event's name may have 253.
+const MAX_RECORDER_NAME: usize = 236;
 
 /// How many events are told at once: each call takes a connection of its own.
 const AT_ONCE: usize = 8;
@@ -23,6 +27,8 @@ const PATIENCE: Duration = Duration::from_secs(10);
 /// Tells transitions.
 pub struct Events {
     recorder: Recorder,
+    client: Client,
+    reporter: Reporter,
     turns: Semaphore,
 }
 
@@ -53,7 +59,31 @@ impl Events {
     /// Tells in our name.
     pub fn new(client: Client) -> Events {
         let reporter = Reporter { controller: "schema-registrar".to_owned(), instance: std::env::var("POD_NAME").ok() };
-        Events { recorder: Recorder::new(client, reporter), turns: Semaphore::new(AT_ONCE) }
+        Events {
+            recorder: Recorder::new(client.clone(), reporter.clone()),
+            client,
+            reporter,
+            turns: Semaphore::new(AT_ONCE),
+        }
+    }
+
+    /// Creates an event with a generated name. Repeats are not merged into a series.
+    async fn create(&self, event: Event, object: &ObjectReference) -> kube::Result<()> {
+        let Reporter { controller, instance } = self.reporter.clone();
+        let event = k8s_openapi::api::events::v1::Event {
+            metadata: ObjectMeta { generate_name: Some(format!("{controller}-")), ..ObjectMeta::default() },
+            type_: Some(if event.type_ == EventType::Warning { "Warning" } else { "Normal" }.to_owned()),
+            reason: Some(event.reason),
+            action: Some(event.action),
+            note: event.note,
+            event_time: Some(MicroTime(k8s_openapi::jiff::Timestamp::now())),
+            regarding: Some(object.clone()),
+            reporting_instance: instance.or_else(|| Some(controller.clone())),
+            reporting_controller: Some(controller),
+            ..Default::default()
+        };
+        let api = Api::namespaced(self.client.clone(), object.namespace.as_deref().unwrap_or_default());
+        api.create(&Default::default(), &event).await.map(drop)
     }
 
     /// Tells a transition of an object.
@@ -69,6 +99,9 @@ impl Events {
         let publish = async {
             // Closed it never is.
             let _turn = self.turns.acquire().await;
+            if object.name.as_ref().is_some_and(|name| name.len() > MAX_RECORDER_NAME) {
+                return self.create(event, object).await;
+            }
             self.recorder.publish(&event, object).await
         };
         match tokio::time::timeout(PATIENCE, publish).await {

@@ -9,9 +9,13 @@ use super::connection::Connection;
 use super::context::Context;
 use super::memory::Memory;
 use super::trouble::Trouble;
+use super::trust;
 use super::unreadable::without_values;
 use crate::api::{Reason, RegistryRef};
+use crate::reconcile::inheritance::Inheritance;
+use crate::registry::settings::Settings;
 use crate::registry::{Facts, Permit, Priority};
+use crate::schema::Subject;
 
 /// A place in a connection, held from the first call of a look to its last.
 pub struct Session {
@@ -25,6 +29,27 @@ pub struct Session {
 }
 
 impl Session {
+    /// Reads the state of a subject's inherited settings. `last_sent` holds the changes of the last write.
+    pub async fn inheritance(
+        &self,
+        subject: &Subject,
+        copies: Option<&[String]>,
+        is_new: bool,
+        last_sent: &mut Settings,
+    ) -> Result<Inheritance, Trouble> {
+        let scopes = self.connection.track(self.connection.client.scopes(subject).await)?;
+        if scopes.as_ref().is_some_and(|scopes| scopes.own.is_none()) {
+            last_sent.clear();
+        }
+        Ok(Inheritance::of(scopes, copies, is_new).unless_ignored(last_sent))
+    }
+
+    /// Must pass before every write: the registry is ready, and still has the versions that were recorded.
+    pub async fn check_writable(&self) -> Result<(), Trouble> {
+        trust::check_ready(&self.connection).await?;
+        trust::check_identity(&self.connection, &self.context, 1).await
+    }
+
     /// Does work that is bounded, but not short enough for a thread that others wait for: one piece a registry, and few of
     /// all. None where it panicked.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
@@ -64,5 +89,6 @@ pub async fn begin<M>(
     let connection = context.connections.get(resource, context).map_err(NoSession::Away)?;
     let permit = connection.permits.acquire(priority).await;
     let facts = connection.facts().await.map_err(NoSession::Away)?;
+    trust::check_ready(&connection).await.map_err(NoSession::Away)?;
     Ok(Session { connection, facts, context: context.clone(), _permit: permit })
 }

@@ -26,11 +26,13 @@ mod status_write;
 pub mod subject_config;
 mod sweeper;
 pub mod trouble;
+mod trust;
 mod turns;
 mod unreadable;
 mod version_cache;
 mod wakes;
 mod watches;
+mod witnesses;
 mod words;
 
 pub(crate) use context::Options;

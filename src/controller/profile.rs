@@ -40,11 +40,13 @@ pub fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
 /// The first final releases with each change of a verdict: compat.md §4.5.
 fn confluent(release: Option<(u32, u32, u32)>) -> Chosen {
     let (profile, is_known) = match release {
+        Some((7, 6, 0)) => (&CONFLUENT_7_9, false),
         Some((7, 6..=9, patch)) => (&CONFLUENT_7_9, patch < 10),
         Some((0..=7, ..)) => (&CONFLUENT_7_9, false),
         Some((8, 0, 6 | 7) | (8, 1, 4 | 5) | (8, 2, 2 | 3) | (8, 3, 0 | 1)) => (&CONFLUENT_8_3, true),
         Some((8, 0..=2, _)) => (&CONFLUENT_8_3, false),
-        Some(_) => (&CONFLUENT_NEXT, true),
+        Some((8, 3..=5, _)) => (&CONFLUENT_NEXT, true),
+        Some(_) => (&CONFLUENT_NEXT, false),
         None => (&CONFLUENT_8_3, false),
     };
     Chosen { profile, is_known }
@@ -68,6 +70,8 @@ mod tests {
     #[case::long_term(Some("7.9.2"), &CONFLUENT_7_9, true)]
     #[case::older(Some("7.4.0"), &CONFLUENT_7_9, false)]
     #[case::to_come(Some("8.5.0-0"), &CONFLUENT_NEXT, true)]
+    #[case::before_the_package_rule(Some("7.6.0"), &CONFLUENT_7_9, false)]
+    #[case::future(Some("9.0.0"), &CONFLUENT_NEXT, false)]
     #[case::between(Some("8.2.0"), &CONFLUENT_8_3, false)]
     #[case::hidden(None, &CONFLUENT_8_3, false)]
     fn confluent_by_release(#[case] version: Option<&str>, #[case] profile: &'static Profile, #[case] is_known: bool) {

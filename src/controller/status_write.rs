@@ -38,6 +38,12 @@ pub struct Written<S> {
     status: S,
 }
 
+impl<S> Written<S> {
+    pub fn status(&self) -> &S {
+        &self.status
+    }
+}
+
 /// Whether a status has to be written even if the spec moved on meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Importance {
@@ -121,6 +127,15 @@ where
         version = live.metadata.resource_version.unwrap_or_default();
     }
     Err(StatusError::Busy)
+}
+
+/// Removes a status that another field manager wrote. Applying ours would leave that manager's fields in place.
+pub async fn clear<K>(api: &Api<K>, observed: &ObjectMeta) -> Result<(), StatusError>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+{
+    let patch = Patch::Merge(json!({"metadata": {"resourceVersion": observed.resource_version}, "status": null}));
+    in_time(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch)).await.map(drop)
 }
 
 /// Replaces the conditions alone, where the rest of the status is not known and is to stay. Nothing is written where the

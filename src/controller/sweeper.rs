@@ -47,7 +47,7 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
             on_new_credentials(&connection, &context).await;
         }
     };
-    tokio::join!(monitor(connection.clone(), context.clone()), rotate);
+    tokio::join!(monitor(connection.clone(), context.clone()), rotate, super::trust::monitor(&connection, &context));
 }
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.
@@ -264,7 +264,9 @@ impl Sweep {
     async fn look_at_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.schemas.get(&key)?;
         let schema = object.0.as_ref().ok()?;
-        if !schema_is_converged(schema) || tracks_latest(&schema.spec) || self.is_due_in_full(&key) {
+        // The list of versions does not show a changed level or a newer referenced version.
+        let needs_more = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
+        if !schema_is_converged(schema) || needs_more || self.is_due_in_full(&key) {
             self.context.wake_schemas.wake(key);
             return None;
         }
@@ -294,7 +296,9 @@ impl Sweep {
         let Some(object) = self.context.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
         // Whoever does what it says is to see that at once.
-        if !config_is_converged(config) || tells_what_to_do(config) || self.is_due_in_full(&key) {
+        let has_settings =
+            config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
+        if !config_is_converged(config) || has_settings || tells_what_to_do(config) || self.is_due_in_full(&key) {
             self.context.wake_configs.wake(key);
             return;
         }

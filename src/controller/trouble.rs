@@ -17,6 +17,11 @@ pub struct Trouble {
 }
 
 impl Trouble {
+    /// Whether a resource with nothing pending must report it too.
+    pub(crate) fn affects_converged(&self) -> bool {
+        self.is_of_subject || self.reason == Reason::RegistryIdentityChanged
+    }
+
     /// The failure of the registry with this resource name.
     pub fn of(registry: &str, error: &RegistryError) -> Trouble {
         Trouble {

@@ -24,7 +24,17 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             };
             context.wake_schemas.wake_all(rivals);
             match &object.0 {
-                Ok(schema) => update_dependencies(context, schema),
+                Ok(schema) => {
+                    update_dependencies(context, schema);
+                    // Status changes do not trigger a reconcile, but one from a backup must be checked immediately.
+                    if schema
+                        .status
+                        .as_ref()
+                        .is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != schema.uid())
+                    {
+                        context.wake_schemas.wake(key.clone());
+                    }
+                }
                 Err(_) => remove_dependencies(context, &key),
             }
             wake_waiting_config(context, &key, object.0.as_ref().is_ok_and(has_version));
@@ -139,6 +149,10 @@ fn came(context: &Context, registry: &Guarded<SchemaRegistry>) {
     // Before everything is listed no look has got further than to wait for that.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
         context.wake_dependents(&key);
+        // spec.identity may have changed.
+        if before.is_some() {
+            context.wake_contested();
+        }
     }
 }
 

@@ -32,6 +32,14 @@ pub enum InputError {
     NotReady { reference: String, schema: String, reason: Option<String> },
     #[error("the references form a cycle: {}; remove one of them", .0.join(" -> "))]
     Cycle(Vec<String>),
+    #[error(
+        "subject {subject:?} is referenced at version {newer}, and at version {older} by {user:?}; only one can be used, so set follow: Always on the references that lead to version {older}, or pin both to one version"
+    )]
+    MixedVersions { subject: String, newer: i64, older: i64, user: String },
+    #[error(
+        "a // comment hides every definition, because line breaks were lost; write `schema: |` instead of `schema: >`"
+    )]
+    FoldedComment,
 }
 
 impl InputError {
@@ -40,11 +48,11 @@ impl InputError {
             Self::ConfigMapNotFound(_) | Self::ConfigMapUnreadable { .. } | Self::KeyNotFound { .. } => {
                 Reason::ConfigMapNotFound
             }
-            Self::NotText { .. } | Self::OtherType { .. } => Reason::InvalidSchema,
+            Self::FoldedComment | Self::NotText { .. } | Self::OtherType { .. } => Reason::InvalidSchema,
             Self::SchemaNotFound { .. } | Self::OtherRegistry { .. } | Self::VersionNotFound { .. } => {
                 Reason::ReferenceNotFound
             }
-            Self::NotReady { .. } => Reason::DependencyNotReady,
+            Self::NotReady { .. } | Self::MixedVersions { .. } => Reason::DependencyNotReady,
             Self::Cycle(_) => Reason::ReferenceCycle,
         }
     }
@@ -53,7 +61,7 @@ impl InputError {
     pub(crate) fn is_stalled(&self, timed_out: bool) -> bool {
         match self {
             Self::NotReady { .. } | Self::ConfigMapUnreadable { .. } => false,
-            Self::Cycle(_) | Self::NotText { .. } | Self::OtherType { .. } => true,
+            Self::FoldedComment | Self::Cycle(_) | Self::NotText { .. } | Self::OtherType { .. } => true,
             _ => timed_out,
         }
     }

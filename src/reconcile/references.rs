@@ -95,6 +95,26 @@ pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> R
     declared.iter().map(version).collect()
 }
 
+/// Fails if one name stands for two versions of a subject: registries silently use whichever they reach first.
+/// `used` holds every direct and indirect reference, with the subject that declares it.
+pub fn reject_mixed_versions(used: &[(&str, ReferenceStatus)]) -> Result<(), InputError> {
+    let mut first = HashMap::new();
+    for (user, reference) in used {
+        let this = (reference.version, *user);
+        let other = *first.entry((&reference.name, &reference.subject)).or_insert(this);
+        let ((older, user), (newer, _)) = (this.min(other), this.max(other));
+        if older != newer {
+            return Err(InputError::MixedVersions {
+                subject: reference.subject.clone(),
+                newer,
+                older,
+                user: user.into(),
+            });
+        }
+    }
+    Ok(())
+}
+
 /// The shortest path from `start` to a node that satisfies `is_goal`, with both ends. It has at least one edge.
 pub fn find_path(
     start: &str,

@@ -4,6 +4,7 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
+use super::facts::Implementation;
 use super::refusal::Refusal;
 use super::reply::Reply;
 use super::subjects::successful;
@@ -52,6 +53,13 @@ impl Client {
         submission: Submission<'_>,
         level: Level,
     ) -> Result<Check, RegistryError> {
+        // Apicurio's route for all versions checks all of them, whatever the level.
+        if self.implementation() == Implementation::Apicurio && !level.is_transitive() {
+            let answer = self.check_each(subject, submission, level).await?;
+            if answer != Check::Unavailable {
+                return Ok(answer);
+            }
+        }
         if self.capabilities().check_all_versions {
             let reply = self.ask(Route::CheckAll, subject, "", submission).await?;
             if !reply.is_missing_route() {

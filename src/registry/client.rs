@@ -9,7 +9,7 @@ use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::CallCounts;
 use super::error::RegistryError;
-use super::facts::{Capabilities, Facts, Implementation};
+use super::facts::{Capabilities, Facts, Implementation, Release};
 use super::limits::Bucket;
 use crate::api::{ReferenceStatus, SchemaType};
 
@@ -92,6 +92,7 @@ pub(super) struct Inner {
     pub bucket: Bucket,
     pub counts: Arc<CallCounts>,
     learnt: RwLock<Capabilities>,
+    server: RwLock<(Implementation, Option<Release>)>,
 }
 
 impl Client {
@@ -112,6 +113,7 @@ impl Client {
             channel: RwLock::default(),
             explanations: RwLock::default(),
             counts: Arc::default(),
+            server: RwLock::default(),
             learnt: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
         Client { inner: Arc::new(inner) }
@@ -156,6 +158,16 @@ impl Client {
     /// Goes by these facts from now on.
     pub fn learn(&self, facts: &Facts) {
         self.update(|known| *known = facts.capabilities);
+        let server = (facts.implementation, facts.version.as_deref().and_then(Release::parse));
+        *self.inner.server.write().unwrap_or_else(PoisonError::into_inner) = server;
+    }
+
+    pub(super) fn implementation(&self) -> Implementation {
+        self.inner.server.read().unwrap_or_else(PoisonError::into_inner).0
+    }
+
+    pub(super) fn release(&self) -> Option<Release> {
+        self.inner.server.read().unwrap_or_else(PoisonError::into_inner).1
     }
 
     /// What the registry can do, as far as it is known.

@@ -8,13 +8,14 @@ use super::client::Client;
 use super::error::{Problem, RegistryError};
 use super::facts::Capabilities;
 use super::reply::Reply;
+use super::settings::Settings;
 use super::subjects::successful;
 use super::wire::{LevelBody, ModeBody, SetLevelBody};
 use crate::api::{Level, Mode};
 use crate::schema::Subject;
 
 /// Asks a registry for what is in force, not only for what is set right there.
-const EFFECTIVE: &str = "defaultToGlobal=true";
+pub(super) const EFFECTIVE: &str = "defaultToGlobal=true";
 
 /// The settings of a registry as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,75 +90,24 @@ pub enum SetLevel {
 }
 
 impl Client {
-    /// The level that a subject is held to. `global` is what [`Client::global`] answered lately: it is gone by where
-    /// the subject has no level of its own.
-    pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        let Some(own) = self.level_of(subject, "").await? else {
-            return self.inherited(subject, global).await;
-        };
-        if own == Level::None && self.capabilities().unset_level_reads_none {
-            return self.perhaps_unset(subject, global).await;
-        }
-        Ok(LevelInForce { level: own, source: LevelSource::Subject, own: Some(own) })
-    }
-
-    /// Of a subject without a level of its own. In a context of its own it has the context's, which only the registry knows.
-    async fn inherited(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        let in_context = subject.without_default_context().starts_with(":.");
-        let ask = in_context || global.level.is_none();
-        let level = if ask { self.level_of(subject, EFFECTIVE).await? } else { None };
-        Ok(match level.or(global.level) {
-            Some(level) => LevelInForce { level, source: LevelSource::Global, own: None },
-            None => LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None },
-        })
-    }
-
-    /// Of a subject for which the registry said NONE, which it also says of one that has no level of its own.
-    async fn perhaps_unset(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
-        Ok(match self.level_of(subject, EFFECTIVE).await? {
-            Some(Level::None) => {
-                let overrides = global.level.is_some_and(|level| level != Level::None);
-                let source = if overrides { LevelSource::Subject } else { LevelSource::Global };
-                LevelInForce { level: Level::None, source, own: Some(Level::None) }
-            }
-            Some(level) => LevelInForce { level, source: LevelSource::Global, own: None },
-            None => return self.inherited(subject, global).await,
-        })
-    }
-
-    /// `GET /config/{subject}`: none if nothing is set there, under whichever code (40408; before Confluent 5.5.6 and
-    /// for a subject that is not known to Apicurio or Karapace 40401).
-    async fn level_of(&self, subject: &Subject, query: &str) -> Result<Option<Level>, RegistryError> {
-        let reply =
-            self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), query).await?;
-        if reply.is_not_found() {
-            return Ok(None);
-        }
-        level_in(&reply).map(Some)
-    }
-
-    /// How the versions of a subject are compared, apart from the level.
-    pub async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError> {
-        let reply =
-            self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), EFFECTIVE).await?;
-        if reply.is_not_found() || reply.status == 403 {
-            return Ok(Comparison::default());
-        }
-        let body: LevelBody = successful(&reply)?;
-        Ok(Comparison {
-            is_lenient: body.policy.is_some_and(|policy| policy.eq_ignore_ascii_case("LENIENT")),
-            group: body.group.filter(|group| !group.is_empty()),
-        })
-    }
-
     /// Gives a subject a level of its own.
     ///
     /// An error of kind [`RegistryError::OutcomeUnknown`] means that it may have been stored: read it back first.
     pub async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError> {
-        let mut reply = self.put_level(subject, level).await?;
+        self.set_config(subject, level, &Settings::new()).await
+    }
+
+    /// [`Client::set_level`], with other settings in the same request.
+    pub(crate) async fn set_config(
+        &self,
+        subject: &Subject,
+        level: Level,
+        settings: &Settings,
+    ) -> Result<SetLevel, RegistryError> {
+        let mut reply = self.put_level(subject, level, settings).await?;
         // Apicurio answers 409/0 "rule already exists" to one of two that set a level at the same moment.
         if reply.status == 409 && reply.code() == Some(0) {
-            reply = self.put_level(subject, level).await?;
+            reply = self.put_level(subject, level, settings).await?;
         }
         let message = || reply.short_message();
         match (reply.status, reply.code()) {
@@ -178,8 +128,8 @@ impl Client {
         }
     }
 
-    async fn put_level(&self, subject: &Subject, level: Level) -> Result<Reply, RegistryError> {
-        let body = SetLevelBody { compatibility: level.to_string() };
+    async fn put_level(&self, subject: &Subject, level: Level, settings: &Settings) -> Result<Reply, RegistryError> {
+        let body = SetLevelBody { compatibility: level.to_string(), settings: settings.clone() };
         self.send_json(Route::SetLevel, &format!("/config/{}", segment(subject.as_str())), "", &body)
             .await?
             .about(subject)
@@ -232,7 +182,7 @@ fn has_no_modes(reply: &Reply) -> bool {
     reply.status == 204 || reply.is_missing_route()
 }
 
-fn level_in(reply: &Reply) -> Result<Level, RegistryError> {
+pub(super) fn level_in(reply: &Reply) -> Result<Level, RegistryError> {
     let body: LevelBody = successful(reply)?;
     let word = body.compatibility_level.or(body.compatibility).unwrap_or_default();
     word.parse().map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "no level that is known".to_owned())))

@@ -14,8 +14,12 @@ use super::network::{LinkLocalError, PROXY};
 pub(super) enum Diagnosis {
     #[error("its certificate is not signed by a trusted CA; set spec.tls.caRef to the CA that issued it")]
     UntrustedCertificate,
-    #[error("its certificate is for another host name; use that name in the URL, or set spec.tls.serverName")]
+    #[error(
+        "its certificate is for another host name or has no subjectAltName; use one of its subjectAltNames in the URL or spec.tls.serverName, or reissue it"
+    )]
     NameMismatch,
+    #[error("its certificate is not X.509 version 3; reissue it with a subjectAltName")]
+    OldVersion,
     #[error("its certificate has expired or is not valid yet; renew it")]
     Expired,
     #[error("it requires a client certificate that it trusts; check spec.tls.clientCertificateRef")]
@@ -76,6 +80,8 @@ fn of_tls(error: &rustls::Error) -> Option<Diagnosis> {
             | Invalid::ExpiredContext { .. }
             | Invalid::NotValidYet
             | Invalid::NotValidYetContext { .. } => Diagnosis::Expired,
+            // rustls has no variant for this.
+            Invalid::Other(other) if format!("{other:?}").contains("UnsupportedCertVersion") => Diagnosis::OldVersion,
             _ => Diagnosis::UntrustedCertificate,
         },
         rustls::Error::AlertReceived(

@@ -92,10 +92,7 @@ pub enum RegistryError {
         problem: Problem,
     },
     /// The registry takes the name of a subject for another one, as where it is an alias (Confluent).
-    #[error(
-        "{host} takes subject {asked} for subject {answered}, as where it is an alias; what is written to it would be a \
-         version of {answered}: name that subject, or remove the alias"
-    )]
+    #[error("subject {asked} is an alias of {answered} on {host}; name that subject instead, or remove the alias")]
     AnotherSubject {
         /// Who answered.
         host: String,

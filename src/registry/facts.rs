@@ -131,10 +131,10 @@ impl Capabilities {
 
 /// `major.minor.patch`; anything behind (`-ccs`, `.Final`) is not looked at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Release(u32, u32, u32);
+pub(super) struct Release(pub u32, pub u32, pub u32);
 
 impl Release {
-    fn parse(text: &str) -> Option<Release> {
+    pub fn parse(text: &str) -> Option<Release> {
         let mut numbers = text.trim_start_matches('v').splitn(3, '.').map(|part| {
             let digits = part.split(|character: char| !character.is_ascii_digit()).next().unwrap_or_default();
             digits.parse::<u32>().ok()

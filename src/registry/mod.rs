@@ -21,6 +21,7 @@ mod probe;
 mod refusal;
 mod register;
 mod reply;
+pub(crate) mod settings;
 mod subjects;
 mod text;
 pub(crate) mod tls;

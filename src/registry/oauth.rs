@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use oauth2::basic::{BasicClient, BasicErrorResponseType};
 use oauth2::{ClientId, ClientSecret, HttpRequest, HttpResponse, RequestTokenError, Scope, TokenResponse, TokenUrl};
+use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use url::Url;
@@ -137,5 +138,30 @@ async fn send(http: reqwest::Client, request: HttpRequest) -> Result<HttpRespons
         }
         buffered.body_mut().extend_from_slice(&chunk);
     }
+    if let Some(body) = standardized(buffered.body()) {
+        *buffered.body_mut() = body;
+    }
     Ok(buffered)
+}
+
+/// A token response as RFC 6749 requires it. Some providers omit `token_type`, or send `expires_in` as a string.
+fn standardized(body: &[u8]) -> Option<Vec<u8>> {
+    let response: Value = serde_json::from_slice(body).ok()?;
+    let (token, seconds) = (response.get("access_token")?, &response["expires_in"]);
+    let seconds = seconds.as_u64().or_else(|| seconds.as_str()?.parse().ok());
+    Some(json!({"access_token": token, "token_type": "bearer", "expires_in": seconds}).to_string().into_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[rstest::rstest]
+    #[case(r#"{"access_token": "a", "token_type": "Bearer", "expires_in": "3599"}"#, Some(3599))]
+    #[case(r#"{"access_token": "a"}"#, None)]
+    fn a_nonstandard_response_is_accepted(#[case] body: &str, #[case] seconds: Option<u64>) {
+        let token: oauth2::basic::BasicTokenResponse =
+            serde_json::from_slice(&standardized(body.as_bytes()).unwrap()).unwrap();
+        assert_eq!(token.expires_in(), seconds.map(Duration::from_secs));
+    }
 }

@@ -38,10 +38,19 @@ struct Clusters {
     registry: Option<String>,
 }
 
-/// `GET /_health`.
-#[derive(Deserialize)]
+/// `GET /_health`. Karapace 5.0.0 has no version there, and older releases have no `status` object.
+#[derive(Default, Deserialize)]
 struct KarapaceHealth {
-    karapace_version: String,
+    karapace_version: Option<String>,
+    schema_registry_ready: Option<bool>,
+    #[serde(default)]
+    status: serde_json::Value,
+}
+
+impl KarapaceHealth {
+    fn is_ready(&self) -> Option<bool> {
+        self.status["schema_registry_ready"].as_bool().or(self.schema_registry_ready)
+    }
 }
 
 /// What a registry says of itself.
@@ -102,11 +111,27 @@ impl Client {
     }
 
     async fn apicurio(&self) -> Result<Identity, RegistryError> {
-        let prefix = self.base().path().split(APICURIO_PREFIX).next().unwrap_or_default();
-        let path = format!("{prefix}{}", Route::ApicurioInfo.template());
-        let info: Option<VersionBody> = hint(self.get_at_root(Route::ApicurioInfo, &path).await)?;
+        let mut info: Option<VersionBody> = hint(self.get_native("v3/system/info").await)?;
+        if info.is_none() {
+            info = hint(self.get_native("v2/system/info").await)?;
+        }
         let version = info.and_then(|info| info.version).map(|version| one_line(&version));
         Ok(Identity { implementation: Implementation::Apicurio, version, cluster_id: None })
+    }
+
+    /// Reads from Apicurio's native API.
+    pub(super) async fn get_native(&self, path: &str) -> Result<Reply, RegistryError> {
+        let prefix = self.base().path().split(APICURIO_PREFIX).next().unwrap_or_default();
+        self.get_at_root(Route::ApicurioInfo, &format!("{prefix}/apis/registry/{path}")).await
+    }
+
+    /// Whether Karapace is replaying its topic. It then serves old versions, or none, without any error.
+    pub(crate) async fn is_loading(&self) -> Result<bool, RegistryError> {
+        if self.implementation() != Implementation::Karapace {
+            return Ok(false);
+        }
+        let reply = self.hinted(Route::KarapaceHealth).await?;
+        Ok(reply.object::<KarapaceHealth>().unwrap_or_default().is_ready().map_or(reply.status == 503, |ready| !ready))
     }
 
     async fn confluent(&self) -> Result<Option<Identity>, RegistryError> {
@@ -121,10 +146,13 @@ impl Client {
     }
 
     async fn karapace(&self) -> Result<Option<Identity>, RegistryError> {
-        let health: Option<KarapaceHealth> = hint(self.hinted(Route::KarapaceHealth).await)?;
+        // While it starts, it sends the same body with status 503.
+        let reply = self.hinted(Route::KarapaceHealth).await.map(|reply| Reply { status: 200, ..reply });
+        let health =
+            hint::<KarapaceHealth>(reply)?.filter(|it| it.karapace_version.is_some() || it.is_ready().is_some());
         Ok(health.map(|health| Identity {
             implementation: Implementation::Karapace,
-            version: Some(one_line(&health.karapace_version)),
+            version: health.karapace_version.as_deref().map(one_line),
             cluster_id: None,
         }))
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
+use super::facts::Implementation;
 use super::reply::Reply;
 use super::transport::versions_path;
 use super::wire::{MetadataBody, ReferenceBody, StoredBody};
@@ -75,12 +76,32 @@ impl Client {
         if reply.is_not_found() {
             return Ok(None);
         }
-        let body: StoredBody = successful(&reply)?;
+        let body = self.stored_body(&reply, subject)?;
         match whose(&body.subject, subject) {
             Whose::Asked => stored(&reply, body).map(Some),
             Whose::OtherContext => Ok(None),
             Whose::Another => Err(another(&reply, subject, &body.subject)),
         }
+    }
+
+    /// In group-concat mode, Apicurio answers for `group:name` with `name`.
+    fn stored_body(&self, reply: &Reply, asked: &Subject) -> Result<StoredBody, RegistryError> {
+        let mut body: StoredBody = successful(reply)?;
+        if self.implementation() == Implementation::Apicurio && asked.as_str().ends_with(&body.subject) {
+            body.subject = asked.as_str().to_owned();
+        }
+        Ok(body)
+    }
+
+    /// The text behind an id in the subject's context. It outlives a soft delete of the version.
+    pub(crate) async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>, RegistryError> {
+        let query = subject.context().map(|context| format!("subject={}", segment(&format!(":.{context}:"))));
+        let reply = self.get(Route::Version, &format!("/schemas/ids/{id}"), &query.unwrap_or_default()).await?;
+        if reply.is_not_found() {
+            return Ok(None);
+        }
+        let body: serde_json::Value = successful(&reply)?;
+        body["schema"].as_str().map(|text| Some(text.to_owned())).ok_or_else(|| unfit(&reply, "no schema"))
     }
 
     /// The versions of a subject that are not deleted, in ascending order; empty if there is no such subject. The latest
@@ -138,7 +159,7 @@ impl Client {
             self.send_candidate(Route::Lookup, &path, query, submission, Placement::Append).await?.about(subject)?;
         match (reply.status, reply.code()) {
             (200, _) => {
-                let body: StoredBody = successful(&reply)?;
+                let body = self.stored_body(&reply, subject)?;
                 match whose(&body.subject, subject) {
                     Whose::Asked => Ok(Lookup::Found(version_of(&reply, body.version)?)),
                     Whose::OtherContext => Ok(Lookup::Absent),
@@ -186,7 +207,7 @@ fn whose(answered: &str, asked: &Subject) -> Whose {
     }
 }
 
-fn another(reply: &Reply, asked: &Subject, answered: &str) -> RegistryError {
+pub(super) fn another(reply: &Reply, asked: &Subject, answered: &str) -> RegistryError {
     RegistryError::AnotherSubject {
         host: reply.host.clone(),
         asked: asked.shown().into_owned(),

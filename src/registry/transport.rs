@@ -192,6 +192,18 @@ impl Client {
         }
         let outcome = result.as_ref().map_or(Outcome::NoAnswer, |reply| Outcome::of(reply.status));
         self.inner.counts.add(call.route, outcome);
+        if call.route.is_write() {
+            let subject =
+                url.path_segments().and_then(|mut all| all.nth_back(usize::from(call.route == Route::Register)));
+            tracing::info!(
+                host = host_and_port(url),
+                route = %call.route,
+                subject = &*percent_encoding::percent_decode_str(subject.unwrap_or_default()).decode_utf8_lossy(),
+                status = result.as_ref().map_or(0, |reply| reply.status),
+                outcome = outcome.as_str(),
+                "registry write"
+            );
+        }
         debug!(
             host = host_and_port(url),
             route = %call.route,

@@ -41,6 +41,8 @@ impl<'a> CandidateBody<'a> {
 #[derive(Serialize)]
 pub(super) struct SetLevelBody {
     pub compatibility: String,
+    #[serde(flatten)]
+    pub settings: BTreeMap<String, serde_json::Value>,
 }
 
 /// A version of a subject, from `GET …/versions/{version}` and from a lookup.
@@ -92,10 +94,6 @@ pub(super) struct LevelBody {
     #[serde(rename = "compatibilityLevel")]
     pub compatibility_level: Option<String>,
     pub compatibility: Option<String>,
-    #[serde(rename = "compatibilityPolicy")]
-    pub policy: Option<String>,
-    #[serde(rename = "compatibilityGroup")]
-    pub group: Option<String>,
 }
 
 /// The answer to `GET /mode…`.

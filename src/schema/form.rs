@@ -1,7 +1,7 @@
 //! What makes two texts the same schema.
 //!
 //! Avro and JSON Schema are compared as parsed values, key order ignored; Avro with redundant spellings folded;
-//! Protobuf as tokens without comments. A registry may see more texts as the same: its lookup is asked as well.
+//! Protobuf as parsed statements. A registry may see more texts as the same: its lookup is asked as well.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -15,31 +15,35 @@ use crate::api::SchemaType;
 
 /// The number of the algorithm below. A fingerprint with another number is computed anew from the version that it
 /// stands for, so that an improved form never looks like a change.
-const ALGORITHM: u32 = 1;
+const ALGORITHM: u32 = 2;
 
 /// A schema without what does not matter about its text. Equal forms are the same schema.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 pub struct Form {
+    /// Protobuf only: replaces `text` in comparisons. Algorithm 1 did not have it.
+    statements: Option<String>,
     schema_type: SchemaType,
     text: String,
     /// Name, qualified subject and version of each reference. Their order does not matter.
     references: BTreeSet<(String, String, i64)>,
 }
 
-/// Says whether another text is the same schema, in status: `1:sha256:…`.
+/// Says whether another text is the same schema, in status: `2:sha256:…`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fingerprint(String);
 
 impl Form {
     /// Reads a text within bounds. Says nothing of whether the registry takes it.
     pub fn read(schema_type: SchemaType, text: &str) -> Result<Form, TextError> {
+        let text = text.trim_start_matches('\u{feff}');
         refuse_blank(text)?;
         let text = match schema_type {
             SchemaType::Avro => written(&avro_form::fold(parse_json(&without_comments(text))?)),
             SchemaType::Json => written(&parse_json(text)?),
             SchemaType::Protobuf => protobuf_form::tokens(text)?,
         };
-        Ok(Form { schema_type, text, references: BTreeSet::new() })
+        let statements = (schema_type == SchemaType::Protobuf).then(|| protobuf_form::canonical(&text)).flatten();
+        Ok(Form { schema_type, statements, text, references: BTreeSet::new() })
     }
 
     /// The same text as a version of `subject` with these references: name, subject and version.
@@ -79,19 +83,41 @@ impl Form {
 
     /// The fingerprint of this form.
     pub fn fingerprint(&self) -> Fingerprint {
+        self.hashed(ALGORITHM, self.canonical(), &self.references)
+    }
+
+    /// The text that decides equality.
+    pub(crate) fn canonical(&self) -> &str {
+        self.statements.as_ref().unwrap_or(&self.text)
+    }
+
+    /// Whether a fingerprint from a status describes this form, by the current algorithm or by algorithm 1.
+    pub(crate) fn has_fingerprint(&self, recorded: &str) -> bool {
+        self.fingerprint().0 == recorded || self.hashed(1, &self.text, &BTreeSet::new()).0 == recorded
+    }
+
+    fn hashed(&self, algorithm: u32, text: &str, references: &BTreeSet<(String, String, i64)>) -> Fingerprint {
         let mut hash = Sha256::new();
         hash.update(self.schema_type.spelling());
         hash.update(b"\n");
-        hash.update(&self.text);
-        for (name, subject, version) in &self.references {
+        hash.update(text);
+        for (name, subject, version) in references {
             hash.update(format!("\0{}:{name}{}:{subject}{version}", name.len(), subject.len()));
         }
-        let mut written = format!("{ALGORITHM}:sha256:");
+        let mut written = format!("{algorithm}:sha256:");
         for byte in hash.finalize() {
             // Writing to a String cannot fail.
             let _ = write!(written, "{byte:02x}");
         }
         Fingerprint(written)
+    }
+}
+
+impl PartialEq for Form {
+    fn eq(&self, other: &Form) -> bool {
+        self.schema_type == other.schema_type
+            && self.canonical() == other.canonical()
+            && self.references == other.references
     }
 }
 

@@ -19,6 +19,7 @@ mod version;
 
 pub use form::{Fingerprint, Form};
 pub use looks::is_plainly_another_type;
+pub(crate) use protobuf_form::{comment_hides_definitions, needs_normalize};
 pub use reference::{Reading, Reference};
 pub use subject::{MAX_SUBJECT_BYTES, Subject, SubjectError};
 pub use text::{MAX_DEPTH, TextError};

@@ -32,7 +32,7 @@ pub enum SubjectError {
         at: usize,
     },
     /// Reserved by Confluent for the registry as a whole.
-    #[error("the subject {} is reserved by registries; choose another", shown::name(.0))]
+    #[error("{0:?} is reserved for the settings of a whole context or registry; name a single subject")]
     Reserved(String),
     /// A path segment that every URL parser removes.
     #[error("the subject {0} cannot be addressed in a URL; choose another")]
@@ -51,7 +51,10 @@ impl Subject {
         if let Some((at, _)) = name.char_indices().find(|(_, character)| character.is_control()) {
             return Err(SubjectError::ControlCharacter { at });
         }
-        if ["__GLOBAL", "__EMPTY"].contains(&name) || name.starts_with(":.__GLOBAL:") {
+        // Confluent applies a setting for `:.name:` or `:.name` to the whole context.
+        let is_context =
+            name.strip_prefix(":.").is_some_and(|rest| rest.split_once(':').is_none_or(|it| it.1.is_empty()));
+        if is_context || ["__GLOBAL", "__EMPTY"].contains(&name) || name.starts_with(":.__GLOBAL:") {
             return Err(SubjectError::Reserved(name.to_owned()));
         }
         if name == "." || name == ".." {

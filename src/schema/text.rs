@@ -12,7 +12,7 @@ pub const MAX_DEPTH: usize = 500;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
     /// Nothing, or only white space: some registries take it and reuse another schema.
-    #[error("the schema is blank; write its text in spec.schema")]
+    #[error("the schema is blank; write its text in spec.schema, or in the file of spec.schemaFrom")]
     Blank,
     /// Nested deeper than any registry takes.
     #[error("the schema nests deeper than {MAX_DEPTH} levels at line {line}; flatten it or name its parts")]

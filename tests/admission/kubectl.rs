@@ -109,11 +109,11 @@ async fn short_names_are_unlike_those_of_other_products() {
 }
 
 #[rstest]
-#[case("rregistry.spec", &["auth", "driftCheckSeconds", "headers", "implementation", "limits", "management", "tls", "urls", "verdict"], "urls")]
+#[case("rregistry.spec", &["auth", "driftCheckSeconds", "headers", "identity", "implementation", "limits", "management", "tls", "urls", "verdict"], "urls")]
 #[case("rregistry.spec.limits", &["maxInFlight", "requestsPerSecond", "timeoutSeconds"], "")]
 #[case(
     "rschema.spec",
-    &["acknowledge", "adoption", "driftPolicy", "normalize", "references", "registryRef", "schema", "schemaFrom", "schemaType", "subject"], ""
+    &["acknowledge", "adoption", "compatibility", "driftPolicy", "normalize", "references", "registryRef", "schema", "schemaFrom", "schemaType", "subject"], ""
 )]
 #[case("rschema.spec.registryRef", &["kind", "name"], "")]
 #[case("rsubject.spec", &["compatibility", "registryRef", "subject"], "")]

@@ -86,19 +86,25 @@ impl fmt::Display for Release {
 impl Registry {
     /// Starts an empty registry and waits until it is ready. Its level is NONE. `name` is what its folder is called.
     pub async fn start(name: &str, release: Release, storage: Storage) -> Self {
-        Self::launch(name, release, storage, Security::default()).await
+        Self::launch(name, release, storage, Security::default(), &[]).await
+    }
+
+    /// Release 3.3.3 with in-memory storage and extra system properties, as `name=value`.
+    pub async fn start_with(name: &str, properties: &[&str]) -> Self {
+        Self::launch(name, Release::V3_3_3, Storage::Memory, Security::default(), properties).await
     }
 
     /// Like [`start`](Self::start), for release 3.3.3 with in-memory storage, with TLS or authentication.
     pub async fn start_secured(name: &str, security: Security<'_>) -> Self {
-        Self::launch(name, Release::V3_3_3, Storage::Memory, security).await
+        Self::launch(name, Release::V3_3_3, Storage::Memory, security, &[]).await
     }
 
-    async fn launch(name: &str, release: Release, storage: Storage, security: Security<'_>) -> Self {
+    async fn launch(name: &str, release: Release, storage: Storage, security: Security<'_>, extra: &[&str]) -> Self {
         let scratch = Scratch::new(name);
         let port = free_port();
         let management_port = if release == Release::V3_3_3 { free_port() } else { port };
-        let (properties, _proxy) = security.prepare(&scratch, port);
+        let (mut properties, _proxy) = security.prepare(&scratch, port);
+        properties.extend(extra.iter().map(ToString::to_string));
         let admin = security.admin_access().await;
         let command = command(&scratch, release, storage, management_port, &properties);
         let process = Mutex::new(Process::start("Apicurio Registry", command, &scratch.join("registry.log")));
@@ -161,7 +167,7 @@ impl Registry {
         let log = fs::read(self.scratch.join("registry.log")).expect("the log is readable");
         let log = String::from_utf8_lossy(&log);
         let requests = log.split_inclusive('\n').filter_map(|line| parse_access(line.strip_suffix('\n')?));
-        requests.filter(|request| !request.path.starts_with("/health/")).collect()
+        requests.filter(|request| !request.path.starts_with("/health/") && !request.path.ends_with("?ready")).collect()
     }
 
     /// Every request answered before this is called: the log is written late, and in order. One request of our own, which
@@ -193,7 +199,13 @@ impl Registry {
         let client = self.http();
         until(&format!("Apicurio Registry {} to be ready", self.release), PATIENCE, async || {
             self.process().assert_running();
-            client.get(&url).send().await.and_then(reqwest::Response::error_for_status)
+            client.get(&url).send().await.and_then(reqwest::Response::error_for_status)?;
+            // The management port opens before the main one.
+            self.http()
+                .get(self.url() + "/schemas/types?ready")
+                .send()
+                .await
+                .and_then(reqwest::Response::error_for_status)
         })
         .await;
     }

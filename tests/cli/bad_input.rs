@@ -28,23 +28,17 @@ fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
 
 #[rstest]
 #[case::not_utf8("a.avsc", b"\"ab\n\"\xff".to_vec(), "not UTF-8 at line 2, column 2; save it as UTF-8")]
-#[case::utf16("a.avsc", b"\xff\xfe\"\0".to_vec(), "not UTF-8 at line 1, column 1; save it as UTF-8")]
 #[case::empty("a.avsc", Vec::new(), "blank; write the schema's text")]
 #[case::blank("a.proto", b" \n\t\n".to_vec(), "blank; write the schema's text")]
 #[case::too_large("a.avsc", vec![b' '; (8 << 20) + 1], "larger than 8 MiB, the most that is compared")]
 #[case::not_json("a.avsc", b"{\n \"type\": record}".to_vec(), "the schema is not JSON: expected a value at line 2, column 10")]
 #[case::not_json_schema("a.json", b"{\n \"type\": string}".to_vec(), "the schema is not JSON: a value is expected at line 2, column 10")]
 #[case::not_protobuf("a.proto", b"syntax = \"proto3\";\nmessage A {\n  1 = a;\n}".to_vec(), "expected a word at line 3, column 5")]
-#[case::unknown_name("a.avsc", br#"{"type":"record","name":"R","fields":[{"name":"a","type":"strng"}]}"#.to_vec(), "in field a, unknown type strng; if another file defines it, add --reference NAME=FILE")]
+#[case::unknown_name("a.avsc", br#"{"type":"record","name":"R","fields":[{"name":"a","type":"strng"}]}"#.to_vec(), "in field a, unknown type strng (at PATH:1:39); if another file defines it, add --reference NAME=FILE")]
 #[case::unknown_name_in_protobuf(
     "a.proto",
     b"syntax = \"proto3\";\nmessage A {\n  strng a = 1;\n}".to_vec(),
     "unknown type \"strng\" at line 3, column 3; if another file defines it, add --reference NAME=FILE"
-)]
-#[case::byte_order_mark(
-    "a.avsc",
-    "\u{feff}\"int\"".into(),
-    "the schema is not JSON: a byte order mark; save it without one at line 1, column 1"
 )]
 #[case::nested_deeply_in_avro(
     "a.avsc",
@@ -61,7 +55,7 @@ fn a_text_that_is_no_schema(#[case] name: &str, #[case] content: Vec<u8>, #[case
     let scratch = Scratch::new();
     let file = scratch.file(name, content);
     let told = refused(&["orders-1.avsc", &file]);
-    assert_eq!(told, format!("{file}: {message}"));
+    assert_eq!(told, format!("{file}: {}", message.replace("PATH", &file)));
 }
 
 #[test]

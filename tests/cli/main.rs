@@ -4,6 +4,7 @@ mod bad_input;
 mod command;
 mod golden;
 mod hostile;
+mod inputs;
 mod readme;
 mod references;
 #[path = "../tables/mod.rs"]

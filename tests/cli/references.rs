@@ -6,7 +6,7 @@ use crate::command::{Scratch, compare, compare_with};
 fn an_import_has_to_be_given() {
     let ran = compare("payments-1.proto payments-1.proto");
     assert_eq!(ran.code, 2);
-    let hint = "if another file defines it, add --reference NAME=FILE";
+    let hint = "if another file defines it, add --reference money.proto=FILE";
     assert_eq!(
         ran.stderr,
         format!("schema-registrar: payments-1.proto: unknown type \"shop.Money\" at line 9, column 3; {hint}\n")
@@ -31,7 +31,7 @@ fn what_breaks_in_a_reference_is_told_where_the_text_uses_it() {
     );
     assert_eq!(ran.code, 1);
     assert!(ran.stdout.contains("9 |   shop.Money amount = 2;\n  |   ^^^^^^^^^^\n"), "{}", ran.stdout);
-    assert!(ran.stdout.contains(" = note: at #/Money/1, which stands in neither file\n"), "{}", ran.stdout);
+    assert!(ran.stdout.contains(" = note: at money-2.proto:6:3\n"), "{}", ran.stdout);
 }
 
 #[test]

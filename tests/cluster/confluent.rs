@@ -348,7 +348,7 @@ async fn a_change_waits_for_its_level_when_a_registry_is_no_longer_only_observed
     stage.until_config_is("orders", "False", "Planned").await;
     stage.apply(&stage.schema("orders", C)).await;
     let predicted = stage.until_schema_is("orders", "False", "RefusedByEngine").await;
-    assert!(predicted.message().contains("would set FULL first"), "{}", predicted.message());
+    assert!(predicted.message().contains("would be set to FULL first"), "{}", predicted.message());
 
     fake.fail("PUT /config/{}", 1, Fault::Delay(Duration::from_secs(1)));
     stage.patch("SchemaRegistry", "default", management("Full")).await;

@@ -113,7 +113,7 @@ async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them(
     let whole = MONEY.replace("package common; ", "") + " message Bill { Money amount = 1; }";
     stage.apply(&schema("bills", "IfLatest", &whole)).await;
     let waiting = stage.until_schema_is("bills", "False", "NotAdopted").await;
-    assert!(waiting.message().contains("leave the subject to what registers it now"), "{waiting}");
+    assert!(waiting.message().contains("its references in spec.references"), "{waiting}");
     stage.end().await;
 }
 

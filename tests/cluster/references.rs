@@ -170,3 +170,54 @@ async fn a_graph_of_200_schemas_converges_in_random_order() {
     }
     stage.end().await;
 }
+
+#[tokio::test]
+async fn a_diamond_with_two_versions_of_one_subject_is_not_registered() {
+    let stage = Stage::new("refs-mixed").await;
+    let edited = |revision| {
+        [
+            node(&stage, "top", &["mid", "base"], revision, "OnOwnChange"),
+            node(&stage, "base", &[], revision, "OnOwnChange"),
+        ]
+    };
+    stage.apply(&node(&stage, "mid", &["base"], 0, "OnOwnChange")).await;
+    stage.kubectl_apply(&edited(0)).await;
+    stage.until_version("top", 1).await;
+    stage.kubectl_apply(&edited(1)).await;
+    stage.until_message("Schema", "top", r#"at version 2, and at version 1 by "refs-mixed.mid""#).await;
+    assert_eq!(stage.registry.versions(&stage.subject("top")).await, [1]);
+    stage.apply(&node(&stage, "mid", &["base"], 0, "Always")).await;
+    stage.until_version("top", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn latest_waits_for_an_edit_of_its_target_in_the_same_apply() {
+    let stage = Stage::new("refs-latest").await;
+    stage.apply(&node(&stage, "base", &[], 0, "Always")).await;
+    let references = json!({"references": [{"name": "mid", "subject": stage.subject("mid"), "version": "latest"}]});
+    for version in [1, 2] {
+        let top = with_spec(stage.schema("top", &record("top", &["mid"], version)), references.clone());
+        stage.kubectl_apply(&[top, node(&stage, "mid", &["base"], version, "Always")]).await;
+        assert_eq!(
+            stage.until_version("top", version as i64).await.object["status"]["references"][0]["version"],
+            version
+        );
+    }
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_rejection_behind_one_reference_does_not_hold_back_the_others() {
+    let stage = Stage::new("refs-blocked").await;
+    stage.registry.set_level(&stage.subject("base"), "BACKWARD").await;
+    let graph: [(&str, &[&str]); 4] = [("top", &["mid", "other"]), ("mid", &["base"]), ("other", &[]), ("base", &[])];
+    stage.kubectl_apply(&graph.map(|(name, uses)| node(&stage, name, uses, 0, "Always"))).await;
+    stage.until_version("top", 1).await;
+    let broken = stage.schema("base", &record("base", &["int"], 0));
+    stage
+        .kubectl_apply(&[broken, node(&stage, "mid", &["base"], 1, "Always"), node(&stage, "other", &[], 1, "Always")])
+        .await;
+    assert_eq!(stage.until_version("top", 2).await.object["status"]["references"][1]["version"], 2);
+    stage.end().await;
+}

@@ -11,6 +11,7 @@ use kube::api::{DeleteParams, DynamicObject, ListParams, ObjectMeta, Patch, Patc
 use kube::{Api, Client};
 use serde_json::{Value, json};
 
+use super::fake::{Fake, Flavour};
 use super::plain::Plain;
 use super::record::{KINDS, Record, api};
 use super::snapshot::Snapshot;
@@ -35,6 +36,15 @@ pub struct Stage<'world> {
 }
 
 impl Stage<'static> {
+    /// A namespace in the shared world with its own fake registry, checked for drift every five seconds.
+    pub async fn with_fake(namespace: &str, flavour: Flavour) -> (Self, Fake) {
+        let fake = Fake::start(flavour).await;
+        let stage = Stage::bare(shared().await, namespace, &fake.url()).await;
+        stage.connect(json!({"driftCheckSeconds": 5})).await;
+        stage.until_registry_is("default", "True", "Connected").await;
+        (stage, fake)
+    }
+
     /// A namespace in the shared world, with the shared registry as its SchemaRegistry `default`.
     pub async fn new(namespace: &str) -> Self {
         let (world, registry) = tokio::join!(shared(), shared_registry());
@@ -67,8 +77,13 @@ impl<'world> Stage<'world> {
 
     /// Checks that all that was recorded is true, and ends the stage. Every test ends with this.
     pub async fn end(self) {
-        self.ended.set(true);
         self.vet().await;
+        self.end_without_vetting().await;
+    }
+
+    /// For a test whose texts the registry's lookup cannot confirm.
+    pub async fn end_without_vetting(self) {
+        self.ended.set(true);
         self.world.assert_nothing_forbidden();
         // What nobody looks at any more is not to keep the operator and the registry busy.
         // A new client: the API server may be closing the idle connections of the old one.
@@ -166,6 +181,17 @@ impl<'world> Stage<'world> {
     pub async fn until_version(&self, name: &str, version: i64) -> Arc<Snapshot> {
         let is = |it: &Snapshot| it.is("Ready") && it.latest() == Some(version);
         self.until("Schema", name, &format!("Ready at version {version}"), PATIENCE, is).await
+    }
+
+    /// Applies a Schema with these fields added to its spec.
+    pub async fn apply_schema(&self, name: &str, text: &str, fields: Value) {
+        self.apply(&with_spec(self.schema(name, text), fields)).await;
+    }
+
+    /// Applies a Schema and waits until it is Ready at this version.
+    pub async fn register(&self, name: &str, text: &str, version: i64) -> Arc<Snapshot> {
+        self.apply(&self.schema(name, text)).await;
+        self.until_version(name, version).await
     }
 
     /// Runs kubectl in this namespace.

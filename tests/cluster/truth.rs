@@ -55,6 +55,7 @@ impl Truth {
     /// The version that the status names is in the registry, with the id that it names, and is this spec.
     async fn registry_holds(&mut self, snapshot: &Snapshot, registry: &Plain) {
         let (subject, text) = (snapshot.text("/spec/subject").to_owned(), snapshot.text("/spec/schema").to_owned());
+        let text = text.trim_start_matches('\u{feff}').to_owned();
         let version = snapshot.latest().unwrap_or_else(|| panic!("Ready, and no version is named: {snapshot}"));
         if !self.held.insert((subject.clone(), version, text.clone())) {
             return;

@@ -44,6 +44,9 @@ async fn an_upgrade_writes_nothing() {
         let [kind, name] = names(old);
         let now = stage.record.newest(&kind, &name).unwrap();
         assert!(log.iter().any(|it| it.request.subject() == old["spec"]["subject"].as_str()), "{name} was reconciled");
+        let applied = now.text("/status/lastApplied/fingerprint");
+        assert!(applied.is_empty() || applied.starts_with("2:"), "not migrated: {now}");
+        assert_eq!(now.object["status"]["candidate"].is_null(), old["status"]["candidate"].is_null(), "{now}");
         for field in ["/conditions/0/reason", "/latestVersion", "/id", "/lastApplied/version", "/compatibility/level"] {
             assert_eq!(now.object["status"].pointer(field), old["status"].pointer(field), "{field} of {now}");
         }

@@ -1,4 +1,4 @@
-//! Answers as Confluent Schema Registry 8.3.1 does, without rules, contexts and aliases.
+//! Answers as Confluent Schema Registry 8.3.1 does, without rules and contexts.
 
 mod compatibility;
 mod delete;
@@ -23,7 +23,14 @@ use settings::{config, mode, mode_of};
 type Answered<T = Answer> = Result<T, Answer>;
 
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
-    route(store, judge, request).unwrap_or_else(|refusal| refusal)
+    // An alias replaces the segment after `subjects`, so it does not apply to /config and /mode.
+    let mut request = request.clone();
+    if let Some(subject) = request.path.iter_mut().skip_while(|segment| *segment != "subjects").nth(1)
+        && let Some(target) = store.setting(subject, "alias").as_str()
+    {
+        *subject = target.to_owned();
+    }
+    route(store, judge, &request).unwrap_or_else(|refusal| refusal)
 }
 
 fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {

@@ -33,7 +33,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["_health"]) => Ok(Answer::text(
             200,
             "application/json",
-            r#"{"karapace_version":"6.2.0","status":{"schema_registry_ready":true}}"#,
+            &json!({"karapace_version": "6.2.0", "status": {"schema_registry_ready": !store.is_loading}}).to_string(),
         )),
         ("GET", ["subjects"]) => Ok(subjects(store, request)),
         ("POST", ["subjects", subject]) => lookup(store, request, subject),

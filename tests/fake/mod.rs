@@ -34,7 +34,7 @@ use tokio::task::JoinHandle;
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
-use store::Store;
+use store::{Entry, Store};
 
 /// Whose answers the fake gives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +99,8 @@ struct Inner {
     /// As it was before the last write, for reads that lag.
     before: Store,
     lagging_reads: usize,
+    /// Serves all reads while a replay lasts.
+    replaying: Option<Store>,
     judge: Judge,
     faults: Vec<(String, usize, Fault)>,
     log: Vec<Logged>,
@@ -115,6 +117,7 @@ impl Fake {
             store: Store::new(),
             before: Store::new(),
             lagging_reads: 0,
+            replaying: None,
             judge: Arc::new(simple),
             faults: Vec::new(),
             log: Vec::new(),
@@ -153,6 +156,30 @@ impl Fake {
     /// The next `reads` reads answer as before the last write.
     pub fn lag(&self, reads: usize) {
         self.inner().lagging_reads = reads;
+    }
+
+    /// A copy of everything stored.
+    pub fn backup(&self) -> Store {
+        self.inner().store.clone()
+    }
+
+    /// Replaces everything stored.
+    pub fn restore(&self, backup: Store) {
+        self.inner().store = backup;
+    }
+
+    /// Plays a restarted Karapace that has replayed its topic up to `partial`: reads are stale, writes succeed. None ends it.
+    pub fn replay(&self, partial: Option<Store>) {
+        self.inner().replaying = partial.map(|store| Store { is_loading: true, ..store });
+    }
+
+    /// Stores a version exactly as a real registry was recorded to return it.
+    pub fn store_verbatim(&self, subject: &str, schema_type: &str, text: &str) {
+        let store = &mut self.inner().store;
+        let (version, id) = (store.next_version(subject), store.next_id);
+        let (identity, references, metadata, deleted, ts) = Default::default();
+        let (schema_type, text) = (schema_type.to_owned(), text.to_owned());
+        store.add(subject, Entry { version, id, schema_type, text, identity, references, metadata, deleted, ts });
     }
 
     /// Who decides about compatibility from now on.
@@ -236,6 +263,8 @@ impl Inner {
         };
         if request.is_write() {
             self.before = self.store.clone();
+        } else if let Some(partial) = &mut self.replaying {
+            return handle(partial, &judge, request);
         } else if self.lagging_reads > 0 {
             self.lagging_reads -= 1;
             return handle(&mut self.before, &judge, request);

@@ -40,6 +40,8 @@ pub struct Store {
     pub kept: Vec<Entry>,
     pub next_id: i64,
     pub clock: i64,
+    /// Whether Karapace is replaying its topic.
+    pub is_loading: bool,
 }
 
 impl Store {
@@ -50,6 +52,7 @@ impl Store {
             modes: BTreeMap::new(),
             kept: Vec::new(),
             next_id: 1,
+            is_loading: false,
             clock: 1_764_500_000_000,
         }
     }
@@ -66,6 +69,15 @@ impl Store {
 
     pub fn latest(&self, subject: &str) -> Option<&Entry> {
         self.live(subject).next_back()
+    }
+
+    /// A setting from the subject's config if it has one, else from the global config: scopes are not merged.
+    pub fn setting(&self, subject: &str, name: &str) -> &Value {
+        self.configs
+            .get(subject)
+            .or_else(|| self.configs.get(GLOBAL))
+            .and_then(|it| it.get(name))
+            .unwrap_or(&Value::Null)
     }
 
     pub fn exists(&self, subject: &str) -> bool {

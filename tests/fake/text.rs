@@ -147,7 +147,7 @@ pub struct Canonical {
 }
 
 /// As Confluent keeps it; else what its parser says, after `details: `. Normalizing sorts the keys of JSON Schema,
-/// and aliases and unknown properties of Avro; what it does to Protobuf is left out.
+/// and aliases and unknown properties of Avro; in Protobuf it only qualifies type names.
 pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[String]) -> Result<Canonical, String> {
     match schema_type {
         "AVRO" => {
@@ -171,6 +171,7 @@ pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[S
         }
         _ => {
             let text = protobuf(text).ok_or("it is not Protobuf that this fake can read")?;
+            let text = if normalize { qualified(&text) } else { text };
             let is_missing = |line: &str| {
                 line.starts_with("import ") && !line.contains("\"google/") && !line.contains("\"confluent/")
             };
@@ -208,7 +209,7 @@ fn protobuf(text: &str) -> Option<String> {
     if text.contains('\\') {
         return None;
     }
-    let mut rest = without_comments(text);
+    let mut rest = without_comments(text).replace('=', " = ");
     loop {
         rest = rest.trim_start().to_owned();
         if rest.is_empty() {
@@ -236,6 +237,16 @@ fn protobuf(text: &str) -> Option<String> {
     }
     let sections = [head, imports, options].into_iter().filter(|lines| !lines.is_empty());
     Some(sections.map(|lines| lines.concat() + "\n").chain([messages]).collect())
+}
+
+/// Writes the file's own message types with their full names.
+fn qualified(text: &str) -> String {
+    let after = |keyword: &'static str| {
+        text.lines().filter_map(move |line| line.strip_prefix(keyword)?.split([' ', ';']).next())
+    };
+    let package: String = after("package ").map(|package| format!(".{package}")).collect();
+    after("message ")
+        .fold(text.to_owned(), |text, name| text.replace(&format!("\n  {name} "), &format!("\n  {package}.{name} ")))
 }
 
 fn message(name: &str, body: &str) -> Option<String> {

@@ -84,7 +84,10 @@ fn every_profile_is_named() {
 #[test]
 fn the_annotations_are_named() {
     let paused = format!("{PAUSED_ANNOTATION}: \"true\"");
-    assert_eq!(first_cells("annotation |"), set([paused.as_str(), RECONCILE_ANNOTATION]));
+    assert_eq!(
+        first_cells("annotation |"),
+        set([paused.as_str(), RECONCILE_ANNOTATION, "schemaregistrar.dev/accept-identity"])
+    );
 }
 
 #[test]

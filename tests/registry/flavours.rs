@@ -299,3 +299,25 @@ async fn a_list_that_never_ends_does() {
     assert_eq!(client.versions(&subject("orders")).await.expect("an answer").len(), 500);
     assert_eq!(fake.routes().len(), 3, "the list, once more, and the latest");
 }
+
+#[tokio::test]
+async fn karapace_5_is_detected_without_a_version() {
+    let fake = Fake::start(Flavour::Karapace).await;
+    fake.fail("GET /_health", 1, Fault::Reply(Answer::ok(json!({"status": {"schema_registry_ready": true}}))));
+    let facts = client(&fake).probe().await.expect("facts");
+    assert_eq!((facts.implementation, facts.version), (Implementation::Karapace, None));
+}
+
+#[tokio::test]
+async fn a_subject_on_apicurio_2_inherits_the_global_level() {
+    let fake = Fake::start(Flavour::Apicurio).await;
+    fake.behind("PUT", "/config", json!({"compatibility": "BACKWARD"}));
+    fake.fail("GET /apis/registry/v3/system/info", 1, Fault::Reply(Answer::empty(404)));
+    fake.fail("GET /apis/registry/v2/system/info", 1, Fault::Reply(Answer::ok(json!({"version": "2.6.13.Final"}))));
+    fake.fail("GET /config/{}", 2, Fault::Reply(Answer::ok(json!({"compatibilityLevel": "NONE"}))));
+    let client = client(&fake);
+    let facts = client.probe().await.expect("facts");
+    client.learn(&facts);
+    let level = client.level(&subject("orders"), &facts.global).await.expect("a level");
+    assert_eq!((level.level, level.own), (Level::Backward, None));
+}

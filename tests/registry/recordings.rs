@@ -32,6 +32,15 @@ async fn the_fake_answers_as_karapace_did() {
     replay(Flavour::Karapace, KARAPACE).await;
 }
 
+#[tokio::test]
+async fn the_fake_applies_settings_as_confluent_did() {
+    let file: format::File = serde_json::from_str(include_str!("../fake/recordings/confluent-settings.json")).unwrap();
+    assert_eq!(file.scenarios.len(), 5);
+    for scenario in &file.scenarios {
+        assert_eq!(run(Flavour::Confluent, scenario, &Verdicts::default()).await, Ok(()), "{}", scenario.name);
+    }
+}
+
 /// The proof that a replay can fail.
 #[tokio::test]
 async fn an_altered_answer_is_noticed() {

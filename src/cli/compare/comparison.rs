@@ -1,17 +1,16 @@
 //! What the engine says to two schemas: the verdict at a level and all that explains it. No IO.
 
-use std::collections::HashSet;
-
 use super::input::Source;
+use super::pinpoint::{self, Location};
 use crate::api::{Level, SchemaType};
-use crate::compat::advice::{self, Advice, Advised, Change, Reply};
-use crate::compat::effort::Effort;
-use crate::compat::engine::{self, Parsed, Unreadable};
-use crate::compat::hint::{self, Candidate, Older};
-use crate::compat::history::Answer;
-use crate::compat::levels::{UpgradeOrder, Verdict, Violation, directions, judge};
+use crate::compat::advice::{self, Advice, Reply};
+use crate::compat::assess::{Assessment, Detail, Finding, Request, Versions, assess};
+use crate::compat::engine::{self, Unreadable};
+use crate::compat::hint::{self, Candidate};
+use crate::compat::history::{Answer, Past};
+use crate::compat::levels::{UpgradeOrder, Verdict, Violation};
 use crate::compat::locate::{Located, Side, locate_all};
-use crate::compat::{Difference, Direction, Failure, Policy, Profile, Taken};
+use crate::compat::{Difference, Direction, Policy, Profile};
 use crate::schema::{Form, Reading, Reference, TextError, Version, is_plainly_another_type};
 
 /// What messages call the older schema.
@@ -20,10 +19,8 @@ pub const OLD: &str = "the old schema";
 /// The older schema is compared as the only version of a subject.
 const ONLY: Version = Version::FIRST;
 
-/// For so many differences a hint is tried out, as many as a person is shown, in schemas up to 320 KiB; in larger ones
-/// for fewer, since each trial reads the schema anew.
+/// As many hints as differences are shown.
 const MAX_HINTS: usize = 50;
-const MAX_TRIED_BYTES: usize = 16 << 20;
 
 /// So many bytes of text are searched for the places of differences; those left are told by their paths alone.
 const MAX_SEARCHED_BYTES: usize = 256 << 20;
@@ -59,7 +56,7 @@ pub struct Comparison {
     /// Each once, BACKWARD first, in the registry's order.
     pub differences: Vec<Told>,
     /// What the verdict does not say.
-    pub advice: Vec<Advice>,
+    pub advice: Vec<(Advice, Option<Location>)>,
     /// Why a direction could not be compared, where one could not.
     pub reason: Option<String>,
 }
@@ -77,6 +74,8 @@ pub struct Told {
     pub hint: Option<String>,
     /// Where it stands in the texts.
     pub place: Option<Located>,
+    /// Its location in a referenced file, if it is in neither schema.
+    pub in_reference: Option<Location>,
 }
 
 /// A schema was not read.
@@ -93,132 +92,128 @@ fn hint(source: &Source, error: &Unreadable) -> String {
     match (is_plainly_another_type(source.schema_type, &source.text), error) {
         (Some(TextError::OfAnotherType(other)), _) => format!("; if it is {other}, add --type {other}"),
         (_, Unreadable::Undefined(_) | Unreadable::Elsewhere(_)) => {
-            "; if another file defines it, add --reference NAME=FILE".to_owned()
+            let flags: Vec<_> = missing_imports(source).iter().map(|name| format!("--reference {name}=FILE")).collect();
+            format!(
+                "; if another file defines it, add {}",
+                if flags.is_empty() { "--reference NAME=FILE".to_owned() } else { flags.join(" ") }
+            )
         }
         _ => String::new(),
     }
 }
 
-type Compared = Result<Vec<Difference>, Failure>;
-
-/// How the schemas differ, by who reads.
-struct Both {
-    backward: Compared,
-    forward: Compared,
-}
-
-impl Both {
-    fn of(old: &Parsed, new: &Parsed, profile: &Profile, policy: Policy) -> Both {
-        let differences = |reader, writer| engine::differences(reader, writer, profile, policy);
-        Both { backward: differences(new, old), forward: differences(old, new) }
+/// The Protobuf imports that were not supplied and that registries do not have built in.
+fn missing_imports(source: &Source) -> Vec<String> {
+    let references = source.references();
+    let texts = references
+        .iter()
+        .map(|it| it.text)
+        .chain([&*source.text])
+        .filter(|_| source.schema_type == SchemaType::Protobuf);
+    let mut imports: Vec<String> = Vec::new();
+    for schema in texts.flat_map(crate::schema::protobuf::outline) {
+        imports.extend(schema.main().imports.iter().map(|import| import.path.to_string()));
     }
-
-    fn at(&self, direction: Direction) -> &Compared {
-        match direction {
-            Direction::Backward => &self.backward,
-            Direction::Forward => &self.forward,
-        }
-    }
-
-    fn under(&self, level: Level) -> Verdict {
-        judge(level, &[ONLY], |direction, _| match self.at(direction) {
-            Ok(all) => Ok(all.as_slice()),
-            Err(failure) => Err(failure.clone()),
-        })
-    }
+    let is_built_in =
+        |path: &str| ["google/protobuf/", "google/type/", "confluent/"].iter().any(|it| path.starts_with(it));
+    imports.retain(|path| !is_built_in(path) && references.iter().all(|it| it.name != path));
+    imports
 }
 
 /// Compares two schemas.
 pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparison, NotRead> {
-    let (old_schema, new_schema) = read(old, new, terms.profile)?;
-    let both = Both::of(&old_schema, &new_schema, terms.profile, terms.policy);
-    let verdict = both.under(terms.level);
-    let answer = |level| Answer::from(&both.under(level));
-    let pair = Pair { old, new, old_schema: &old_schema, new_schema: &new_schema, terms };
-    let Advised { mut advice, order } = pair.advise();
+    let is_same_text = old.schema_type == new.schema_type && is_same(new.schema_type, &old.text, &new.text);
+    let referred = changed_references(old, new);
+    // A registry gives the same schema the same id.
+    let is_key = terms.is_key && !(is_same_text && referred.is_empty());
+    let pair = Pair { old, new, terms: &Terms { is_key, ..*terms } };
+    let assessment = pair.assess(terms.profile, MAX_HINTS)?;
+    let (backward, forward) = (assessment.at(Level::Backward), assessment.at(Level::Forward));
+    let Assessment { verdict, levels, failure, findings, order, mut advice } = assessment;
+    advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
     advice.extend(pair.elsewhere(&verdict));
+    advice.retain(|advice| !new.declared.acknowledges(advice));
+    let told = |Finding { violation: Violation { direction, difference, .. }, message, hint }| Told {
+        direction,
+        difference,
+        message,
+        hint,
+        place: None,
+        in_reference: None,
+    };
+    let mut differences: Vec<Told> = findings.into_iter().map(told).collect();
+    pair.place(&mut differences);
+    let advice = pinpoint::advice(new, advice);
     Ok(Comparison {
         verdict: Answer::from(&verdict),
-        backward: answer(Level::Backward),
-        forward: answer(Level::Forward),
-        levels: Level::ALL.map(answer),
+        backward,
+        forward,
+        levels,
         order,
-        differences: pair.tell(&both, order),
+        differences,
         advice,
-        reason: reason(verdict).or_else(|| reason(both.under(Level::Full))),
+        reason: failure,
     })
 }
 
-fn read(old: &Source, new: &Source, profile: &Profile) -> Result<(Parsed, Parsed), NotRead> {
-    let (own, candidates) = (old.references(), new.references());
-    let not_read = |source: &Source, error| NotRead { file: source.name.clone(), hint: hint(source, &error), error };
-    let old_schema = engine::read_stored(old.schema_type, &old.text, &own, &candidates, profile);
-    let new_schema = engine::read(new.schema_type, &new.text, &candidates, Reading::New, profile);
-    Ok((old_schema.map_err(|error| not_read(old, error))?, new_schema.map_err(|error| not_read(new, error))?))
-}
-
-fn reason(verdict: Verdict) -> Option<String> {
-    match verdict {
-        Verdict::RegistryError(why) | Verdict::Unsupported(why) => Some(why),
-        Verdict::Compatible | Verdict::Incompatible(_) => None,
-    }
-}
-
-/// What words are made of.
+/// The two schemas. The old one is the whole history.
+#[derive(Clone, Copy)]
 struct Pair<'a> {
     old: &'a Source,
     new: &'a Source,
-    old_schema: &'a Parsed,
-    new_schema: &'a Parsed,
     terms: &'a Terms<'a>,
 }
 
-impl Pair<'_> {
-    /// What the registry refuses though all data is read is told as that.
-    fn tell(&self, both: &Both, order: Option<UpgradeOrder>) -> Vec<Told> {
-        let mut told = Vec::new();
-        for direction in [Direction::Backward, Direction::Forward] {
-            let Ok(all) = both.at(direction) else { continue };
-            let mut seen = HashSet::new();
-            for difference in all {
-                let difference = difference.clone().knowing(Taken::by(order, direction));
-                let message = engine::sentence_about(&difference, direction, OLD);
-                // The registry repeats itself.
-                if seen.insert((difference.rule, difference.path.clone(), message.clone())) {
-                    told.push(Told { direction, difference, message, hint: None, place: None });
-                }
-            }
-        }
-        self.hint(&mut told);
-        self.place(&mut told);
-        told
+impl Versions for Pair<'_> {
+    fn numbers(&self) -> Vec<Version> {
+        vec![ONLY]
     }
 
-    fn hint(&self, told: &mut [Told]) {
-        let breaking = told.iter_mut().filter(|one| one.difference.breaks);
-        let (backward, forward): (Vec<_>, Vec<_>) = breaking.partition(|one| one.direction == Direction::Backward);
-        let mut breaking: Vec<(usize, &mut Told)> =
-            backward.into_iter().enumerate().chain(forward.into_iter().enumerate()).collect();
-        // Not all may be tried, so what was asked for comes first, and then the first of both directions.
-        let asked = directions(self.terms.level);
-        breaking
-            .sort_by_key(|(place, one)| (one.difference.is_told_elsewhere(), !asked.contains(&one.direction), *place));
-        let violation = |(_, one): &(usize, &mut Told)| {
-            let (direction, difference) = (one.direction, one.difference.clone());
-            Violation { version: ONLY, direction, difference }
+    fn text(&self, _: Version) -> Option<&str> {
+        Some(&self.old.text)
+    }
+
+    fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
+        let Source { schema_type, text, .. } = self.old;
+        Some(Past {
+            version,
+            schema: engine::read_stored(*schema_type, text, &self.old.references(), &self.new.references(), profile),
+        })
+    }
+
+    fn name(&self, _: Version) -> String {
+        OLD.to_owned()
+    }
+}
+
+impl Pair<'_> {
+    fn assess(&self, profile: &Profile, max_hints: usize) -> Result<Assessment, NotRead> {
+        let (Pair { old, new, .. }, Terms { level, policy, is_key, .. }) = (*self, *self.terms);
+        let request = Request {
+            candidate: Candidate { schema_type: new.schema_type, text: &new.text, references: &new.references() },
+            reading: Reading::New,
+            history: self,
+            terms: hint::Terms { level, profile, policy },
+            is_key,
+            detail: Detail::Everything,
+            max_hints,
         };
-        let violations: Vec<Violation> = breaking.iter().map(violation).collect();
-        let references = self.new.references();
-        let (schema_type, text) = (self.new.schema_type, &*self.new.text);
-        let candidate = Candidate { schema_type, text, references: &references };
-        let older = Older { version: ONLY, schema: self.old_schema, text: &self.old.text, name: OLD };
-        let Terms { level, profile, policy, .. } = *self.terms;
-        let terms = hint::Terms { level, profile, policy };
-        let most = MAX_HINTS.min(MAX_TRIED_BYTES / text.len().max(1));
-        let hints = hint::hints(&candidate, &[older], &violations, most, &terms, &mut Effort::default());
-        for ((_, one), hint) in breaking.into_iter().zip(hints) {
-            one.hint = hint;
+        let not_read = |source: &Source, error| {
+            let hint = pinpoint::avro_error(source, profile).unwrap_or_default() + &hint(source, &error);
+            NotRead { file: source.name.clone(), hint, error }
+        };
+        if let Some(Past { schema: Err(error), .. }) = self.parse(ONLY, profile) {
+            return Err(not_read(old, error));
         }
+        // A stored schema may have unresolved types, but their changes would go unnoticed.
+        if !missing_imports(old).is_empty()
+            && let Err(error @ Unreadable::Undefined(_)) =
+                engine::read(old.schema_type, &old.text, &old.references(), Reading::New, profile)
+        {
+            return Err(not_read(old, error));
+        }
+        request.parse(profile).map_err(|error| not_read(new, error))?;
+        Ok(assess(&request))
     }
 
     fn place(&self, told: &mut [Told]) {
@@ -235,6 +230,9 @@ impl Pair<'_> {
         for (one, place) in wanted.into_iter().zip(places) {
             one.place = place.map(|place| self.in_files(place));
         }
+        for one in told.iter_mut().filter(|one| one.place.is_none() && one.difference.breaks).take(MAX_HINTS) {
+            one.in_reference = pinpoint::in_reference(self.old, self.new, one.direction, &one.difference);
+        }
     }
 
     fn in_files(&self, Located { side, span, before }: Located) -> Located {
@@ -245,28 +243,13 @@ impl Pair<'_> {
         Located { side, span, before: before.map(|before| self.old.in_file(before)) }
     }
 
-    fn advise(&self) -> Advised {
-        let Terms { level, profile, policy, is_key, .. } = *self.terms;
-        let is_same_text = self.old.schema_type == self.new.schema_type
-            && is_same(self.new.schema_type, &self.old.text, &self.new.text);
-        let referred = changed_references(self.old, self.new);
-        // A registry gives the same schema the same id.
-        let is_key = is_key && !(is_same_text && referred.is_empty());
-        let change =
-            Change { old: self.old_schema, new: self.new_schema, old_name: OLD, level, profile, policy, is_key };
-        let mut advised = advice::of_change(&change);
-        advised.advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
-        advised.advice.extend(advice::standing(&change));
-        advised
-    }
-
     /// What other registries would answer otherwise.
     fn elsewhere(&self, verdict: &Verdict) -> Vec<Advice> {
-        let Terms { level, profile, policy, also, .. } = *self.terms;
+        let Terms { level, profile, also, .. } = *self.terms;
         let ours = Reply::from(verdict.clone());
         let told = |there: &&Profile| {
-            let theirs = match read(self.old, self.new, there) {
-                Ok((old, new)) => Both::of(&old, &new, there, policy).under(level).into(),
+            let theirs = match self.assess(there, 0) {
+                Ok(assessment) => assessment.verdict.into(),
                 Err(NotRead { error, .. }) => error.into(),
             };
             advice::divergence(level, (profile.name, &ours), (there.name, &theirs))

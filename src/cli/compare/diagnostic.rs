@@ -7,6 +7,7 @@ use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snip
 
 use super::comparison::Told;
 use super::input::Source;
+use super::pinpoint::Location;
 use crate::cli::output::{Look, bounded, harmless};
 use crate::compat::advice::Advice;
 use crate::compat::locate::{Located, Side};
@@ -47,7 +48,7 @@ impl Display {
         group = match &told.place {
             Some(_) => group.elements(parts.iter().map(Part::snippet)),
             None if told.difference.path.is_empty() => group,
-            None => group.element(Level::NOTE.message(self.elsewhere(&told.difference.path))),
+            None => group.element(Level::NOTE.message(self.elsewhere(told))),
         };
         if let Some(more @ 1..) = told.difference.places.checked_sub(1) {
             let places = if more == 1 { "1 more place".to_owned() } else { format!("{more} more places") };
@@ -59,9 +60,12 @@ impl Display {
         parts.iter().fold(self.renderer.render(&[group]), |rendered, part| part.with_column(rendered))
     }
 
-    fn elsewhere(&self, path: &str) -> String {
-        let where_else = if self.have_references { ", which stands in neither file" } else { "" };
-        format!("at {}{where_else}", bounded(path))
+    fn elsewhere(&self, told: &Told) -> String {
+        if let Some(location) = &told.in_reference {
+            return format!("at {location}");
+        }
+        let where_else = if self.have_references { ", in a referenced schema" } else { "" };
+        format!("at {}{where_else}", bounded(&told.difference.path))
     }
 
     fn parts(&self, place: &Located) -> Vec<Part<'_>> {
@@ -79,8 +83,9 @@ impl Display {
     }
 
     /// An advice.
-    pub fn advice(&self, level: Level<'_>, advice: &Advice) -> String {
+    pub fn advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
         let mut group = Group::with_title(level.primary_title(bounded(&advice.message)).id(advice.code.as_str()));
+        group = group.elements(location.map(|location| Level::NOTE.message(format!("at {location}"))));
         if let Some(remedy) = &advice.remedy {
             group = group.element(Level::HELP.message(bounded(remedy)));
         }

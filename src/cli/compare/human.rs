@@ -20,6 +20,9 @@ use crate::compat::locate::Side;
 /// So many differences are shown; `-o json` has all.
 const MAX_SHOWN: usize = 50;
 
+/// How much advice of one code is shown without `--all`.
+const MAX_PER_CODE: usize = 3;
+
 /// Prints in one look.
 pub struct Report<'a> {
     /// What there is to say.
@@ -131,11 +134,23 @@ impl Report<'_> {
 
     fn advice(&self, display: &Display) -> Vec<String> {
         // Who upgrades first is told of these two schemas, not of what the level lets pass.
-        let given = self.comparison.advice.iter().filter(|advice| advice.code != Code::UpgradeOrder);
+        let given = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
+        let mut given: Vec<_> = given.collect();
         // Few clients take the latest version by themselves.
         let is_note = |code: Code| code.is_standing() || code == Code::LatestClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
-        given.map(|advice| display.advice(grade(advice.code), advice)).collect()
+        let mut parts = Vec::new();
+        while let Some(code) = given.first().map(|(advice, _)| advice.code) {
+            let group: Vec<_> = given.extract_if(.., |(advice, _)| advice.code == code).collect();
+            let shown = group.len().min(if self.shows_all { MAX_SHOWN } else { MAX_PER_CODE });
+            parts.extend(
+                group[..shown].iter().map(|(advice, location)| display.advice(grade(code), advice, location.as_ref())),
+            );
+            if shown < group.len() {
+                parts.push(format!("… and {} more of {}; -o json lists them all.", group.len() - shown, code.as_str()));
+            }
+        }
+        parts
     }
 
     fn style(&self, answer: Answer) -> Style {

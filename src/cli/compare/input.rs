@@ -6,9 +6,11 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use super::manifest::{self, ManifestError};
+use super::manifest::{self, Declared, ManifestError};
+use super::unwrap::unwrap;
 use crate::api::SchemaType;
 use crate::schema::Reference;
+use crate::schema::encoding::decode;
 
 /// The largest schema that is read, in MiB. A Schema resource takes less, a registry may hold more than that.
 const MAX_MIB: u64 = 8;
@@ -29,7 +31,9 @@ pub struct Source {
     pub schema_type: SchemaType,
     /// Its text.
     pub text: String,
-    references: Vec<(String, String)>,
+    /// The schemas that it references, by name.
+    pub referenced: Vec<(String, Source)>,
+    pub declared: Declared,
     /// The file around it, where the text is part of a resource.
     around: Option<(String, manifest::Lines)>,
 }
@@ -138,7 +142,7 @@ impl FromStr for NamedFile {
 impl Source {
     /// What it refers to.
     pub fn references(&self) -> Vec<Reference<'_>> {
-        self.references.iter().map(|(name, text)| Reference { name, text }).collect()
+        self.referenced.iter().map(|(name, source)| Reference { name, text: &source.text }).collect()
     }
 
     /// What a person has open to see the schema.
@@ -174,40 +178,45 @@ struct Text {
     /// If it says.
     schema_type: Option<SchemaType>,
     around: Option<(String, manifest::Lines)>,
-    is_quoted: bool,
+    /// What to call the schema if its lines are not those of the file.
+    part: Option<&'static str>,
+    declared: Declared,
 }
 
 impl Text {
     fn read(file: &Path) -> Result<Text, InputError> {
         let text = text(file)?;
-        // `git show main:orders.yaml | schema-registrar compare - orders.yaml`
-        let is_resource = is_yaml(file) || is_standard_input(file) && manifest::is_one(&text);
-        if !is_resource {
-            return Ok(Text { schema: text, schema_type: None, around: None, is_quoted: false });
-        }
-        let read = manifest::read(&text).map_err(|error| InputError::NoSchema { file: shown(file), error })?;
-        let is_quoted = read.lines.is_none();
+        let Some((read, part)) =
+            unwrap(&text, &extension(file)).map_err(|error| InputError::NoSchema { file: shown(file), error })?
+        else {
+            return Ok(Text {
+                schema: text,
+                schema_type: None,
+                around: None,
+                part: None,
+                declared: Declared::default(),
+            });
+        };
+        let part = read.lines.is_none().then_some(part);
         let around = read.lines.map(|lines| (text, lines));
-        Ok(Text { schema: read.schema, schema_type: Some(read.schema_type), around, is_quoted })
+        Ok(Text { schema: read.schema, schema_type: Some(read.schema_type), around, part, declared: read.declared })
     }
 }
 
 fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&NamedFile]) -> Result<Source, InputError> {
-    let mut read: Vec<(String, String)> = Vec::with_capacity(references.len());
+    let mut read: Vec<(String, Source)> = Vec::with_capacity(references.len());
     for NamedFile { name, file: path } in references {
         if read.iter().any(|(known, _)| known == name) {
             return Err(InputError::ReferenceTwice { name: name.clone(), file: shown(file) });
         }
-        read.push((name.clone(), Text::read(path)?.schema));
+        read.push((name.clone(), source(path, schema_type, Text::read(path)?, &[])?));
     }
-    // Lines are those of the schema then, not of the file.
-    let name = if text.is_quoted { format!("{} (spec.schema)", shown(file)) } else { shown(file) };
-    Ok(Source { name, schema_type, text: text.schema, references: read, around: text.around })
+    let name = text.part.map_or_else(|| shown(file), |part| format!("{} ({part})", shown(file)));
+    Ok(Source { name, schema_type, text: text.schema, referenced: read, declared: text.declared, around: text.around })
 }
 
-fn is_yaml(file: &Path) -> bool {
-    file.extension()
-        .is_some_and(|extension| extension.eq_ignore_ascii_case("yaml") || extension.eq_ignore_ascii_case("yml"))
+fn extension(file: &Path) -> String {
+    file.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
 }
 
 fn is_standard_input(file: &Path) -> bool {
@@ -232,15 +241,15 @@ fn text(file: &Path) -> Result<String, InputError> {
     if bytes.len() as u64 > MAX_BYTES {
         return Err(InputError::TooLarge { file: name() });
     }
-    let text = String::from_utf8(bytes).map_err(|error| not_utf8(name(), error.as_bytes(), error.utf8_error()))?;
+    let text = decode(&bytes).ok_or_else(|| not_utf8(name(), &bytes))?;
     if text.trim().is_empty() {
         return Err(InputError::Blank { file: name() });
     }
     Ok(text)
 }
 
-fn not_utf8(file: String, bytes: &[u8], error: std::str::Utf8Error) -> InputError {
-    let before = String::from_utf8_lossy(&bytes[..error.valid_up_to()]);
+fn not_utf8(file: String, bytes: &[u8]) -> InputError {
+    let before = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     let line_start = before.rfind('\n').map_or(0, |end| end + 1);
     let line = 1 + before.matches('\n').count();
     InputError::NotUtf8 { file, line, column: 1 + before[line_start..].chars().count() }

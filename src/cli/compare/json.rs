@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use super::comparison::{Comparison, Terms, Told};
 use super::input::Source;
-use super::position::{Lines, Position};
+use super::pinpoint::Location;
+use super::position::Lines;
 use super::word::{self, Word};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::bounded;
@@ -46,17 +47,10 @@ struct Difference<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     hint: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    location: Option<Location<'a>>,
+    location: Option<Location>,
     /// What the old schema has there, where `location` is in the new one.
     #[serde(skip_serializing_if = "Option::is_none")]
-    before: Option<Location<'a>>,
-}
-
-#[derive(Serialize)]
-struct Location<'a> {
-    file: &'a str,
-    #[serde(flatten)]
-    position: Position,
+    before: Option<Location>,
 }
 
 #[derive(Serialize)]
@@ -66,6 +60,8 @@ struct Known<'a> {
     message: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     remedy: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    location: Option<Location>,
 }
 
 /// The object as text, with a line break at its end.
@@ -86,7 +82,7 @@ pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms
         reason: comparison.reason.as_deref().map(bounded),
         differences: differences(comparison, old, new),
         // Who upgrades first is told of these two schemas, not of what the level lets pass.
-        advice: comparison.advice.iter().filter(|advice| advice.code != Code::UpgradeOrder).map(known).collect(),
+        advice: comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder).map(known).collect(),
     };
     // Texts, numbers and keys that are texts can always be written.
     let text = serde_json::to_string_pretty(&report).unwrap_or_default();
@@ -108,8 +104,8 @@ fn escaped(json: &str) -> String {
 
 fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Difference<'a>> {
     let (in_old, in_new) = (Lines::of(old.file()), Lines::of(new.file()));
-    let at_old = |at: usize| Location { file: &old.name, position: in_old.position(at) };
-    let at_new = |at: usize| Location { file: &new.name, position: in_new.position(at) };
+    let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position(at) };
+    let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position(at) };
     let one = |told: &'a Told| Difference {
         direction: word::direction(told.direction),
         rule: told.difference.rule.name(),
@@ -117,16 +113,20 @@ fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source)
         breaks: told.difference.breaks,
         message: bounded(&told.message),
         hint: told.hint.as_deref().map(bounded),
-        location: told.place.as_ref().map(|place| match place.side {
-            Side::Old => at_old(place.span.start),
-            Side::New => at_new(place.span.start),
-        }),
+        location: told
+            .place
+            .as_ref()
+            .map(|place| match place.side {
+                Side::Old => at_old(place.span.start),
+                Side::New => at_new(place.span.start),
+            })
+            .or_else(|| told.in_reference.clone()),
         before: told.place.as_ref().and_then(|place| Some(at_old(place.before.as_ref()?.start))),
     };
     comparison.differences.iter().map(one).collect()
 }
 
-fn known(advice: &Advice) -> Known<'_> {
+fn known((advice, location): &(Advice, Option<Location>)) -> Known<'_> {
     let Advice { code, path, message, remedy } = advice;
-    Known { code: code.as_str(), path, message, remedy: remedy.as_deref() }
+    Known { code: code.as_str(), path, message, remedy: remedy.as_deref(), location: location.clone() }
 }

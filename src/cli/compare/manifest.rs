@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use serde_json::Value;
 
-use crate::api::SchemaType;
+use crate::api::{Level, SchemaType, UnknownWord};
+use crate::compat::advice::Advice;
 
 /// A Schema in a file.
 #[derive(Debug)]
@@ -15,6 +16,37 @@ pub struct Manifest {
     pub schema: String,
     /// Where its lines stand in the file; none where it is not written as a block.
     pub lines: Option<Lines>,
+    pub declared: Declared,
+}
+
+/// What a manifest declares about its Schema besides the text.
+#[derive(Debug, Default)]
+pub struct Declared {
+    /// The weakest level that implies both the Schema's and its SubjectConfig's.
+    pub level: Option<Level>,
+    acknowledged: Vec<Value>,
+}
+
+impl Declared {
+    pub fn acknowledges(&self, advice: &Advice) -> bool {
+        self.acknowledged
+            .iter()
+            .any(|it| it["code"] == advice.code.as_str() && (it["path"].is_null() || it["path"] == advice.path))
+    }
+
+    fn of(schema: &Value, documents: &[Value]) -> Result<Declared, ManifestError> {
+        let target = |it: &Value| {
+            let subject = it["spec"]["subject"].as_str().or(it["metadata"]["name"].as_str());
+            [subject, it["spec"]["registryRef"]["name"].as_str().or(Some("default"))]
+                .map(|name| name.map(str::to_owned))
+        };
+        let configs = documents.iter().filter(|it| is_kind(it, "SubjectConfig") && target(it) == target(schema));
+        let levels = configs.chain([schema]).filter_map(|it| it["spec"]["compatibility"].as_str());
+        let levels: Vec<Level> = levels.map(str::parse).collect::<Result<_, _>>()?;
+        let level =
+            Level::ALL.into_iter().find(|level| !levels.is_empty() && levels.iter().all(|it| level.implies(*it)));
+        Ok(Declared { level, acknowledged: schema["spec"]["acknowledge"].as_array().cloned().unwrap_or_default() })
+    }
 }
 
 /// Where each line of a schema starts, in the schema and in the file, in bytes.
@@ -42,39 +74,70 @@ pub enum ManifestError {
     /// Neither AVRO nor JSON nor PROTOBUF.
     #[error("there is no schemaType {0}; the types are AVRO, JSON, PROTOBUF")]
     UnknownType(String),
+    #[error(transparent)]
+    UnknownLevel(#[from] UnknownWord),
+    #[error("the ConfigMap key of spec.schemaFrom is not in this file; compare the schema file itself")]
+    NoConfigMap,
+    #[error("this JSON has no schema keyword; if it is meant as a JSON Schema, add \"$schema\"")]
+    NotASchema,
+    #[error("this is an error response from a registry (error_code {0}), not a schema")]
+    ErrorResponse(Value),
+    #[error("Avro IDL is not supported; convert it with `avro-tools idl2schemata` and compare the .avsc files")]
+    AvroIdl,
 }
 
-/// Whether a text of unknown kind is a resource: only those say an `apiVersion` of ours.
-pub fn is_one(text: &str) -> bool {
-    let after = text.split("apiVersion").skip(1);
-    after.into_iter().any(|after| after.trim_start_matches(['"', '\'', ':', ' ']).starts_with("schemaregistrar.dev/"))
+/// The documents of a YAML or JSON file, with lists of resources flattened.
+pub fn documents(text: &str) -> Result<Vec<Value>, ManifestError> {
+    let all: Vec<Value> = serde_json::from_str(text)
+        .map(|json| vec![json])
+        .or_else(|_| serde_saphyr::from_multiple(text))
+        .map_err(|error| ManifestError::NotYaml(error.to_string().lines().next().unwrap_or_default().to_owned()))?;
+    let items = |document: Value| match (document["kind"].as_str(), &document["items"]) {
+        (Some(kind), Value::Array(items)) if kind.ends_with("List") => items.clone(),
+        _ => vec![document],
+    };
+    Ok(all.into_iter().flat_map(items).collect())
+}
+
+fn is_kind(document: &Value, kind: &str) -> bool {
+    document["kind"] == kind && document["apiVersion"].as_str().is_some_and(|it| it.starts_with("schemaregistrar.dev/"))
+}
+
+/// The `schemaType` of a spec or a registry response.
+pub fn schema_type(object: &Value) -> Result<SchemaType, ManifestError> {
+    object["schemaType"]
+        .as_str()
+        .map_or(Ok(SchemaType::default()), |word| word.parse().map_err(|_| ManifestError::UnknownType(word.to_owned())))
+}
+
+fn from_config_map(source: &Value, documents: &[Value]) -> Option<String> {
+    let found = documents.iter().find(|it| it["kind"] == "ConfigMap" && it["metadata"]["name"] == source["name"])?;
+    Some(found["data"][source["key"].as_str()?].as_str()?.to_owned())
 }
 
 /// Reads the one Schema of a file, which may hold other resources.
 pub fn read(text: &str) -> Result<Manifest, ManifestError> {
-    let documents: Vec<Value> = serde_saphyr::from_multiple(text).map_err(|error| {
-        let error = error.to_string();
-        ManifestError::NotYaml(error.lines().next().unwrap_or_default().to_owned())
-    })?;
-    let is_ours = |document: &&Value| {
-        let is_of = |key: &str, start: &str| document[key].as_str().is_some_and(|value| value.starts_with(start));
-        document["kind"] == "Schema" && is_of("apiVersion", "schemaregistrar.dev/")
-    };
-    let ours: Vec<&Value> = documents.iter().filter(is_ours).collect();
+    let documents = documents(text)?;
+    let ours: Vec<&Value> = documents.iter().filter(|it| is_kind(it, "Schema")).collect();
     let [resource] = ours.as_slice() else {
         return Err(if ours.is_empty() { ManifestError::NoSchema } else { ManifestError::Several(ours.len()) });
     };
     let spec = &resource["spec"];
     let schema = match &spec["schema"] {
         Value::String(schema) => schema.clone(),
+        Value::Null if spec["schemaFrom"].is_object() => {
+            from_config_map(&spec["schemaFrom"]["configMapKeyRef"], &documents).ok_or(ManifestError::NoConfigMap)?
+        }
         Value::Null => return Err(ManifestError::Missing),
         _ => return Err(ManifestError::NotText),
     };
-    let schema_type = match spec["schemaType"].as_str() {
-        Some(word) => word.parse().map_err(|_| ManifestError::UnknownType(word.to_owned()))?,
-        None => SchemaType::default(),
-    };
-    Ok(Manifest { schema_type, lines: Lines::find(text, &schema), schema })
+    let schema = schema.trim_start_matches('\u{feff}').to_owned();
+    Ok(Manifest {
+        schema_type: schema_type(spec)?,
+        declared: Declared::of(resource, &documents)?,
+        lines: Lines::find(text, &schema),
+        schema,
+    })
 }
 
 impl Lines {
@@ -130,15 +193,6 @@ mod tests {
     use super::*;
     use rstest::rstest;
 
-    #[rstest]
-    #[case::yaml("apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema", true)]
-    #[case::json(r#"{"kind": "Schema", "apiVersion": "schemaregistrar.dev/v1alpha1"}"#, true)]
-    #[case::avro(r#"{"type": "record", "name": "schemaregistrar.dev/a"}"#, false)]
-    #[case::of_another_group("apiVersion: v1\nkind: ConfigMap", false)]
-    fn a_resource_says_so(#[case] text: &str, #[case] expected: bool) {
-        assert_eq!(is_one(text), expected);
-    }
-
     fn resource(spec: &str) -> String {
         format!("apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\nmetadata: {{name: a}}\nspec:\n{spec}")
     }
@@ -149,7 +203,7 @@ mod tests {
             "kind: Other\n---\n{}",
             resource("  schemaType: JSON\n  schema: |\n    {\n\n      \"type\": \"é\"\n    }\n")
         );
-        let Manifest { schema_type, schema, lines } = read(&file).unwrap();
+        let Manifest { schema_type, schema, lines, .. } = read(&file).unwrap();
         assert_eq!((schema_type, &*schema), (SchemaType::Json, "{\n\n  \"type\": \"é\"\n}\n"));
         let lines = lines.unwrap();
         for part in ["\"type\"", "\"é\"\n", "}"] {
@@ -160,7 +214,7 @@ mod tests {
 
     #[test]
     fn a_text_in_quotes_has_no_lines_of_its_own() {
-        let Manifest { schema_type, schema, lines } = read(&resource("  schema: '\"int\"'\n")).unwrap();
+        let Manifest { schema_type, schema, lines, .. } = read(&resource("  schema: '\"int\"'\n")).unwrap();
         assert_eq!((schema_type, &*schema, lines.is_none()), (SchemaType::Avro, "\"int\"", true));
     }
 

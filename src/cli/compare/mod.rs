@@ -9,7 +9,9 @@ mod json;
 mod manifest;
 mod object;
 mod pair;
+mod pinpoint;
 mod position;
+mod unwrap;
 mod word;
 
 use std::path::{Path, PathBuf};
@@ -32,7 +34,7 @@ use crate::compat::{Policy, Profile};
     after_long_help = EXAMPLES
 )]
 pub struct CompareArguments {
-    /// The schema that comes first: a file, or - for standard input. Its text, or a Schema resource in YAML.
+    /// The schema that comes first: a file, or - for standard input. Its text, a manifest or a registry response.
     #[arg(required_unless_present = "batch")]
     old: Option<PathBuf>,
     /// The schema that is to follow it: a file, or - for standard input.
@@ -41,9 +43,10 @@ pub struct CompareArguments {
     /// AVRO, JSON or PROTOBUF. Unset: by the files' names (.avsc, .json, .proto).
     #[arg(long = "type", value_name = "TYPE", value_parser = schema_type)]
     schema_type: Option<SchemaType>,
-    /// The level that NEW is to pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE.
-    #[arg(long, default_value = "BACKWARD", value_parser = level)]
-    level: Level,
+    /// The level that NEW is to pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE. Default: the level
+    /// that NEW's manifest declares, or else BACKWARD.
+    #[arg(long, value_parser = level)]
+    level: Option<Level>,
     /// Whose rules: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or apicurio-3.
     #[arg(long, default_value = "confluent-8.3", value_parser = profile)]
     profile: &'static Profile,
@@ -153,6 +156,7 @@ fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode
     if profile.json.is_some_and(|rules| rules.policy(policy) != policy) {
         return Err(format!("{} has no policy {}; leave --policy out", profile.name, policy.spelling()).into());
     }
+    let level = level.or(new.declared.level).unwrap_or(Level::Backward);
     let terms = Terms { level, profile, policy, is_key, also };
     let comparison = comparison::compare(&old, &new, &terms)?;
     let text = match arguments.output {

@@ -192,6 +192,11 @@ On resources there is also what the registry makes of a change:
 | `RegistryIgnoredChange` | the registry takes its latest version for this schema, though the text differs: in doc, aliases or the default of an enum, for example | what has to be stored goes with another change, such as a new field |
 | `VerdictsDiffer` | registry and operator disagree on the change, and the registry decided | read what the operator's own check says; `verdict` on the SchemaRegistry says who has to accept a change |
 | `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
+| `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](clients.md) |
+| `NormalizeIgnored` | the registry's config overrides `normalize: false` | remove one of the two |
+| `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
+| `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
+| `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](levels.md#inherited-settings-on-confluent) |
 | `UnknownCode` | `spec.acknowledge` names a code that there is none of | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
 ";
@@ -204,8 +209,8 @@ keeps a change from being registered. Once it is read and accepted, `spec.acknow
 again.
 
 It takes a registry's rules to know what they leave out. Known are those of Confluent, and for Avro those of Karapace 6 and Apicurio
-Registry 3. On the resources of another registry or format, advice on Protobuf is what follows from the two schemas alone, and there is none
-on Avro and JSON Schema; `compare` gives it by the rules of Confluent.
+Registry 3. On the resources of another registry or format, advice on Protobuf is what follows from the two schemas alone, and advice
+on Avro and JSON Schema is limited; `compare` gives all of it by the rules of Confluent.
 
 | code | for example | what to do |
 |---|---|---|

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value};
 
-use super::Content;
+use super::{Content, JAVA_STRING};
 
 /// Takes a schema apart.
 pub(super) fn take_apart(mut schema: Value, content: &mut Content) {
@@ -27,6 +27,13 @@ impl Parts<'_> {
         match schema {
             Value::Array(branches) => branches.iter_mut().for_each(|branch| self.definitions(branch, enclosing)),
             Value::Object(object) => {
+                if let Some(class) = object.remove("avro.java.string") {
+                    self.content.add(JAVA_STRING, class);
+                    if let (1, Some(plain)) = (object.len(), object.get("type")) {
+                        *schema = plain.clone();
+                        return;
+                    }
+                }
                 let own = object.get("namespace").and_then(Value::as_str).map(str::to_owned);
                 let namespace = own.as_deref().unwrap_or(enclosing);
                 for key in ["type", "items", "values"] {

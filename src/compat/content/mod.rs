@@ -15,6 +15,9 @@ use crate::schema::Form;
 const MAX_PARTS: usize = 50_000;
 /// So many bytes they have in all, since a long name stands in the name of every part of what it names.
 const MAX_BYTES: usize = 8 << 20;
+/// Java's generated classes add this property to every string. It does not affect the data.
+const JAVA_STRING: &str = "property avro.java.string";
+
 /// So many names are listed of each kind of change.
 const LISTED: usize = 3;
 
@@ -43,7 +46,7 @@ impl Content {
         match form.schema_type() {
             SchemaType::Avro => avro::take_apart(form.json()?, &mut content),
             SchemaType::Json => json::take_apart(form.json()?, &mut content),
-            SchemaType::Protobuf => protobuf::take_apart(form.text(), &mut content)?,
+            SchemaType::Protobuf => protobuf::take_apart(form.canonical(), &mut content)?,
         }
         (!content.is_full()).then_some(content)
     }
@@ -69,7 +72,8 @@ impl Content {
     /// could be told: then nothing is known of what they were.
     pub fn changes_that_are_not_in(&self, base: &Content, third: &Content) -> Option<Changes> {
         let differs = |part: &str| third.parts.get(part) != self.parts.get(part);
-        (base.parts != self.parts).then(|| base.changes_where(self, differs))
+        (base.parts != self.parts)
+            .then(|| base.changes_where(self, |part| differs(part) && !part.starts_with(JAVA_STRING)))
     }
 
     fn changes_where(&self, later: &Content, counts: impl Fn(&str) -> bool) -> Changes {
@@ -79,13 +83,25 @@ impl Content {
             let found = match (self.parts.get(part), later.parts.get(part)) {
                 (None, Some(_)) => &mut changes.added,
                 (Some(_), None) => &mut changes.removed,
-                (Some(one), Some(other)) if one != other => &mut changes.changed,
+                (Some(one), Some(other)) if one != other => {
+                    changes.changed.push(format!("{}{part}", changed_attributes(one, other).unwrap_or_default()));
+                    continue;
+                }
                 _ => continue,
             };
             found.push(part.clone());
         }
         changes
     }
+}
+
+/// `the default of `, for parts that are JSON objects.
+fn changed_attributes(one: &str, other: &str) -> Option<String> {
+    let read = |text| serde_json::from_str::<serde_json::Map<_, _>>(text).ok();
+    let (one, other) = (read(one)?, read(other)?);
+    let keys: BTreeSet<_> =
+        one.keys().chain(other.keys()).filter(|key| one.get(*key) != other.get(*key)).cloned().collect();
+    Some(format!("the {} of ", listed(&Vec::from_iter(keys))))
 }
 
 impl Changes {

@@ -22,17 +22,17 @@ pub(super) fn asked_for(
     }
 }
 
-/// What else would do, to be told after the change that a difference asks for.
-pub(super) fn other_way(
+/// Whether the policy LENIENT is available and accepts this kind of difference.
+pub(super) fn is_allowed_by_lenient(
     schema_type: SchemaType,
     difference: &Difference,
     direction: Direction,
     terms: &Terms<'_>,
-) -> &'static str {
+) -> bool {
     let has_lenient = terms.profile.json.is_some_and(|rules| rules.has_lenient);
     match schema_type {
-        SchemaType::Json => json::other_way(difference, direction, terms.policy_in_force(), has_lenient),
-        SchemaType::Avro | SchemaType::Protobuf => "",
+        SchemaType::Json => !json::other_way(difference, direction, terms.policy_in_force(), has_lenient).is_empty(),
+        SchemaType::Avro | SchemaType::Protobuf => false,
     }
 }
 

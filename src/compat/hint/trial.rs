@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::broken::Broken;
-use super::changes::{asked_for, other_way, restored};
+use super::changes::{asked_for, is_allowed_by_lenient, restored};
 use super::{Candidate, Older, Terms};
 use crate::compat::difference::{Difference, Mended};
 use crate::compat::effort::Effort;
@@ -82,8 +82,11 @@ impl<'a, 'e> Trials<'a, 'e> {
         let mut tried = Vec::new();
         for change in changes {
             let mut change = self.with_further_reasons(change, violation);
-            change.hint +=
-                other_way(self.candidate.schema_type, &violation.difference, violation.direction, self.terms);
+            if is_allowed_by_lenient(self.candidate.schema_type, &violation.difference, violation.direction, self.terms)
+            {
+                // First, because a property that is declared without a type cannot get one later.
+                change.hint.insert_str(0, "set the policy LENIENT, which accepts new optional properties, or ");
+            }
             tried.extend(self.tried(change));
         }
         tried

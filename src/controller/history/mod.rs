@@ -11,15 +11,16 @@ use super::trouble::Trouble;
 use crate::compat::engine::{self, Parsed, Unreadable};
 use crate::compat::history::Past;
 use crate::compat::{Policy, Profile};
-use crate::registry::{Comparison, Implementation, Stored};
+use crate::registry::settings::{Settings, next_property};
+use crate::registry::{Comparison, Stored};
 use crate::schema::{Reading, SchemaId, Subject, Version};
 use references::{Named, borrowed};
 
 /// So many of the newest versions are read; what a transitive level says of older ones is the registry's word alone.
-const MAX_VERSIONS: usize = 50;
+pub const MAX_VERSIONS: usize = 1000;
 
 /// So much text is read for one subject, newest versions first.
-const MAX_BYTES: usize = 4 << 20;
+const MAX_BYTES: usize = 16 << 20;
 /// So much of it is kept between looks; more is read again.
 const KEPT_BYTES: usize = 256 << 10;
 
@@ -78,7 +79,8 @@ pub async fn read_listed(
     texts: &mut Texts,
 ) -> Result<History, Trouble> {
     let connection = &session.connection;
-    let comparison = comparison(session, subject).await?;
+    let settings = connection.track(connection.client.effective_settings(subject).await)?;
+    let comparison = Comparison::of(&settings);
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
@@ -96,19 +98,27 @@ pub async fn read_listed(
         texts.forget();
     }
     if let Some(group) = &comparison.group {
-        keep_group(&mut versions, group);
+        keep_group(&mut versions, group, &settings);
     }
     let policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
     Ok(History { policy, versions })
 }
 
-/// Only Confluent compares by more than the level.
-async fn comparison(session: &Session, subject: &Subject) -> Result<Comparison, Trouble> {
-    if !matches!(session.facts.implementation, Implementation::Confluent | Implementation::Unknown) {
-        return Ok(Comparison::default());
+/// One version, from the cache or the registry. None if it is gone or may not be read.
+pub async fn stored(
+    connection: &Connection,
+    subject: &Subject,
+    version: Version,
+    texts: &mut Texts,
+) -> Result<Option<Stored>, Trouble> {
+    if let Some(known) = texts.versions.get(&version) {
+        return Ok(Some(known.clone()));
     }
-    let connection = &session.connection;
-    connection.track(connection.client.comparison(subject).await)
+    let stored = version_of(connection, subject, version).await?.ok().flatten();
+    if texts.versions.values().map(|known| known.text.len()).sum::<usize>() < KEPT_BYTES {
+        texts.versions.extend(stored.clone().map(|stored| (version, stored)));
+    }
+    Ok(stored)
 }
 
 async fn whole(
@@ -150,12 +160,11 @@ fn readable<T>(result: Result<T, Trouble>, what: impl Fn() -> String) -> Result<
     }
 }
 
-/// Versions of another group are not compared with. A candidate inherits the latest version's metadata, and so its
-/// group (compat.md §4.1).
-fn keep_group(versions: &mut Vec<(Version, Result<Whole, String>)>, group: &str) {
+/// Keeps the versions in the next version's compatibility group.
+fn keep_group(versions: &mut Vec<(Version, Result<Whole, String>)>, group: &str, settings: &Settings) {
     let value = |whole: &Result<Whole, String>| whole.as_ref().ok().and_then(|whole| whole.group(group));
-    let latest = versions.last().and_then(|(_, whole)| value(whole));
-    versions.retain(|(_, whole)| whole.is_err() || value(whole) == latest);
+    let next = next_property(settings, group, versions.last().and_then(|(_, whole)| value(whole)));
+    versions.retain(|(_, whole)| whole.is_err() || value(whole) == next);
 }
 
 impl Whole {
@@ -280,7 +289,7 @@ mod tests {
             (stored.version, Ok(Whole { stored, references: Vec::new() }))
         };
         let numbers = |mut versions: Vec<(Version, Result<Whole, String>)>| -> Vec<i64> {
-            keep_group(&mut versions, "major");
+            keep_group(&mut versions, "major", &Settings::new());
             versions.iter().map(|(version, _)| version.number()).collect()
         };
         assert_eq!(numbers(vec![whole(1, Some("1")), whole(2, Some("2")), whole(3, Some("2"))]), [2, 3]);

@@ -5,10 +5,11 @@ use std::collections::HashSet;
 use super::decision::{InSync, Plan, Refused};
 use super::observed::{EngineAnswer, Observed};
 use super::words;
-use crate::api::{Acknowledgement, AdviceStatus, Follow, ReferenceStatus, SchemaStatus};
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
 use crate::compat::advice::{Code, pinned_reference};
 use crate::controller::conditions::one_line;
 use crate::controller::words::advice_status;
+use crate::reconcile::inheritance::SETTINGS_LOST;
 use crate::schema::Version;
 
 /// The registry takes the latest version for the spec, though it holds another text.
@@ -19,6 +20,24 @@ const VERDICTS_DIFFER: &str = "VerdictsDiffer";
 const UNKNOWN_CODE: &str = "UnknownCode";
 /// A newer version of a referenced schema exists.
 const REFERENCE_BEHIND: &str = "ReferenceBehind";
+/// The latest version is not normalized, but should be.
+pub const NOT_NORMALIZED: &str = "NotNormalized";
+/// The registry's config overrides `normalize: false`.
+pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
+/// The level is NONE, and no resource declares that.
+const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
+/// The registry cannot compare this JSON Schema draft.
+pub const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
+/// Advice that is derived again in every reconcile.
+const DERIVED: [&str; 7] = [
+    REGISTRY_IGNORED_CHANGE,
+    REFERENCE_BEHIND,
+    NOT_NORMALIZED,
+    NORMALIZE_IGNORED,
+    UNDECLARED_NONE,
+    UNSUPPORTED_DRAFT,
+    SETTINGS_LOST,
+];
 /// Stands for what was cut.
 const MORE: &str = "MoreAdvice";
 
@@ -48,6 +67,7 @@ pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<
         all.truncate(MAX_ADVICE);
         all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
     }
+    all.extend(seen.settings.advice.iter().cloned().chain(undeclared_none(seen)).filter(is_new));
     all.extend(reference_advice(seen).filter(is_new).take(MAX_REFERENCE_ADVICE));
     let mut told = HashSet::new();
     all.extend(seen.acknowledged.iter().filter(|known| told.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
@@ -82,9 +102,8 @@ fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
 
 /// A code that is misspelt silences nothing, which nobody would notice.
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known = [REGISTRY_IGNORED_CHANGE, REFERENCE_BEHIND, Code::PinnedReferenceNotPortable.as_str()]
-        .contains(&&*known.code)
-        || is_of_change(&known.code);
+    let is_known =
+        DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
     let message =
         || format!("spec.acknowledge names {}, which is the code of no advice; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
@@ -107,7 +126,14 @@ fn verdicts_differ(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     }
 }
 
-fn plain(code: &str, message: String) -> AdviceStatus {
+fn undeclared_none(seen: &Observed) -> Option<AdviceStatus> {
+    let is_undeclared = seen.settings.owner.is_none() && seen.settings.required.is_empty();
+    let message =
+        "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
+    (is_undeclared && seen.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+}
+
+pub fn plain(code: &str, message: String) -> AdviceStatus {
     AdviceStatus { code: code.to_owned(), message, path: None }
 }
 

@@ -1,18 +1,21 @@
 //! Carries out one step of a plan, and takes what came of it into what is known. The plan is made anew from that: only
 //! `plan` decides.
 
-use super::decision::{Change, Step};
+use super::decision::{Change, Plan, Step};
 use super::judge;
 use super::memory::{SchemaMemory, UnreadWrite};
 use super::observe;
-use super::observed::{Answer, Applied, EngineAnswer, Observed, Sameness};
+use super::observed::{Answer, Applied, ConfigSeen, EngineAnswer, Judged, Observed, RegistrySeen, Sameness};
+use super::rejection::Rejection;
 use super::target::Target;
+use super::{levels, normalize};
+use crate::controller::trouble::Trouble;
 use tokio::time::Instant;
 
-use crate::api::SchemaType;
+use crate::api::{Level, SchemaType};
 use crate::controller::conditions::one_line;
 use crate::controller::memory::Memory;
-use crate::registry::{Candidate, Check, Implementation, Placement, Refusal, Register, RegistryError};
+use crate::registry::{Candidate, Check, Implementation, Placement, Refusal, Register, RegistryError, Stored};
 use crate::schema::{SchemaId, Version};
 
 /// What a step did to the registry.
@@ -24,11 +27,49 @@ pub enum Effect {
     Registered(Change),
 }
 
-/// Carries out a step.
-pub async fn apply(step: Step, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
+/// Carries out a plan that needs a request.
+pub async fn apply(plan: &Plan, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
+    match *plan {
+        Plan::Act(step) => return apply_step(step, seen, target, memory).await,
+        Plan::SetLevel(level) => levels::apply(level, seen, target, &mut memory.own).await,
+        Plan::Normalize => {
+            seen.settings.normalize_due = false;
+            match normalize::apply(target).await {
+                Ok(true) => {
+                    observe::read(seen, target, memory).await;
+                    return Effect::Registered(Change::Next);
+                }
+                Ok(false) => {}
+                Err(error) => seen.registry = RegistrySeen::Away(error),
+            }
+        }
+        _ => {}
+    }
+    Effect::None
+}
+
+/// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
+async fn judge_all_levels(
+    seen: &mut Observed,
+    target: &Target,
+    memory: &mut Memory<SchemaMemory>,
+) -> Result<Judged, Trouble> {
+    let (config, enforced) = (seen.config, seen.known_level().unwrap_or(Level::None));
+    for (demanded, declarer) in seen.settings.required.clone().into_iter().filter(|it| !enforced.implies(it.0)) {
+        (seen.config, seen.settings.required_by) = (ConfigSeen::NotHeld { demanded }, Some(declarer));
+        let judged = judge::judge(seen, target, memory).await?;
+        if judged.answer != EngineAnswer::Compatible {
+            return Ok(judged);
+        }
+    }
+    (seen.config, seen.settings.required_by) = (config, None);
+    judge::judge(seen, target, memory).await
+}
+
+async fn apply_step(step: Step, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
     match step {
         Step::Judge(_) => {
-            match judge::judge(seen, target, memory).await {
+            match judge_all_levels(seen, target, memory).await {
                 Ok(judged) => seen.judged = Some(judged),
                 Err(trouble) => settle(seen, memory, Answer::Away(trouble)),
             }
@@ -74,10 +115,25 @@ async fn register(change: Change, seen: &mut Observed, target: &Target, memory: 
         fail(seen, memory, message);
         return Effect::None;
     }
+    if let Some(rejection) = &memory.own.rejection
+        && let Some(answer) = rejection.answer(seen, target).await
+    {
+        settle(seen, memory, answer);
+        return Effect::None;
+    }
+    if let Err(error) = target.session.check_writable().await {
+        settle(seen, memory, Answer::Away(error));
+        return Effect::None;
+    }
     let connection = &target.session.connection;
     let result = connection.client.register_submission(&target.subject, target.submission(), change.placement()).await;
     connection.note(&result);
     let answer = match result {
+        Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
+            connection.disable_make_latest();
+            observe::read(seen, target, memory).await;
+            return Effect::None;
+        }
         Ok(Register::Accepted { id }) => {
             accepted(change, id, seen, target, memory).await;
             return Effect::Registered(change);
@@ -97,8 +153,18 @@ async fn register(change: Change, seen: &mut Observed, target: &Target, memory: 
         }
         Err(error) => Answer::Away(connection.words(&error)),
     };
+    memory.own.rejection = Rejection::of(&answer, seen, target).await;
     settle(seen, memory, answer);
     Effect::None
+}
+
+/// Confluent Cloud and Confluent up to 7.1.1 both hide their release. Only the latter answers with the old version's id.
+async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> bool {
+    let (Change::Rollback(version) | Change::Revert(version)) = change else { return false };
+    let has_id = |stored: Option<Stored>| stored.is_some_and(|stored| stored.id == id);
+    target.session.facts.version.is_none()
+        && target.version(version).await.is_ok_and(has_id)
+        && target.session.connection.client.latest(&target.subject).await.is_ok_and(|latest| !has_id(latest))
 }
 
 /// The registry took the schema: the subject is read again, since whatever is reported must have been read.
@@ -174,9 +240,13 @@ async fn read_text(target: &Target) -> Answer {
 }
 
 /// Asks without writing.
-async fn check(seen: &Observed, target: &Target) -> Result<Answer, Failure> {
+async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> {
     let connection = &target.session.connection;
     let Some(level) = seen.reading().map(|reading| reading.level.level) else { return Ok(Answer::WouldTake) };
+    // Unlike register, Confluent's check does not inherit metadata, and so compares with the wrong group.
+    if let RegistrySeen::Read(reading) = &mut seen.registry {
+        reading.can_check &= !connection.client.comparison(&target.subject).await.is_ok_and(|it| it.group.is_some());
+    }
     if seen.reading().is_some_and(|reading| !reading.can_check) {
         if !seen.engine_refuses() {
             return Ok(Answer::WouldTake);
@@ -208,11 +278,7 @@ async fn invalid(message: String, target: &Target) -> Answer {
 
 /// Why a registry is known to fail over a text, beside its own words.
 fn failure(message: String, target: &Target) -> String {
-    let Candidate { schema_type, text, .. } = &target.candidate;
-    let is_apicurio = target.session.facts.implementation == Implementation::Apicurio;
-    let is_newer =
-        ["2019-09", "2020-12"].iter().any(|draft| text.contains(&format!("json-schema.org/draft/{draft}/schema")));
-    match is_apicurio && *schema_type == SchemaType::Json && is_newer {
+    match target.has_unsupported_draft() {
         true => format!("it compares JSON Schema up to draft 7 only, as \"$schema\" says; its own words: {message}"),
         false => message,
     }

@@ -21,6 +21,12 @@ pub enum Plan {
     Act(Step),
     /// `management: Observe`: what would be done.
     Planned(Step),
+    /// Write `spec.compatibility` as the subject's level.
+    SetLevel(Level),
+    /// `management: Observe`: that level would be written.
+    PlannedLevel(Level),
+    /// Register the latest version again, normalized.
+    Normalize,
     /// Nothing yet.
     Wait(Wait),
     /// Nothing: the candidate cannot be registered.
@@ -73,6 +79,8 @@ pub enum Wait {
     RegistryAway(Trouble),
     /// A ConfigMap or a reference.
     Input(InputError),
+    /// Confirmation that the subject has lost its latest version.
+    Confirmation,
     /// A write to show up.
     Readback,
     /// The subject's SubjectConfig.

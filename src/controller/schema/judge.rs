@@ -4,23 +4,27 @@ use super::memory::SchemaMemory;
 use super::observed::{EngineAnswer, Explained, Judged, Observed};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
-use crate::compat::advice::{self, Advice, Advised, Change, Code};
-use crate::compat::effort::Effort;
-use crate::compat::engine::{self, Parsed, Unreadable};
-use crate::compat::hint::{self, Candidate, Older, Terms};
-use crate::compat::history::{Past, judge_one_by_one};
-use crate::compat::levels::{Direction, UpgradeOrder, Verdict, Violation, compared};
-use crate::compat::{CONFLUENT_8_3, Harm, Policy, Profile, Taken};
+use crate::compat::advice::{self, Code};
+use crate::compat::assess::{Detail, Finding, Request, Versions, assess};
+use crate::compat::engine::{self, Unreadable};
+use crate::compat::hint::{Candidate, Terms};
+use crate::compat::history::Past;
+use crate::compat::levels::{Violation, compared};
+use crate::compat::{CONFLUENT_7_9, CONFLUENT_8_3, Policy, Profile};
 use crate::controller::history::references::{Named, borrowed};
 use crate::controller::history::{self, History};
 use crate::controller::memory::Memory;
 use crate::controller::profile::choose;
 use crate::controller::trouble::Trouble;
 use crate::registry::{Implementation, Stored};
+use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Fingerprint, Reading, SchemaId, Version, is_plainly_another_type, json};
 
 /// For so many violations a hint is tried out; status lists fewer.
 const MAX_HINTS: usize = 20;
+
+/// Advice that holds whatever the registry's rules are.
+const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
 /// What our own check says to the candidate.
 pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Result<Judged, Trouble> {
@@ -30,6 +34,7 @@ pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaM
         history: history.key(),
         level: level(seen),
         policy: history.policy,
+        is_required: seen.settings.required_by.is_some(),
         profile: profile(target).name,
     };
     // A refused change is looked at again and again: nothing is compared anew until something changed.
@@ -50,6 +55,7 @@ pub struct Question {
     history: Vec<(Version, Option<SchemaId>)>,
     level: Level,
     policy: Policy,
+    is_required: bool,
     profile: &'static str,
 }
 
@@ -93,7 +99,11 @@ async fn compare(seen: &Observed, target: &Target, history: History, reading: Re
         reading,
         history,
         level: level(seen),
-        profile: if is_unchecked { profile_or_confluent(target) } else { profile(target) },
+        profile: if is_unchecked || seen.settings.required_by.is_some() {
+            profile_or_confluent(target)
+        } else {
+            profile(target)
+        },
         is_key: advice::names_a_key(target.subject.as_str()),
     };
     let mut judged = target.session.blocking(move || work.judge()).await.unwrap_or_else(cannot_tell);
@@ -111,7 +121,8 @@ pub async fn first_violation(
 ) -> Option<String> {
     let (Stored { schema_type, text, .. }, profile) = (dependent, profile_or_confluent(target));
     let work = Work { schema_type, text, references, reading: Reading::New, history, level, profile, is_key: false };
-    let first = move || match work.parse(profile) {
+    let first = move || match engine::read(schema_type, &work.text, &borrowed(&work.references), Reading::New, profile)
+    {
         Err(Unreadable::Undefined(why)) => Some(why),
         _ => work.judge().violations.into_iter().next().map(|violation| violation.message),
     };
@@ -171,173 +182,83 @@ struct Work {
     is_key: bool,
 }
 
-impl Work {
-    fn parse(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
-        engine::read(self.schema_type, &self.text, &borrowed(&self.references), self.reading, profile)
+impl Versions for History {
+    fn numbers(&self) -> Vec<Version> {
+        History::numbers(self)
     }
 
+    fn text(&self, version: Version) -> Option<&str> {
+        History::text(self, version)
+    }
+
+    fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
+        History::parse(self, version, profile)
+    }
+
+    fn name(&self, version: Version) -> String {
+        format!("version {version}")
+    }
+}
+
+impl Work {
+    /// Assesses the candidate. Where the rules are unknown or inexact, there are findings but no verdict.
     fn judge(&self) -> Judged {
-        let schema = self.parse(self.profile);
-        let live = self.history.numbers();
-        let newest_first = live.iter().rev().filter_map(|version| self.past(*version));
-        let (level, policy) = (self.level, self.history.policy);
-        let judgement = judge_one_by_one(&schema, &live, newest_first, level, self.profile, policy);
-        let newest = live.last().copied();
-        let Advised { mut advice, order } = self.advice(&schema, newest);
-        let violations = known_harm(&judgement.verdict, newest, order);
-        let levels = LevelVerdicts::from(judgement.levels.map(level_verdict));
-        let fails = |direction| {
-            violations.iter().any(|one| one.direction == direction && one.difference.harm != Harm::None)
-                || self.level.is_transitive() && breaks_only_before(levels, direction)
-        };
-        let order = order.map(|order| order.unless(fails));
-        let mut explained = self.violations(&violations, judgement.effort);
-        if let (Some(first), Some(violation)) = (explained.first_mut(), violations.first()) {
-            first.hint = first.hint.take().or_else(|| self.breaks_before(violation, newest?, levels));
+        let mut judged = self.judge_by(self.profile);
+        if !self.profile.judges(self.schema_type) {
+            // This release has no LENIENT policy for hints to suggest.
+            let mut estimate = self.judge_by(&CONFLUENT_7_9);
+            (judged.violations, judged.order) = (estimate.violations, estimate.order);
+            if self.schema_type != SchemaType::Protobuf {
+                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));
+                judged.advice = estimate.advice;
+            }
+        } else if judged.answer == EngineAnswer::Incompatible
+            && self.schema_type == SchemaType::Json
+            && is_recursive_in_newer_draft(&self.text)
+        {
+            let unless_rejected =
+                |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
+            judged.answer = EngineAnswer::Unknown;
+            judged.levels =
+                judged.levels.map(|levels| Level::ALL.map(|level| unless_rejected(levels.of(level))).into());
         }
-        // Whoever is refused for it has to know that no other schema would pass.
-        if let Some(frozen) = self.frozen(&violations) {
-            explained.iter_mut().take(1).for_each(|first| first.hint = frozen.remedy.clone());
-            advice.insert(0, frozen);
+        judged
+    }
+
+    fn judge_by(&self, profile: &Profile) -> Judged {
+        let (level, policy, live) = (self.level, self.history.policy, self.history.numbers());
+        let mut assessment = assess(&Request {
+            candidate: Candidate {
+                schema_type: self.schema_type,
+                text: &self.text,
+                references: &borrowed(&self.references),
+            },
+            reading: self.reading,
+            history: &self.history,
+            terms: Terms { level, profile, policy },
+            is_key: self.is_key,
+            detail: Detail::Violations,
+            max_hints: MAX_HINTS,
+        });
+        let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_told_elsewhere());
+        let mut violations: Vec<Explained> = causes.map(explained).collect();
+        // The author has to know if no other schema would pass either.
+        if let Some(first) = violations.first_mut().filter(|_| level.is_transitive())
+            && let Some(frozen) = advice::frozen(level, &self.history.parse_all(profile), profile, policy)
+        {
+            first.hint = frozen.remedy.clone();
+            assessment.advice.insert(0, frozen);
         }
         Judged {
-            violations: explained,
+            violations,
             compared: compared(level, &live),
-            advice,
-            levels: (!live.is_empty()).then_some(levels),
-            answer: EngineAnswer::from(&judgement.verdict),
-            order,
+            advice: assessment.advice,
+            levels: (!live.is_empty()).then(|| LevelVerdicts::from(assessment.levels.map(level_verdict))),
+            answer: EngineAnswer::from(&assessment.verdict),
+            order: assessment.order,
             is_of_candidate: self.reading == Reading::New,
         }
     }
-
-    fn frozen(&self, violations: &[Violation]) -> Option<Advice> {
-        if violations.is_empty() || !self.level.is_transitive() {
-            return None;
-        }
-        advice::frozen(self.level, &self.history.parse_all(self.profile), self.profile, self.history.policy)
-    }
-
-    /// What to do where the newest version breaks an older one in the same way: whoever changed something else is not at
-    /// fault.
-    fn breaks_before(&self, violation: &Violation, newest: Version, levels: LevelVerdicts) -> Option<String> {
-        let of_latest = self.level.of_latest();
-        if violation.version == newest || levels.of(of_latest) != LevelVerdict::Compatible {
-            return None;
-        }
-        let (latest, older) = (self.past(newest)?.schema.ok()?, self.past(violation.version)?.schema.ok()?);
-        let (reader, writer) = match violation.direction {
-            Direction::Backward => (&latest, &older),
-            Direction::Forward => (&older, &latest),
-        };
-        let all = engine::differences(reader, writer, self.profile, self.history.policy).ok()?;
-        let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
-        let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
-        is_known.then(|| {
-            format!("version {newest} breaks this already: mend that as well, or set {of_latest} for the subject")
-        })
-    }
-
-    fn past(&self, version: Version) -> Option<Past> {
-        self.history.parse(version, self.profile)
-    }
-
-    fn violations(&self, all: &[Violation], effort: Effort) -> Vec<Explained> {
-        let hints = self.hints(all, effort);
-        let hints = hints.into_iter().chain(std::iter::repeat(None));
-        let told = all.iter().take_while(|violation| !violation.difference.is_told_elsewhere());
-        told.zip(hints).map(|(violation, hint)| explained(violation, hint)).collect()
-    }
-
-    /// What would mend the first of them.
-    fn hints(&self, violations: &[Violation], mut effort: Effort) -> Vec<Option<String>> {
-        if violations.is_empty() || effort.is_spent() {
-            return Vec::new();
-        }
-        // A change is tried on all versions that the level names, so these are held at once.
-        let versions = compared(self.level, &self.history.numbers());
-        let past: Vec<(Past, String)> = versions
-            .into_iter()
-            .filter_map(|version| Some((self.past(version)?, format!("version {version}"))))
-            .collect();
-        let mut older = Vec::new();
-        for (Past { version, schema }, name) in &past {
-            let read = schema.as_ref().ok().zip(self.history.text(*version));
-            older.extend(read.map(|(schema, text)| Older { version: *version, schema, text, name }));
-        }
-        let candidate =
-            Candidate { schema_type: self.schema_type, text: &self.text, references: &borrowed(&self.references) };
-        let terms = Terms { level: self.level, profile: self.profile, policy: self.history.policy };
-        hint::hints(&candidate, &older, violations, MAX_HINTS, &terms, &mut effort)
-    }
-
-    /// What to know about the change from the newest version to the schema. What a change of Protobuf does to data follows from
-    /// the schemas alone: where the registry's rules are not known, they are read as Confluent does.
-    fn advice(&self, schema: &Result<Parsed, Unreadable>, newest: Option<Version>) -> Advised {
-        if self.profile.judges(self.schema_type) || self.schema_type != SchemaType::Protobuf {
-            return self.advice_on(schema, newest.and_then(|newest| self.past(newest)).as_ref());
-        }
-        let schema = self.parse(&CONFLUENT_8_3);
-        let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
-        let mut advised = self.advice_on(&schema, newest.as_ref());
-        // What the registry compares is not known.
-        advised.advice.retain(|advice| advice.code != Code::NotCompared);
-        if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
-            let is_told = |one: &Advice| advised.advice.iter().any(|told| told.path == one.path);
-            let unread: Vec<Advice> = self.unread(new, old, *version).into_iter().filter(|one| !is_told(one)).collect();
-            advised.advice.extend(unread);
-        }
-        advised
-    }
-
-    /// What new readers lose of data, by rules that may not be the registry's.
-    fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
-        let profile = &CONFLUENT_8_3;
-        let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;
-        let taken = Taken::by(order, Direction::Backward);
-        let all = engine::differences(new, old, profile, self.history.policy).unwrap_or_default();
-        let lost = all.into_iter().filter(|one| one.breaks && !one.is_told_elsewhere()).map(|one| one.knowing(taken));
-        lost.filter(|one| one.harm != Harm::None)
-            .map(|one| Advice {
-                code: Code::ValuesMayNotFit,
-                message: engine::sentence(&one, Direction::Backward, version),
-                path: one.path,
-                remedy: None,
-            })
-            .collect()
-    }
-
-    fn change<'a>(&self, new: &'a Parsed, old: &'a Parsed, old_name: &'a str, profile: &'a Profile) -> Change<'a> {
-        let (level, policy, is_key) = (self.level, self.history.policy, self.is_key);
-        Change { old, new, old_name, level, profile, policy, is_key }
-    }
-
-    fn advice_on(&self, schema: &Result<Parsed, Unreadable>, newest: Option<&Past>) -> Advised {
-        let Ok(new) = schema else { return Advised::default() };
-        let Some(newest) = newest else { return Advised { advice: advice::of_schema(new), order: None } };
-        let Ok(old) = &newest.schema else { return Advised::default() };
-        advice::of_change(&self.change(new, old, &format!("version {}", newest.version), self.profile))
-    }
-}
-
-/// What breaks the level, by what it does to data: none of it harms data of the newest version where that is all read.
-/// Those that tell for others come first.
-fn known_harm(verdict: &Verdict, newest: Option<Version>, order: Option<UpgradeOrder>) -> Vec<Violation> {
-    let Verdict::Incompatible(all) = verdict else { return Vec::new() };
-    let taken = |one: &Violation| Taken::by(order.filter(|_| Some(one.version) == newest), one.direction);
-    let told = |one: &Violation| Violation { difference: one.difference.clone().knowing(taken(one)), ..*one };
-    let mut all: Vec<Violation> = all.iter().map(told).collect();
-    all.sort_by_key(|one| one.difference.is_told_elsewhere());
-    all
-}
-
-/// Whether the newest version is read, or reads, and an older one is not.
-fn breaks_only_before(levels: LevelVerdicts, direction: Direction) -> bool {
-    let (latest, all) = match direction {
-        Direction::Backward => (Level::Backward, Level::BackwardTransitive),
-        Direction::Forward => (Level::Forward, Level::ForwardTransitive),
-    };
-    (levels.of(latest), levels.of(all)) == (LevelVerdict::Compatible, LevelVerdict::Incompatible)
 }
 
 /// The check itself failed, which is a mistake of ours: the registry decides.
@@ -362,13 +283,13 @@ fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
     }
 }
 
-fn explained(violation: &Violation, hint: Option<String>) -> Explained {
-    let Violation { version, direction, difference } = violation;
+fn explained(Finding { violation, message, hint }: Finding) -> Explained {
+    let Violation { version, difference, .. } = violation;
     Explained {
         rule: Some(difference.rule.to_string()),
         path: Some(difference.path.clone()).filter(|path| !path.is_empty()),
-        version: Some(*version),
-        message: engine::sentence(difference, *direction, *version),
+        version: Some(version),
+        message,
         hint,
     }
 }
@@ -379,6 +300,26 @@ mod tests {
 
     use super::*;
     use crate::compat::APICURIO_3;
+    use crate::compat::levels::UpgradeOrder;
+
+    #[rstest]
+    #[case::recursive("draft/2020-12", "#", EngineAnswer::Unknown)]
+    #[case::not_recursive("draft/2020-12", "#/properties/id", EngineAnswer::Incompatible)]
+    #[case::older_draft("draft-07", "#", EngineAnswer::Incompatible)]
+    fn the_registry_decides_where_the_engine_is_inexact(
+        #[case] draft: &str,
+        #[case] to: &str,
+        #[case] expected: EngineAnswer,
+    ) {
+        let text = |kind| {
+            let properties = serde_json::json!({"id": {"type": kind}, "next": {"$ref": to}});
+            serde_json::json!({"$schema": format!("https://json-schema.org/{draft}/schema"), "properties": properties})
+                .to_string()
+        };
+        let judged =
+            Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.judge();
+        assert_eq!((judged.answer, judged.violations.is_empty()), (expected, false));
+    }
 
     fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {
         let stored = |(text, number): (&&str, i64)| Stored {
@@ -416,7 +357,7 @@ mod tests {
         let (old, new) = (message("int32 id = 1; string note = 2;"), message(new));
         let judged = work(SchemaType::Protobuf, &[&old], &new).judge();
         assert_eq!(judged.answer, EngineAnswer::Unknown);
-        assert_eq!(judged.order, None);
+        assert!(judged.order.is_some());
         let codes: Vec<Code> = judged.advice.iter().map(|advice| advice.code).collect();
         assert_eq!(codes, expected, "{:#?}", judged.advice);
     }

@@ -35,6 +35,18 @@ pub struct SchemaMemory {
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.
     pub(crate) dependents: super::dependents::Cache,
+    /// Since when reads have returned an older latest version than the status has.
+    regressed_since: Option<Instant>,
+    /// The candidate and level of the last reported rejection.
+    pub(crate) rejected_under: Option<(Fingerprint, Level)>,
+    /// The registry's last rejection, reused until something changes.
+    pub(super) rejection: Option<super::rejection::Rejection>,
+    /// The last search of the history for the spec.
+    pub(super) search: Option<super::identify::Search>,
+    /// Failed attempts to set `spec.compatibility`.
+    pub(crate) level_failures: Failures<Level>,
+    /// The inherited settings of the last write, until they are read back.
+    pub(crate) sent_settings: crate::registry::settings::Settings,
     /// A write whose effect was not read yet.
     pub unread_write: Option<UnreadWrite>,
     /// What a write of the present spec brought about, when it first shows.
@@ -75,6 +87,25 @@ pub struct UnreadWrite {
 }
 
 impl SchemaMemory {
+    /// For how long the latest version has been older than `last_read`.
+    pub(crate) fn regressed_for(
+        &mut self,
+        reading: &Reading,
+        last_read: Option<Version>,
+        now: Instant,
+    ) -> Option<Duration> {
+        let is_older = reading.latest.as_ref().map(|latest| latest.version) < last_read;
+        self.regressed_since = is_older.then(|| self.regressed_since.unwrap_or(now));
+        self.regressed_since.map(|since| now.duration_since(since))
+    }
+
+    /// Remembers a reported rejection, which later statuses may overwrite before the change is registered.
+    pub(crate) fn record_rejection(&mut self, status: &SchemaStatus) {
+        let level = status.compatibility.as_ref().filter(|it| it.compatible == Some(false)).and_then(|it| it.level);
+        let rejected = status.candidate.as_deref().map(Fingerprint::from_status).zip(level);
+        self.rejected_under = rejected.or(self.rejected_under.take());
+    }
+
     /// How long the same input error has been observed.
     pub(crate) fn input_error_age(&mut self, error: Option<&InputError>, now: Instant) -> Duration {
         let since = self.input_error.take().filter(|(known, _)| Some(known) == error).map_or(now, |(_, since)| since);
@@ -149,6 +180,7 @@ impl SchemaMemory {
 
     /// Time in which nothing could be read says nothing of what is there.
     pub fn nothing_was_read(&mut self) {
+        self.regressed_since = None;
         self.missing_since = None;
         if let Some(write) = &mut self.unread_write {
             write.absent_since = None;
@@ -237,6 +269,8 @@ pub(super) mod tests {
             config: ConfigSeen::Settled,
             undefined: None,
             inputs: Default::default(),
+            settings: Default::default(),
+            provenance: Default::default(),
             unread_write: None,
             missing: None,
             grace_left: None,

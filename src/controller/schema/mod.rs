@@ -5,13 +5,17 @@ mod apply;
 pub mod decision;
 mod dependents;
 mod forms;
+mod identify;
 mod judge;
+mod levels;
 mod memory;
+mod normalize;
 mod observe;
 pub mod observed;
 pub mod plan;
 mod reading;
 mod referents;
+mod rejection;
 mod report;
 mod resolve;
 pub mod status;
@@ -33,9 +37,9 @@ use crate::schema::Version;
 use decision::{InSync, Plan, Step, Wait};
 use observed::{ConfigSeen, Observed};
 
-/// Steps in one look: our own check, a question or a register, and what follows from its answer. More means that plan
+/// Steps in one reconcile: the level, our own check, a question or a register, and what follows from its answer. More means that plan
 /// and registry disagree about what a step did; then the next look decides.
-const STEPS: usize = 3;
+const STEPS: usize = 4;
 
 /// Whether nothing is left to do or to tell about it.
 pub fn is_converged(schema: &Schema) -> bool {
@@ -70,6 +74,7 @@ async fn look_back(
     let Some(latest) = reading.latest.as_ref().filter(|_| why != InSync::Superseded) else { return };
     let told = before.compatibility.as_ref();
     let is_told = before.observed_generation == Some(seen.generation)
+        && status::applied_from(before) == seen.last_applied
         && before.latest_version == Some(latest.version.number())
         && told.is_some_and(|told| told.level == Some(reading.level.level))
         && (latest.version == Version::FIRST || told.is_some_and(|told| told.levels.is_some()));
@@ -90,17 +95,18 @@ async fn look(schema: &Schema, context: &Arc<Context>, memory: &mut Memory<Schem
     let version = schema.metadata.resource_version.as_deref();
     let before = status_write::newest(schema.status.as_ref(), version, memory.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
+    memory.own.record_rejection(&before);
     let observe::Look { mut seen, target } = observe::observe(schema, &before, context, memory).await;
     seen.inputs.error_age = memory.own.input_error_age(seen.inputs.error.as_ref(), tokio::time::Instant::now());
     let mut effect = apply::Effect::None;
     let mut plan = plan::plan(&seen);
     for _ in 0..STEPS {
-        let (Plan::Act(step), Some(target)) = (&plan, &target) else { break };
-        if matches!(step, Step::Register(_)) && !is_still_asked_for(schema, context, target) {
+        let (Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize, Some(target)) = (&plan, &target) else { break };
+        if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_))) && !is_still_asked_for(schema, context, target) {
             plan = Plan::Keep;
             break;
         }
-        let done = apply::apply(*step, &mut seen, target, memory).await;
+        let done = apply::apply(&plan, &mut seen, target, memory).await;
         if done != apply::Effect::None {
             effect = done;
         }
@@ -120,6 +126,10 @@ async fn look(schema: &Schema, context: &Arc<Context>, memory: &mut Memory<Schem
     }
     if let (Plan::InSync(why), Some(target)) = (&plan, &target) {
         look_back(*why, &mut seen, &before, target, memory).await;
+        if effect != apply::Effect::None {
+            // Only advice is at stake, and the next reconcile derives it again.
+            let _ = normalize::observe(&mut seen, target, false).await;
+        }
     }
     if let (Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_), Some(target)) = (&plan, &target) {
         seen.inputs.broken_dependents =

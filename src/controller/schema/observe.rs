@@ -8,13 +8,13 @@ use tokio::time::Instant;
 
 use super::forms::{form_of, with_references};
 use super::memory::{ReadForm, SchemaMemory};
-use super::observed::{ConfigSeen, Inputs, Observed, Reading, RegistrySeen, Sameness, Spec};
+use super::observed::{ConfigSeen, Inputs, Observed, Provenance, Reading, RegistrySeen, Sameness, SettingsState, Spec};
 use super::reading::{level, reading};
 use super::resolve::{self, Unresolved};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
-use super::{judge, referents};
-use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SubjectConfig, VerdictChoice};
+use super::{advice, judge, levels, normalize, referents};
+use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, VerdictChoice};
 use crate::controller::context::Context;
 use crate::controller::look::{self, NoSession};
 use crate::controller::memory::{Memory, within_the_hour};
@@ -23,8 +23,10 @@ use crate::controller::scope::key_of;
 use crate::controller::subject_config::{demanded_level, is_converged, is_unsettled, sets_its_level};
 
 use crate::controller::trouble::Trouble;
+use crate::controller::witnesses;
+use crate::reconcile::input_error::InputError;
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
-use crate::schema::Subject;
+use crate::schema::{Subject, Version, comment_hides_definitions};
 
 /// How long after a change of spec or level a refusal is looked at once more before it is reported.
 const GRACE: Duration = Duration::from_secs(5);
@@ -45,10 +47,14 @@ pub async fn observe(
 ) -> Look {
     let key = key_of(schema);
     let generation = schema.metadata.generation.unwrap_or_default();
-    let (text, inputs) = read_text(schema, context).await;
+    let (text, mut inputs) = read_text(schema, context).await;
+    if schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text) {
+        inputs.error = Some(InputError::FoldedComment);
+    }
     let form = form_of(schema.spec.schema_type, &text, generation, context, memory).await;
     let now = Instant::now();
     let age = memory.generation_age(generation, before.observed_generation, now);
+    let provenance = provenance(schema, before, context, &memory.own);
     let mut seen = Observed {
         generation,
         now: context.now(),
@@ -56,14 +62,18 @@ pub async fn observe(
         claim: context.schema_claim(&key),
         spec: spec(&schema.spec, &schema.name_any(), &form),
         last_applied: memory.own.unreported.clone().or_else(|| applied_from(before)),
-        unsettled_before: is_unsettled_status(before) || before.observed_generation != Some(generation),
+        unsettled_before: provenance.is_restored
+            || is_unsettled_status(before)
+            || before.observed_generation != Some(generation),
         reverts: within_the_hour(before.reverts.iter().chain(&memory.own.reverts), &context.now()),
         registry_name: schema.spec.registry_ref.name.clone(),
         registry: RegistrySeen::NotLooked,
-        may_be_tightened: context.config_of(&key).and(age).and_then(|age| GRACE.checked_sub(age)),
+        may_be_tightened: age.and_then(|age| GRACE.checked_sub(age)),
         config: ConfigSeen::Settled,
         undefined: None,
         inputs,
+        settings: SettingsState::default(),
+        provenance,
         unread_write: None,
         missing: None,
         grace_left: age.and_then(|age| GRACE.checked_sub(age)),
@@ -81,9 +91,15 @@ pub async fn observe(
         return Look { seen, target: None };
     }
     memory.missed_since = None;
-    let (Ok((form, _)), Ok(subject)) = (form, seen.spec.subject.clone()) else {
+    let (Ok((form, _)), Ok(subject), None) = (form, seen.spec.subject.clone(), &seen.inputs.error) else {
         return Look { seen, target: None };
     };
+    // An unchanged spec must not look like a change because its fingerprint is from an earlier algorithm.
+    if let Some(applied) = seen.last_applied.as_mut().filter(|it| !it.fingerprint.is_of_present_algorithm())
+        && form.has_fingerprint(applied.fingerprint.as_str())
+    {
+        applied.fingerprint = form.fingerprint();
+    }
     match referents::declared(schema, &subject, context) {
         Ok(declared) => seen.inputs.declared = declared,
         Err(error) => {
@@ -101,11 +117,14 @@ pub async fn observe(
             return Look { seen, target: None };
         }
         Err(NoSession::Away(trouble)) => {
+            memory.own.nothing_was_read();
             seen.registry = RegistrySeen::Away(trouble);
             return Look { seen, target: None };
         }
     };
     memory.own.failures.begin(&session.connection, memory.is_asked_anew);
+    memory.own.level_failures.begin(&session.connection, memory.is_asked_anew);
+    memory.own.rejection.take_if(|_| memory.is_asked_anew);
     let turn = context.turns.take(&session.connection.identity(), &subject).await;
     // All this may have taken long.
     if !context.is_still_asked_for(&context.schemas, schema, &schema.spec.registry_ref, &session.connection) {
@@ -135,12 +154,49 @@ pub async fn observe(
     if let Some(config) = config.as_ref().and_then(|config| config.0.as_ref().ok()) {
         take_in_config(&mut seen, config, &target, memory).await;
     }
+    if let Err(error) = observe_settings(schema, before, &mut seen, &target, &mut memory.own).await {
+        seen.registry = RegistrySeen::Away(error);
+    }
     Look { seen, target: Some(target) }
+}
+
+async fn observe_settings(
+    schema: &Schema,
+    before: &SchemaStatus,
+    seen: &mut Observed,
+    target: &Target,
+    memory: &mut SchemaMemory,
+) -> Result<(), Trouble> {
+    if target.has_unsupported_draft() {
+        let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use draft-07 in $schema";
+        seen.settings.advice.push(advice::plain(advice::UNSUPPORTED_DRAFT, message.to_owned()));
+    }
+    levels::observe(schema, before, seen, target, memory).await?;
+    let was_edited = before.last_applied.is_some()
+        && before.observed_generation != Some(seen.generation)
+        && !seen.provenance.is_restored;
+    normalize::observe(seen, target, was_edited).await
+}
+
+/// A status of release 0.1.0 has no UID. It is trusted, unless it replaced one that this process wrote.
+fn provenance(schema: &Schema, before: &SchemaStatus, context: &Context, memory: &SchemaMemory) -> Provenance {
+    let is_replaced = memory.unreported.is_none()
+        && memory.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
+    let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
+    Provenance {
+        uid: schema.uid(),
+        is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
+        epoch: witnesses::epoch(context, &key_of(schema).sibling(&schema.spec.registry_ref.name)),
+        last_read: before.latest_version.and_then(Version::new),
+        regressed_for: None,
+    }
 }
 
 /// The schema text, inline or from the ConfigMap. Empty if the ConfigMap cannot be read.
 async fn read_text(schema: &Schema, context: &Context) -> (Arc<str>, Inputs) {
-    let Some(source) = &schema.spec.schema_from else { return (schema.spec.schema.as_str().into(), Inputs::default()) };
+    let Some(source) = &schema.spec.schema_from else {
+        return (schema.spec.schema.trim_start_matches('\u{feff}').into(), Inputs::default());
+    };
     match context.config_maps.read(&context.client, &key_of(schema).namespace, &source.config_map_key_ref).await {
         Ok((text, config_map_version)) => (text.into(), Inputs { config_map_version, ..Inputs::default() }),
         Err(error) => ("".into(), Inputs { error: Some(error), ..Inputs::default() }),
@@ -228,6 +284,7 @@ pub async fn read(seen: &mut Observed, target: &Target, memory: &mut Memory<Sche
     };
     let now = Instant::now();
     seen.unread_write = memory.own.unread(seen, &reading, now);
+    seen.provenance.regressed_for = memory.own.regressed_for(&reading, seen.provenance.last_read, now);
     seen.missing = memory.own.missing_for(&reading, now);
     take_in_age(seen, reading.level.level, memory);
     (seen.undefined, seen.registry) = match undefined(seen, &reading, target).await {

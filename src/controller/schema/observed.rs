@@ -5,16 +5,17 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{
-    Acknowledgement, Adoption, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management, Mode,
-    ReferenceStatus, SchemaType,
+    Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management,
+    Mode, ReferenceStatus, SchemaType,
 };
 use crate::compat::advice::Advice;
 use crate::compat::content::Changes;
 pub use crate::compat::history::Answer as EngineAnswer;
 use crate::compat::levels::UpgradeOrder;
 use crate::controller::failures::Failed;
-use crate::controller::ownership::Claim;
+use crate::controller::ownership::{Claim, ObjectKey};
 use crate::controller::trouble::Trouble;
+use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::references::Declared;
 use crate::registry::{LevelInForce, LevelSource, Refusal};
@@ -44,7 +45,7 @@ pub struct Observed {
     pub registry_name: String,
     /// What the registry showed.
     pub registry: RegistrySeen,
-    /// What is left of the time in which a stricter level may follow a change of spec; none without a SubjectConfig.
+    /// What is left of the time in which a stricter level may follow a change of spec.
     pub may_be_tightened: Option<Duration>,
     /// Where that stands.
     pub config: ConfigSeen,
@@ -52,6 +53,10 @@ pub struct Observed {
     pub undefined: Option<String>,
     /// The state of its ConfigMap, references and dependents.
     pub inputs: Inputs,
+    /// The declared levels and settings, and their state in the registry.
+    pub settings: SettingsState,
+    /// How far the stored status and the last read can be trusted.
+    pub provenance: Provenance,
     /// A write was sent that no reading has shown yet.
     pub unread_write: Option<Unread>,
     /// The version last applied was there, and every reading since, for this long, has not shown it.
@@ -66,6 +71,55 @@ pub struct Observed {
     pub judged: Option<Judged>,
     /// Advice that is silenced: its code, and the path where only one is meant.
     pub acknowledged: Vec<Acknowledgement>,
+}
+
+/// How far the stored status and the last read can be trusted.
+#[derive(Clone, Debug, Default)]
+pub struct Provenance {
+    pub(crate) uid: Option<String>,
+    /// Whether the operator did not write the stored status for this object.
+    pub(crate) is_restored: bool,
+    /// The registry's accept-identity annotation.
+    pub(crate) epoch: Option<String>,
+    /// The latest version according to the stored status.
+    pub(crate) last_read: Option<Version>,
+    /// For how long reads have returned an older latest version than that.
+    pub(crate) regressed_for: Option<Duration>,
+}
+
+/// The declared levels and settings of a Schema's subject, and their state in the registry.
+#[derive(Clone, Debug, Default)]
+pub struct SettingsState {
+    /// The resource that sets the subject's level.
+    pub(crate) owner: Option<Declarer>,
+    /// Declared levels that the registry does not enforce. The operator does.
+    pub(crate) required: Vec<(Level, Declarer)>,
+    /// The source of the required level that the change does not pass.
+    pub(crate) required_by: Option<Declarer>,
+    /// `spec.compatibility`, if it has to be written.
+    pub(crate) level_due: Option<Level>,
+    /// Why it could not be written.
+    pub(crate) level_error: Option<Trouble>,
+    pub(crate) inheritance: Option<Inheritance>,
+    /// Whether the latest version has to be registered again, normalized.
+    pub(crate) normalize_due: bool,
+    pub(crate) advice: Vec<AdviceStatus>,
+}
+
+/// Where a level is declared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Declarer {
+    Schema,
+    Config(ObjectKey),
+}
+
+impl std::fmt::Display for Declarer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Declarer::Schema => f.write_str("spec.compatibility"),
+            Declarer::Config(key) => write!(f, "SubjectConfig \"{}/{}\"", key.namespace, key.name),
+        }
+    }
 }
 
 /// The state of a Schema's ConfigMap, references and dependents.

@@ -33,7 +33,10 @@ pub fn until_more_is_said(missed_for: Duration) -> Duration {
 
 /// What to do about the resource.
 pub fn plan(seen: &Observed) -> Plan {
-    first(RULES, seen).unwrap_or_else(|| make(seen, next_version(seen)))
+    match first(RULES, seen).unwrap_or_else(|| make(seen, next_version(seen))) {
+        plan @ Plan::InSync(_) => first(SETTINGS_RULES, seen).unwrap_or(plan),
+        plan => plan,
+    }
 }
 
 type Rule = fn(&Observed) -> Option<Plan>;
@@ -47,6 +50,7 @@ const RULES: &[Rule] = &[
     invalid_text,
     registry_away,
     awaiting_readback,
+    went_backwards,
     in_sync,
     version_missing,
     drifted,
@@ -59,6 +63,7 @@ const RULES: &[Rule] = &[
 const CHANGE_RULES: &[ChangeRule] = &[
     waiting_for_config,
     read_only,
+    level_first,
     type_is_fixed,
     failing,
     judge_first,
@@ -69,6 +74,9 @@ const CHANGE_RULES: &[ChangeRule] = &[
     verdict,
     may_be_tightened,
 ];
+
+/// Settings are written only for a subject that this resource has adopted.
+const SETTINGS_RULES: &[Rule] = &[set_level, normalize];
 
 fn first(rules: &[Rule], seen: &Observed) -> Option<Plan> {
     rules.iter().find_map(|rule| rule(seen))
@@ -131,7 +139,7 @@ fn registry_away(seen: &Observed) -> Option<Plan> {
         RegistrySeen::Away(trouble) => trouble,
     };
     let is_work_pending = seen.is_pending() || seen.unread_write.is_some() || seen.unsettled_before;
-    let is_to_be_told = is_work_pending || trouble.is_of_subject;
+    let is_to_be_told = is_work_pending || trouble.affects_converged();
     Some(if is_to_be_told { away(trouble.clone()) } else { Plan::Keep })
 }
 
@@ -151,6 +159,32 @@ fn awaiting_readback(seen: &Observed) -> Option<Plan> {
     // One that came to nothing before is told as that until it shows.
     let failed = seen.failed.as_ref().filter(|_| unread && !lags).map(|before| failed(seen, before));
     failed.or_else(|| (lags || unread).then_some(Plan::Wait(Wait::Readback)))
+}
+
+/// The latest version is older than at the last read. A node that lags looks the same, so nothing is done yet.
+fn went_backwards(seen: &Observed) -> Option<Plan> {
+    (seen.provenance.regressed_for? < READBACK_PATIENCE).then_some(Plan::Wait(Wait::Confirmation))
+}
+
+/// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
+fn set_level(seen: &Observed) -> Option<Plan> {
+    let (level, reading) = (seen.settings.level_due?, reading(seen)?);
+    Some(match (&seen.settings.level_error, seen.may_be_tightened) {
+        _ if reading.management == Management::Observe => Plan::PlannedLevel(level),
+        (Some(error), _) => away(error.clone()),
+        (None, Some(left)) if !level.implies(reading.level.level) => Plan::Wait(Wait::Grace { left }),
+        _ => Plan::SetLevel(level),
+    })
+}
+
+/// `normalize` was turned on after the latest version was registered.
+fn normalize(seen: &Observed) -> Option<Plan> {
+    (seen.settings.normalize_due && reading(seen)?.management == Management::Full).then_some(Plan::Normalize)
+}
+
+/// The level is set before a change, but after a first version: some registries accept no level before that.
+fn level_first(seen: &Observed, change: Change) -> Option<Plan> {
+    set_level(seen).filter(|plan| change != Change::First && !matches!(plan, Plan::PlannedLevel(_)))
 }
 
 /// The latest version is the spec.
@@ -280,7 +314,7 @@ fn judge_first(seen: &Observed, change: Change) -> Option<Plan> {
 fn level_not_held(seen: &Observed, change: Change) -> Option<Plan> {
     let demanded = seen.unheld_level().filter(|_| change != Change::First)?;
     let answer = seen.judged.as_ref()?.answer;
-    let can_tell = reading(seen)?.engine_binds;
+    let can_tell = reading(seen)?.engine_binds || seen.settings.required_by.is_some();
     let hindrance = match answer {
         EngineAnswer::Compatible if can_tell => return None,
         EngineAnswer::Incompatible if can_tell => Plan::Refused(Refused::ByEngine),
@@ -347,7 +381,7 @@ fn verdict(seen: &Observed, _: Change) -> Option<Plan> {
 }
 
 /// One commit may make the level stricter as well, and the Schema may be applied first: what only some levels let pass waits
-/// for that, where someone manages the level.
+/// for that.
 fn may_be_tightened(seen: &Observed, change: Change) -> Option<Plan> {
     let left = seen.may_be_tightened.filter(|_| change != Change::First)?;
     let passes_all = seen.judged.as_ref()?.levels.is_some_and(LevelVerdicts::pass_all);

@@ -82,6 +82,8 @@ fn seen() -> Seen {
         config: ConfigSeen::Settled,
         undefined: None,
         inputs: Default::default(),
+        settings: Default::default(),
+        provenance: Default::default(),
         unread_write: None,
         missing: None,
         grace_left: None,

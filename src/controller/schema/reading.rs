@@ -1,6 +1,7 @@
 //! Reads one subject, and what that says of the spec and of what was last applied. Reads only.
 
 use super::forms::{form_in, references_of, with_references};
+use super::identify;
 use super::memory::SchemaMemory;
 use super::observed::{Applied, Latest, Observed, Reading, Sameness};
 use super::target::Target;
@@ -8,6 +9,7 @@ use crate::api::{Adoption, Level, Mode};
 use crate::compat::content::{Changes, Content};
 use crate::controller::profile::choose;
 use crate::controller::trouble::Trouble;
+use crate::controller::{trust, witnesses};
 use crate::registry::{Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored};
 use crate::schema::{Fingerprint, Form, Version};
 
@@ -29,13 +31,11 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     {
         memory.take_in_earlier_write(seen, stored, form.as_ref());
     }
-    recompute_applied(seen, target).await?;
+    identify::migrate_applied(seen, target).await?;
     let (mut latest, mut spec_at) = (None, None);
     if let Some(stored) = &stored {
         let is_spec = form.as_ref() == Some(&*target.form);
-        if let (Some(applied), Some(form)) = (&mut seen.last_applied, &form) {
-            add_references(applied, stored, form);
-        }
+
         let kept = form.as_ref().filter(|_| !is_spec).map(Form::fingerprint);
         let found =
             if is_spec { (Sameness::Same, None) } else { sameness(seen, target, stored, kept.as_ref()).await? };
@@ -46,19 +46,37 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
             schema_type: stored.schema_type,
             sameness: found.0,
             refers: !stored.references.is_empty(),
-            has_same_text: form.as_ref().is_some_and(|form| form.text() == target.form.text()),
+            has_same_text: form.as_ref().is_some_and(|form| form.canonical() == target.form.canonical()),
             stored: kept,
         });
     }
     let is_spec = latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
     match stored.as_ref().filter(|_| !is_spec) {
-        Some(latest) => memory.texts.keep(latest),
+        Some(latest) => {
+            memory.texts.keep(latest);
+            if spec_at.is_none() && (seen.is_pending() || seen.provenance.is_restored) {
+                spec_at = identify::find_in_history(target, latest, memory).await?;
+            }
+            identify::recover_applied(seen, target, latest.version, spec_at).await?;
+        }
         None => {
             memory.texts.forget();
             memory.judged = None;
         }
     }
     let applied_is_there = is_spec || applied_is_there(seen, target, stored.as_ref(), spec_at).await?;
+    // The registry may have restarted since the session began.
+    if !is_spec {
+        trust::check_ready(connection).await?;
+    }
+    let has_other_id = seen
+        .last_applied
+        .as_ref()
+        .zip(stored.as_ref())
+        .is_some_and(|(applied, latest)| latest.version <= applied.version && latest.id != applied.id);
+    if !applied_is_there || has_other_id {
+        trust::check_identity(connection, &session.context, witnesses::CONCLUSIVE).await?;
+    }
     // What was read before a write of this look holds for it: level and mode are not read twice.
     let known = seen.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
     let (level, mode) = match known {
@@ -70,9 +88,11 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     let management = connection.management;
     let facts = &session.facts;
     let engine_binds = choose(facts.implementation, facts.version.as_deref()).binds(connection.verdict);
-    let differs = stored.as_ref().filter(|_| !is_spec && spec_at.is_none() && seen.spec.adoption == Adoption::IfLatest);
+    let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
+    let needs_review = !is_spec && spec_at.is_none() && seen.spec.adoption == Adoption::IfLatest;
+    let differs = stored.as_ref().filter(|_| needs_review || is_ignored);
     let (from_latest, lost) = match differs {
-        Some(stored) => differences(seen, target, stored).await?,
+        Some(stored) => differences(seen, target, stored, is_ignored).await?,
         None => (None, None),
     };
     let has_references = !target.references.is_empty() || latest.as_ref().is_some_and(|latest| latest.refers);
@@ -100,13 +120,13 @@ async fn differences(
     seen: &Observed,
     target: &Target,
     latest: &Stored,
+    is_ignored: bool,
 ) -> Result<(Option<Changes>, Option<Changes>), Trouble> {
     let is_foreign = |applied: &Applied| latest.version > applied.version && seen.is_pending();
     let base = match &seen.last_applied {
+        _ if is_ignored => None,
         Some(applied) if is_foreign(applied) => {
-            let connection = &target.session.connection;
-            let stored = connection.track(connection.client.version(&target.subject, applied.version).await)?;
-            let Some(stored) = stored else { return Ok((None, None)) };
+            let Some(stored) = target.version(applied.version).await? else { return Ok((None, None)) };
             form_in(target, &stored).await
         }
         Some(_) => return Ok((None, None)),
@@ -130,16 +150,6 @@ fn diff_references(mut changes: Changes, from: &Form, to: &Form) -> Changes {
     changes.added.extend(to.references().difference(from.references()).map(describe));
     changes.removed.extend(from.references().difference(to.references()).map(describe));
     changes
-}
-
-/// Release 0.1.0 left a version's references out of `lastApplied.stored`.
-fn add_references(applied: &mut Applied, stored: &Stored, form: &Form) {
-    if applied.id == stored.id
-        && !stored.references.is_empty()
-        && applied.stored == Some(form.without_references().fingerprint())
-    {
-        applied.stored = Some(form.fingerprint());
-    }
 }
 
 /// The level in force; none if the account may not read it.
@@ -223,9 +233,7 @@ async fn applied_is_there(
     if spec_at == Some(applied.version) && !seen.is_pending() {
         return Ok(true);
     }
-    let connection = &target.session.connection;
-    let stored = connection.track(connection.client.version(&target.subject, applied.version).await)?;
-    match stored {
+    match target.version(applied.version).await? {
         Some(stored) => Ok(is_applied(applied, target, &stored).await),
         None => Ok(false),
     }
@@ -234,25 +242,9 @@ async fn applied_is_there(
 /// Whether a version is what was applied, by its text. The id says so only where the text cannot be read.
 async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool {
     let Some(form) = form_in(target, stored).await else { return stored.id == applied.id };
-    let mut applied = applied.clone();
-    add_references(&mut applied, stored, &form);
+
     let kept = form.fingerprint();
     kept == applied.fingerprint || applied.stored == Some(kept)
-}
-
-/// A fingerprint by another algorithm is computed anew from the version that it stands for.
-async fn recompute_applied(seen: &mut Observed, target: &Target) -> Result<(), Trouble> {
-    let Some(applied) = &mut seen.last_applied else { return Ok(()) };
-    if applied.fingerprint.is_of_present_algorithm() {
-        return Ok(());
-    }
-    let connection = &target.session.connection;
-    let stored = connection.track(connection.client.version(&target.subject, applied.version).await)?;
-    let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(()) };
-    if let Some(form) = form_in(target, &stored).await {
-        applied.fingerprint = form.fingerprint();
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -20,12 +20,39 @@ pub fn declared(schema: &Schema, subject: &Subject, context: &Context) -> Result
             Some(target) => referent(schema, subject, &reference.name, &target.name, context)?,
             None => (
                 reference.subject.clone().unwrap_or_default(),
-                pinned_version(reference).map_or(Available::Unknown, Available::Pinned),
+                pinned_version(reference).map_or_else(|| latest(schema, reference, context), Available::Pinned),
             ),
         };
         Ok(Declared { name: reference.name.clone(), subject, follow: reference.follow, available })
     };
     schema.spec.references.iter().map(declare).collect()
+}
+
+/// `latest` waits for a Schema that is about to register a version of the subject, unless that one depends on `from`.
+fn latest(from: &Schema, reference: &SchemaReference, context: &Context) -> Available {
+    let key = key_of(from);
+    let Some(name) = owner(from, reference, context) else { return Available::Unknown };
+    let owners = |it: &Schema| it.spec.references.iter().filter_map(|one| owner(it, one, context)).collect();
+    let edges = |name: &str| context.schemas.with(&key.sibling(name), owners).unwrap_or_default();
+    match context.schemas.with(&key.sibling(&name), |it| reported(it, context)) {
+        Some(pending @ Available::Pending { .. }) if find_path(&name, edges, |it| it == key.name).is_none() => pending,
+        _ => Available::Unknown,
+    }
+}
+
+/// The name of the Schema in the same namespace that a reference points to, by name or by subject.
+fn owner(from: &Schema, reference: &SchemaReference, context: &Context) -> Option<String> {
+    if let Some(target) = &reference.schema_ref {
+        return Some(target.name.clone());
+    }
+    let subject = subject_of(from)?.qualify(reference.subject.as_ref()?);
+    let owns = |it: &Schema| {
+        subject_of(it).is_some_and(|own| own.without_default_context() == subject) && share_registry(from, it, context)
+    };
+    let all = context.schemas.all();
+    let siblings =
+        all.iter().filter_map(|it| it.0.as_ref().ok()).filter(|it| it.metadata.namespace == from.metadata.namespace);
+    siblings.filter(|it| owns(it)).map(|it| key_of(it).name).min()
 }
 
 /// Whether two Schemas use the same registry, possibly through different SchemaRegistry resources.
@@ -62,8 +89,25 @@ fn referent(
     Ok((format!("{prefix}{}", subject.without_default_context()), available))
 }
 
-/// The state of a Schema according to its status.
+/// The state of a Schema according to status. One that waits for a stuck Schema is stuck too.
 fn reported(target: &Schema, context: &Context) -> Available {
+    let (key, reason) = (key_of(target), Reason::DependencyNotReady);
+    let waits = |it: &Schema| {
+        let status = it.status.as_ref().filter(|status| status.observed_generation == it.metadata.generation);
+        status
+            .and_then(|status| find_condition(&status.conditions, condition::READY))
+            .is_some_and(|ready| ready.reason == reason.as_str())
+    };
+    let awaited = |it: &Schema| targets(it, |_| waits(it));
+    let edges = |name: &str| context.schemas.with(&key.sibling(name), awaited).unwrap_or_default();
+    let state = |name: &str| context.schemas.with(&key.sibling(name), |it| own_state(it, context));
+    match find_path(&key.name, edges, |name| matches!(state(name), Some(Available::Stuck { .. }))) {
+        Some(_) => Available::Stuck { schema: key.name, reason: reason.to_string() },
+        None => own_state(target, context),
+    }
+}
+
+fn own_state(target: &Schema, context: &Context) -> Available {
     let schema = key_of(target).name;
     let Some(status) = &target.status else { return Available::Pending { schema } };
     let Some(ready) = find_condition(&status.conditions, condition::READY) else {

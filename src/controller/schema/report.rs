@@ -44,7 +44,7 @@ pub async fn report(
         && next != *before
     {
         let transition = transition(before, &next, seen, plan, effect);
-        match write(schema, next, effect, context, memory).await {
+        match write(schema, next, effect, seen.provenance.is_restored, context, memory).await {
             Ok(true) => {}
             // The object has moved on, and so will the next look.
             Ok(false) => return look_again(seen, plan, memory),
@@ -56,6 +56,10 @@ pub async fn report(
         if let Some(refused_by) = disagreement(seen, effect) {
             let namespace = schema.namespace().unwrap_or_default();
             context.metrics.disagreed(&namespace, &seen.registry_name, refused_by);
+        }
+        if let Some(note) = loosened(seen, plan, effect, &mut memory.own) {
+            let warning = Transition { warning: true, reason: "LevelLoosened", note };
+            context.events.tell(&warning, &schema.object_ref(&())).await;
         }
         if let Some(transition) = transition {
             context.events.tell(&transition, &schema.object_ref(&())).await;
@@ -69,10 +73,14 @@ async fn write(
     schema: &Schema,
     status: SchemaStatus,
     effect: Effect,
+    is_restored: bool,
     context: &Arc<Context>,
     memory: &mut Memory<SchemaMemory>,
 ) -> Result<bool, StatusError> {
     let api: Api<Schema> = Api::namespaced(context.client.clone(), &schema.namespace().unwrap_or_default());
+    if is_restored {
+        status_write::clear(&api, &schema.metadata).await?;
+    }
     let nothing_new = effect == Effect::None && memory.own.unreported.is_none();
     let importance = if nothing_new { Importance::Current } else { Importance::ReportsWrite };
     let told = applied_from(&status);
@@ -83,6 +91,13 @@ async fn write(
     memory.own.unreported = memory.own.unreported.take().filter(|applied| told.as_ref() != Some(applied));
     memory.own.written = Some(written);
     Ok(true)
+}
+
+/// The warning for a change that was rejected before and has been registered under another level.
+fn loosened(seen: &Observed, plan: &Plan, effect: Effect, memory: &mut SchemaMemory) -> Option<String> {
+    let (candidate, before) = memory.rejected_under.take_if(|_| matches!(plan, Plan::InSync(_)))?;
+    let is_same = effect != Effect::None && seen.spec.fingerprint.as_ref() == Ok(&candidate);
+    (is_same && !seen.known_level()?.implies(before)).then(|| words::loosened(seen, before))
 }
 
 fn again_soon(memory: &mut Memory<SchemaMemory>) -> Action {
@@ -103,12 +118,17 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
     let Plan::Wait(wait) = plan else {
         memory.waits = 0;
         // What was decided on while something else was done is done now.
-        return if matches!(plan, Plan::Act(_)) { Action::requeue(READBACK_EVERY) } else { Action::await_change() };
+        return if matches!(plan, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize) {
+            Action::requeue(READBACK_EVERY)
+        } else {
+            Action::await_change()
+        };
     };
     let after = match (wait, &seen.registry) {
         (Wait::RegistryNotFound, RegistrySeen::NotFound { missed_for }) => until_more_is_said(*missed_for),
         (Wait::Readback, _) if seen.unread_write.is_some() || seen.missing.is_some() => READBACK_EVERY,
         (Wait::Input(_), _) => INPUT_EVERY,
+        (Wait::Confirmation, _) => READBACK_EVERY,
         (Wait::Config, _) => CONFIG_EVERY,
         (Wait::Grace { left }, _) => *left,
         // Without a write of ours that is to show, a registry that contradicts itself may do so for good.

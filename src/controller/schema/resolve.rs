@@ -7,9 +7,10 @@ use super::forms::{form_in, references_of, with_references};
 use super::observed::Observed;
 use super::target::Target;
 use crate::api::{Follow, ReferenceStatus};
+use crate::controller::history::references::Named;
 use crate::controller::trouble::Trouble;
 use crate::reconcile::input_error::InputError;
-use crate::reconcile::references::{Available, Declared, choose, find_path, satisfies};
+use crate::reconcile::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::registry::{Lookup, RegistryError, Stored, Submission};
 use crate::schema::{Form, Subject, Version};
 
@@ -85,7 +86,24 @@ pub async fn resolve(
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
     seen.spec.fingerprint = Ok(target.form.fingerprint());
     seen.inputs.resolved = Some(target.references.clone());
-    if follows && seen.is_pending() { reject_cycle(target).await } else { Ok(()) }
+    if !seen.is_pending() {
+        return Ok(());
+    }
+    let referenced = target.referenced().await?.unwrap_or_default();
+    if follows {
+        reject_cycle(target, &referenced)?;
+    }
+    if adopted.is_none() {
+        reject_mixed_versions(&all_references(target, &referenced))?;
+    }
+    Ok(())
+}
+
+/// The direct and indirect references that have a version number, each with the subject that declares it.
+fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a str, ReferenceStatus)> {
+    let indirect = referenced.iter().map(|it| (it.stored.subject.as_str(), references_of(&it.stored)));
+    let all = indirect.chain([(target.subject.as_str(), target.references.clone())]);
+    all.flat_map(|(user, used)| used.into_iter().filter(|it| it.version > 0).map(move |it| (user, it))).collect()
 }
 
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
@@ -134,9 +152,8 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
 }
 
 /// Subjects that follow each other's `latest` would register versions forever.
-async fn reject_cycle(target: &Target) -> Result<(), Unresolved> {
+fn reject_cycle(target: &Target, referenced: &[Named]) -> Result<(), Unresolved> {
     let own = target.subject.without_default_context();
-    let referenced = target.referenced().await?.unwrap_or_default();
     let edges = |from: &str| {
         let versions = referenced.iter().filter(|it| it.stored.subject == from);
         let direct = if from == own {

@@ -3,12 +3,12 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use super::decision::{Blocked, InSync, Plan, Refused, Wait};
-use super::observed::{Applied, Explained, Observed, RegistrySeen};
+use super::observed::{Applied, Declarer, Explained, Observed, RegistrySeen, Sameness};
 use super::plan::MISSING_UNTOLD;
 use super::{advice, words};
 use crate::api::{
-    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Reason, SchemaStatus, ViolationStatus, condition,
-    find_condition,
+    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, Reason, SchemaStatus, ViolationStatus,
+    condition, find_condition,
 };
 use crate::controller::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
@@ -49,7 +49,10 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
     let last_applied = last_applied(seen, plan);
     let fingerprint = seen.spec.fingerprint.as_ref().ok();
     let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
-    let (latest_version, id) = latest(seen, before);
+    let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
+    let (latest_version, id) = if is_confirmed { latest(seen, before) } else { (before.latest_version, before.id) };
+    let reading = seen.reading().filter(|_| is_confirmed);
+    let provenance = &seen.provenance;
     let last_applied_status = last_applied.as_ref().map(applied_status);
     // What was said of a schema holds while it is the same one, and stands to the same versions.
     let spoke_of = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
@@ -71,6 +74,21 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
         references: seen.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
         broken_dependents,
         broken_dependent_count,
+        // A restored status stays marked until it has been checked against the registry.
+        observed_uid: if provenance.is_restored && reading.is_none() {
+            Some("restored".to_owned())
+        } else {
+            provenance.uid.clone()
+        },
+        registry_epoch: if reading.is_some_and(|it| it.applied_is_there) {
+            provenance.epoch.clone()
+        } else {
+            before.registry_epoch.clone()
+        },
+        inherited_settings: match reading.filter(|it| it.management == Management::Full) {
+            Some(_) => seen.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            None => before.inherited_settings.clone(),
+        },
         config_map_version: seen.inputs.config_map_version.clone(),
         subject: seen.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
@@ -79,6 +97,7 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
         candidate: fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned()),
         compatibility,
         plan: match plan {
+            Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
             Plan::Planned(step) => Some(one_line(&words::planned(seen, *step), MAX_PLAN)),
             _ => None,
         },
@@ -90,8 +109,9 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
 
 /// What the resource brought about: the latest version if that is the spec, else as before.
 fn last_applied(seen: &Observed, plan: &Plan) -> Option<Applied> {
-    let in_sync = matches!(plan, Plan::InSync(InSync::Latest | InSync::LatestToRegistry));
-    let latest = seen.reading().and_then(|reading| reading.latest.as_ref()).filter(|_| in_sync);
+    let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
+    let latest =
+        seen.reading().and_then(|it| it.latest.as_ref()).filter(|it| is_confirmed && it.sameness != Sameness::Other);
     match (latest, &seen.spec.fingerprint) {
         (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
         _ => seen.last_applied.clone(),
@@ -141,7 +161,8 @@ fn compatibility(
     let demanded = seen.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
     let level = match demanded {
         Some(demanded) => {
-            CompatibilityStatus { level: Some(demanded), level_source: Some("SubjectConfig".to_owned()), ..level }
+            let source = if seen.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+            CompatibilityStatus { level: Some(demanded), level_source: Some(source.to_owned()), ..level }
         }
         None => level,
     };
@@ -257,7 +278,8 @@ pub fn is_ready(status: &SchemaStatus) -> bool {
 
 /// What a status may say that is not so any more once the registry is away, or another one: that nobody looks, or what
 /// was wrong with the registry.
-const PASSING: [Reason; 11] = [
+const PASSING: [Reason; 12] = [
+    Reason::RegistryIdentityChanged,
     Reason::InvalidCredentials,
     Reason::ConfigMapNotFound,
     Reason::ReferenceNotFound,
@@ -284,8 +306,10 @@ pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
         Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
-        Plan::Act(_) => (Truth::False, Progress::Reconciling, Reason::Progressing),
-        Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
+        Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
+            (Truth::False, Progress::Reconciling, Reason::Progressing)
+        }
+        Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
         Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
         Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
         Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked.reason()),
@@ -310,7 +334,7 @@ fn wait_reason(wait: &Wait) -> Reason {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
         Wait::RegistryAway(trouble) => trouble.reason,
         Wait::Input(error) => error.reason(),
-        Wait::Readback => Reason::AwaitingReadback,
+        Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
         Wait::Config => Reason::WaitingForConfig,
         Wait::Grace { .. } => Reason::Progressing,
         Wait::RegistryFailed { .. } => Reason::RegistryError,

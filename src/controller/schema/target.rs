@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::ReferenceStatus;
+use crate::api::{ReferenceStatus, SchemaType};
 use crate::controller::history::references::{self, Named, Unresolved};
 use crate::controller::look::Session;
 use crate::controller::trouble::Trouble;
 use crate::controller::turns::Turn;
-use crate::registry::{Candidate, StoredReference, Submission};
+use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
 use crate::schema::{Form, Subject, Version};
 
 /// Where and what to register.
@@ -28,6 +28,20 @@ impl Target {
     pub async fn versions(&self) -> Result<Vec<Version>, Trouble> {
         let connection = &self.session.connection;
         connection.track(connection.client.versions(&self.subject).await)
+    }
+
+    /// One version of the subject, if it is live.
+    pub async fn version(&self, version: Version) -> Result<Option<Stored>, Trouble> {
+        let connection = &self.session.connection;
+        connection.track(connection.client.version(&self.subject, version).await)
+    }
+
+    /// Apicurio stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
+    pub fn has_unsupported_draft(&self) -> bool {
+        let uses = |draft| self.candidate.text.contains(&format!("json-schema.org/draft/{draft}/schema"));
+        self.session.facts.implementation == Implementation::Apicurio
+            && self.candidate.schema_type == SchemaType::Json
+            && (uses("2019-09") || uses("2020-12"))
     }
 
     pub fn submission(&self) -> Submission<'_> {

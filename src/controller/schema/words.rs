@@ -21,6 +21,11 @@ pub fn message(seen: &Observed, plan: &Plan) -> String {
         Plan::InSync(why) => in_sync(seen, *why),
         Plan::Act(step) => format!("{} is under way", doing(seen, *step)),
         Plan::Planned(step) => format!("management is Observe, nothing was written: {}", planned(seen, *step)),
+        Plan::SetLevel(level) => format!("setting the level of subject {} to {level}", subject(seen)),
+        Plan::PlannedLevel(level) => {
+            format!("management is Observe, nothing was written: would set the level to {level}")
+        }
+        Plan::Normalize => format!("registering a normalized version of subject {}", subject(seen)),
         Plan::Wait(wait) => waiting(seen, wait),
         Plan::Refused(refused) => self::refused(seen, refused),
         Plan::Blocked(blocked) => self::blocked(seen, blocked),
@@ -36,12 +41,12 @@ pub fn compatible(seen: &Observed, plan: &Plan) -> String {
         Plan::Refused(Refused::Incompatible { compared, .. }) => format!("breaks {level}{}", against(compared)),
         Plan::Refused(Refused::ByEngine) => format!("breaks {} by the operator's own check", judged_level(seen)),
         Plan::Planned(_) if seen.has_planned_level() => {
-            format!("nothing is known to break {level}, which the SubjectConfig would set first; nothing was written")
+            format!("nothing is known to break {level}, which would be set first; nothing was written")
         }
         Plan::Planned(_)
             if has_versions(seen) && !is_known_to_pass(seen) && seen.reading().is_some_and(|it| !it.can_check) =>
         {
-            "not checked: this registry checks a schema with references only when it is registered".to_owned()
+            "not checked: the registry checks this schema only when it is registered".to_owned()
         }
         Plan::Planned(_) => "nothing breaks the level in force; nothing was written".to_owned(),
         _ => "not judged, see Ready".to_owned(),
@@ -106,6 +111,9 @@ fn waiting(seen: &Observed, wait: &Wait) -> String {
             }
         },
         Wait::Input(error) => error.to_string(),
+        Wait::Confirmation => format!(
+            "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
+        ),
         Wait::Config => {
             format!("waiting for the SubjectConfig of subject {subject} to settle, so that its level counts")
         }
@@ -119,8 +127,11 @@ fn waiting(seen: &Observed, wait: &Wait) -> String {
 fn refused(seen: &Observed, refused: &Refused) -> String {
     match refused {
         Refused::Incompatible { refusal, compared } => format!("refused: {}", incompatible(seen, refusal, compared)),
+        Refused::ByEngine if seen.settings.required_by.is_some() => {
+            format!("rejected: {}; {} requires {}", by_engine(seen), declarer(seen), judged_level(seen))
+        }
         Refused::ByEngine if seen.has_planned_level() => format!(
-            "would be refused: {}; the SubjectConfig would set {} first (management is Observe, nothing was written)",
+            "would be refused: {}; the level would be set to {} first (management is Observe, nothing was written)",
             by_engine(seen),
             level(seen)
         ),
@@ -164,25 +175,36 @@ fn undefined(seen: &Observed, why: &str) -> String {
 pub fn incompatible(seen: &Observed, refusal: &Refusal, compared: &[Version]) -> String {
     let level = level(seen);
     let against = against(compared);
-    let line = match explained(seen, refusal).as_slice() {
+    let all = explained(seen, refusal);
+    let line = match all.as_slice() {
+        [theirs, ours, ..] if has_estimate(seen) => {
+            let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+            format!("breaks {level}{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
+        }
         [] => format!("breaks {level}{against}: {}", refusal.message),
         all => format!("{} of {level}{against}{}", counted(all), first_told(all)),
     };
     one_line(&line, 700)
 }
 
-/// The reasons: our own check's where it finds the same, else the registry's.
+/// Whether the operator has findings, but by rules that may not be this registry's.
+fn has_estimate(seen: &Observed) -> bool {
+    seen.judged.as_ref().is_some_and(|judged| judged.answer == EngineAnswer::Unknown && !judged.violations.is_empty())
+}
+
+/// The operator's violations if it knows the registry's rules. Otherwise the registry's, with the operator's after the first.
 pub fn explained(seen: &Observed, refusal: &Refusal) -> Vec<Explained> {
     let ours = by_engine_violations(seen);
-    if !ours.is_empty() {
+    if !ours.is_empty() && !has_estimate(seen) {
         return ours;
     }
     // It speaks of the older schema as the newer one where that is to read new data.
     let level = seen.reading().map(|reading| reading.level.level);
     let is_swapped = matches!(level, Some(Level::Forward | Level::ForwardTransitive));
     let from = if is_swapped { " of the older schema, as a reader of new data" } else { "" };
-    let theirs = refusal.violations.iter();
-    theirs
+    let mut all: Vec<Explained> = refusal
+        .violations
+        .iter()
         .map(|violation| Explained {
             rule: violation.rule.clone(),
             path: violation.path.clone(),
@@ -190,7 +212,18 @@ pub fn explained(seen: &Observed, refusal: &Refusal) -> Vec<Explained> {
             message: format!("registry {} says{from}: {}", seen.registry_name, violation.message),
             hint: None,
         })
-        .collect()
+        .collect();
+    if !ours.is_empty() {
+        if all.is_empty() {
+            all.push(Explained {
+                message: format!("registry {} says: {}", seen.registry_name, refusal.message),
+                ..Explained::default()
+            });
+        }
+        let marked = |one: Explained| Explained { message: format!("the operator finds: {}", one.message), ..one };
+        all.splice(1..1, ours.into_iter().map(marked));
+    }
+    all
 }
 
 /// What our own check finds to break the level in force.
@@ -226,6 +259,20 @@ pub fn only_registry_refuses(seen: &Observed) -> String {
         level(seen),
         against(compared(seen)),
         seen.registry_name
+    )
+}
+
+fn declarer(seen: &Observed) -> String {
+    seen.settings.required_by.as_ref().map(ToString::to_string).unwrap_or_default()
+}
+
+/// The event for a rejected change that a looser level let in.
+pub fn loosened(seen: &Observed, before: Level) -> String {
+    let who = seen.settings.owner.as_ref().map_or("a change in the registry".to_owned(), ToString::to_string);
+    format!(
+        "{} was rejected under {before}, and is now registered because {who} set the level to {}",
+        latest(seen),
+        level(seen)
     )
 }
 
@@ -266,7 +313,7 @@ fn blocked(seen: &Observed, blocked: &Blocked) -> String {
     match blocked {
         Blocked::Conflict { owner } => {
             format!(
-                "subject {subject} is owned by {owner}, which is older; delete one of the two, or create this one anew with another subject"
+                "subject {subject} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
             )
         }
         Blocked::RegistryNotFound => format!(
@@ -294,6 +341,11 @@ fn blocked(seen: &Observed, blocked: &Blocked) -> String {
             "version {latest} of subject {subject} was registered by someone else{}; take its changes into spec.schema, or set adoption to Update to register this schema over it",
             lost(seen)
         ),
+        Blocked::LevelNotHeld { demanded } if seen.settings.required_by.is_some() => format!(
+            "{} requires {demanded}, but the registry enforces {} and the operator cannot check this change itself; make the two levels equal",
+            declarer(seen),
+            level(seen)
+        ),
         Blocked::LevelNotHeld { demanded } => format!(
             "registry {} holds subject {subject} to {}, though its SubjectConfig demands {demanded}, and only the registry could tell whether this schema passes that; nothing is registered until {demanded} is in force, see the SubjectConfig",
             seen.registry_name,
@@ -320,11 +372,8 @@ fn blocked(seen: &Observed, blocked: &Blocked) -> String {
 fn from_latest(seen: &Observed) -> String {
     let Some(changes) = seen.reading().and_then(|reading| reading.from_latest.as_ref()) else { return String::new() };
     let part = |verb: &str, parts: &[String]| (!parts.is_empty()).then(|| format!("{verb} {}", listed(parts)));
-    let parts = [
-        part("adds", &changes.added),
-        part("does not have", &changes.removed),
-        part("says something else of", &changes.changed),
-    ];
+    let parts =
+        [part("adds", &changes.added), part("does not have", &changes.removed), part("changes", &changes.changed)];
     let told: Vec<String> = parts.into_iter().flatten().collect();
     if told.is_empty() { String::new() } else { format!(" (it {})", told.join("; ")) }
 }
@@ -392,7 +441,7 @@ pub fn planned(seen: &Observed, step: Step) -> String {
     match change {
         Change::First => format!("would register the first version of subject {subject}"),
         Change::Next if seen.has_planned_level() => format!(
-            "would register the version after {} of subject {subject}, once the SubjectConfig has set {}{}",
+            "would register the version after {} of subject {subject}, once the level is {}{}",
             latest_number(seen),
             level(seen),
             if is_known_to_pass(seen) { "" } else { ", if the registry then takes it" }
@@ -420,8 +469,10 @@ fn doing(seen: &Observed, step: Step) -> String {
 pub fn registry_ignored_change(seen: &Observed) -> Option<String> {
     let latest = seen.reading()?.latest.as_ref()?;
     Some(format!(
-        "registry {} takes version {} for this schema though it holds another text: what it ignores, such as doc, aliases, the default of an enum or spelling, is stored only together with another change",
-        seen.registry_name, latest.version
+        "registry {} treats this schema as version {} and did not store the difference{}; it is stored only together with a change that the registry recognises",
+        seen.registry_name,
+        latest.version,
+        from_latest(seen)
     ))
 }
 

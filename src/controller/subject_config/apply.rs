@@ -6,6 +6,7 @@ use super::observe::read;
 use super::plan::{Answer, Observed, RegistrySeen};
 use super::{ConfigMemory, Set};
 use crate::controller::look::Session;
+use crate::reconcile::inheritance::Inheritance;
 use crate::registry::{RegistryError, SetLevel};
 use crate::schema::Subject;
 
@@ -18,7 +19,12 @@ pub(super) async fn apply(
     memory: &mut ConfigMemory,
 ) {
     let connection = &session.connection;
-    let result = connection.client.set_level(subject, set.level).await;
+    if let Err(error) = session.check_writable().await {
+        seen.answer = Some(Answer::Away(error));
+        return;
+    }
+    let Inheritance { copies, changes, .. } = seen.inheritance.clone().unwrap_or_default();
+    let result = connection.client.set_config(subject, set.level, &changes).await;
     connection.note(&result);
     let answer = match result {
         Ok(SetLevel::Stored) => Answer::Stored,
@@ -36,6 +42,11 @@ pub(super) async fn apply(
     memory.failures.forget();
     if answer == Answer::Stored {
         memory.took(set, Instant::now());
+        if !changes.is_empty() {
+            memory.sent_settings = changes;
+            let read_back = session.inheritance(subject, copies.as_deref(), false, &mut memory.sent_settings).await;
+            seen.inheritance = read_back.ok().or(seen.inheritance.take());
+        }
         seen.registry = read(session, subject, None).await.unwrap_or_else(RegistrySeen::Away);
         seen.unread = seen.level().copied().and_then(|read| memory.unread_for(seen.wanted, read.level, Instant::now()));
     }

@@ -20,7 +20,7 @@ const MAX_LISTED: usize = 10;
 /// What the versions say to the level; as told before where that was about this level and spec. Where it cannot be read,
 /// the next look tries again.
 pub async fn look_back(
-    seen: &Observed,
+    seen: &mut Observed,
     plan: &Plan,
     before: &SubjectConfigStatus,
     session: &Session,
@@ -28,6 +28,7 @@ pub async fn look_back(
     let level = seen.wanted.filter(|_| *plan == Plan::InSync)?;
     let subject = seen.subject.as_ref().ok()?;
     let live = session.connection.track(session.connection.client.versions(subject).await).ok()?;
+    seen.is_empty = live.is_empty();
     if live.is_empty() {
         return None;
     }

@@ -36,6 +36,8 @@ pub struct ConfigMemory {
     put_backs: Vec<Time>,
     /// How the registry failed over a level.
     failures: Failures<Level>,
+    /// The inherited settings of the last write, until they are read back.
+    sent_settings: crate::registry::settings::Settings,
 }
 
 impl ConfigMemory {
@@ -150,11 +152,13 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
     {
         let reference = &config.spec.registry_ref;
         if context.is_still_asked_for(&context.configs, config, reference, &session.connection) {
-            let is_put_back = seen.is_put_back();
+            // Otherwise only the copies of inherited settings change.
+            let changes_level = found.own != Some(*level);
+            let is_put_back = seen.is_put_back() && changes_level;
             let sent = Set { level: *level, found: found.level, own: found.own.is_some() };
             apply::apply(sent, &mut seen, session, &subject, &mut memory.own).await;
             memory.own.shown = None;
-            set = Some(sent);
+            set = changes_level.then_some(sent);
             if is_put_back && seen.answer == Some(plan::Answer::Stored) {
                 memory.own.put_backs.push(seen.now.clone());
                 seen.put_backs.push(seen.now.clone());
@@ -169,7 +173,7 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
         memory.own.failures.forget();
     }
     if let Some(session) = &session {
-        seen.history = look_back::look_back(&seen, &plan, &before, session).await;
+        seen.history = look_back::look_back(&mut seen, &plan, &before, session).await;
     }
     drop(session);
     let action = report::report(config, &before, &seen, &plan, set, context, &mut memory).await;

@@ -41,6 +41,8 @@ pub async fn observe(
         answer: None,
         failed: None,
         history: None,
+        is_empty: false,
+        inheritance: None,
     };
     let (None, Claim::Owner, Ok(subject)) = (&seen.paused_by, &seen.claim, seen.subject.clone()) else {
         return (seen, None);
@@ -58,7 +60,16 @@ pub async fn observe(
             if seen.claim != Claim::Owner {
                 return (seen, None);
             }
-            seen.registry = match read(&session, &subject, seen.wanted).await {
+            let found = async {
+                let found = read(&session, &subject, seen.wanted).await?;
+                if seen.wanted.is_some() {
+                    let (copies, is_new) = (before.inherited_settings.as_deref(), before.compatibility.is_none());
+                    seen.inheritance =
+                        Some(session.inheritance(&subject, copies, is_new, &mut memory.own.sent_settings).await?);
+                }
+                Ok(found)
+            };
+            seen.registry = match found.await {
                 Ok(read) => read,
                 Err(trouble) => RegistrySeen::Away(session.connection.as_shown(trouble).await),
             };

@@ -9,6 +9,7 @@ use crate::controller::failures::{FAILURE_TRIES, Failed};
 use crate::controller::ownership::Claim;
 use crate::controller::schema::plan::{MISSING_PATIENCE, READBACK_PATIENCE};
 use crate::controller::trouble::Trouble;
+use crate::reconcile::inheritance::Inheritance;
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 
@@ -48,6 +49,10 @@ pub struct Observed {
     pub failed: Option<Failed>,
     /// How the versions stand to the level, once it is in force.
     pub history: Option<HistoryStatus>,
+    /// Whether the subject is known to have no versions.
+    pub is_empty: bool,
+    /// The subject's inherited settings, if they were read.
+    pub inheritance: Option<Inheritance>,
 }
 
 /// What the registry showed.
@@ -229,7 +234,7 @@ fn invalid_subject(seen: &Observed) -> Option<Plan> {
 fn registry_away(seen: &Observed) -> Option<Plan> {
     match &seen.registry {
         RegistrySeen::NotLooked => Some(Plan::Keep),
-        RegistrySeen::Away(trouble) if seen.was_in_sync && !trouble.is_of_subject => Some(Plan::Keep),
+        RegistrySeen::Away(trouble) if seen.was_in_sync && !trouble.affects_converged() => Some(Plan::Keep),
         RegistrySeen::Away(trouble) => Some(away(trouble)),
         _ => None,
     }
@@ -272,7 +277,8 @@ fn answered(seen: &Observed) -> Option<Plan> {
 /// The subject has the level of its own.
 fn in_sync(seen: &Observed) -> Option<Plan> {
     let (level, _, _) = read(seen)?;
-    (level.own == seen.wanted).then_some(Plan::InSync)
+    let has_copies = seen.inheritance.as_ref().is_none_or(|inheritance| inheritance.changes.is_empty());
+    (level.own == seen.wanted && has_copies).then_some(Plan::InSync)
 }
 
 /// READONLY takes no level. (IMPORT and FORWARD do.)
@@ -294,7 +300,7 @@ fn observed_only(seen: &Observed) -> Option<Plan> {
 fn fought_over(seen: &Observed) -> Option<Plan> {
     let (level, _, _) = read(seen)?;
     // One of our own that does not show is nobody's change.
-    let too_often = seen.put_backs.len() >= PUT_BACKS_AN_HOUR && seen.unread.is_none();
+    let too_often = seen.put_backs.len() >= PUT_BACKS_AN_HOUR && seen.unread.is_none() && level.own != seen.wanted;
     too_often.then_some(Plan::Blocked(Blocked::FoughtOver { in_force: level.level }))
 }
 

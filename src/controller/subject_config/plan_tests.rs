@@ -30,6 +30,8 @@ fn seen() -> Observed {
         answer: None,
         failed: None,
         history: None,
+        is_empty: false,
+        inheritance: None,
     }
 }
 

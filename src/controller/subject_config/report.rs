@@ -147,6 +147,8 @@ mod tests {
             answer: None,
             failed: None,
             history: None,
+            is_empty: false,
+            inheritance: None,
         }
     }
 

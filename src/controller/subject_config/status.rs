@@ -32,6 +32,11 @@ pub fn status(seen: &Observed, plan: &Plan, before: &SubjectConfigStatus) -> Opt
                 _ => None,
             },
             put_backs: seen.put_backs.clone(),
+            inherited_settings: match &seen.inheritance {
+                Some(inheritance) if !matches!(plan, Plan::Planned(_)) => inheritance.copies.clone(),
+                _ => before.inherited_settings.clone().filter(|_| seen.wanted.is_some()),
+            },
+            advice: seen.inheritance.iter().filter_map(|inheritance| inheritance.advice()).collect(),
             conditions: conditions(&verdict, &before.conditions, seen.generation, &seen.now),
         }),
     }
@@ -114,6 +119,9 @@ fn message(seen: &Observed, plan: &Plan) -> String {
 
 /// Said only where something is amiss: versions that break the level already, or nothing that could pass it.
 fn broken(seen: &Observed) -> String {
+    if seen.is_empty {
+        return "; the subject has no versions yet, so check its name if that is unexpected".to_owned();
+    }
     let Some(history) = &seen.history else { return String::new() };
     let frozen = history.advice.iter().find(|advice| advice.code == Code::SubjectFrozen.as_str());
     match frozen {
@@ -150,7 +158,7 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
     match blocked {
         Blocked::Conflict { owner } => {
             format!(
-                "the level of subject {subject} is owned by {owner}, which is older; delete one of the two, or create this one anew with another subject"
+                "the level of subject {subject} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
             )
         }
         Blocked::Subject(why) => why.clone(),

@@ -47,7 +47,7 @@ pub fn dangling(text: &str) -> Vec<Dangling> {
 /// Keywords whose values are data.
 const DATA: [&str; 4] = ["enum", "const", "default", "examples"];
 
-fn references<'s>(schema: &'s Value, found: &mut Vec<&'s str>) {
+pub(super) fn references<'s>(schema: &'s Value, found: &mut Vec<&'s str>) {
     match schema {
         Value::Array(items) => items.iter().for_each(|item| references(item, found)),
         Value::Object(members) => {

@@ -13,6 +13,7 @@ mod model;
 mod number;
 mod pattern;
 mod pieces;
+pub(crate) mod recursion;
 mod skema;
 #[cfg(test)]
 mod tests;

@@ -324,7 +324,12 @@ impl<'a> Parser<'a> {
     ) -> Result<Field, ParseError> {
         let name = self.name()?;
         self.refuse_digit(at, name)?;
-        self.require(b'=')?;
+        let is_split =
+            name.starts_with('.') || matches!(&field_type, FieldType::Named(named) if named.written.ends_with('.'));
+        self.require(b'=').map_err(|error| match is_split {
+            true => self.invalid_at(at, "the registry does not accept white space in a type name; join the name"),
+            false => error,
+        })?;
         let number = self.integer()?;
         let options = self.option_list()?;
         self.require(b';')?;

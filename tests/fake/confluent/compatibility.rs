@@ -1,6 +1,6 @@
 //! Which versions a schema is compared with, and how the differences are told.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::read::parse_version;
 use super::sent::{Sent, sent};
@@ -19,9 +19,18 @@ fn level_of(store: &Store, subject: &str) -> String {
 }
 
 /// The versions that a new one is compared with, newest first.
-pub fn targets(store: &Store, subject: &str) -> Vec<Entry> {
+pub fn targets(store: &Store, subject: &str, metadata: Option<&Value>) -> Vec<Entry> {
+    let group = |metadata: Option<&Value>| {
+        metadata?["properties"].get(store.setting(subject, "compatibilityGroup").as_str()?).cloned()
+    };
     let transitive = level_of(store, subject).ends_with("_TRANSITIVE");
-    store.live(subject).rev().take(if transitive { usize::MAX } else { 1 }).cloned().collect()
+    store
+        .live(subject)
+        .rev()
+        .filter(|entry| group(entry.metadata.as_ref()) == group(metadata))
+        .take(if transitive { usize::MAX } else { 1 })
+        .cloned()
+        .collect()
 }
 
 /// Of the first version that the schema does not go with.
@@ -70,7 +79,7 @@ fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str) -> Vec<String> 
 pub fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, version: Option<&str>) -> Answered {
     let verbose = request.flag("verbose");
     let targets = match version.map(parse_version).transpose()? {
-        None => targets(store, subject),
+        None => targets(store, subject, request.json().unwrap_or_default().get("metadata")),
         Some(None) => store.latest(subject).cloned().into_iter().collect(),
         Some(Some(number)) => {
             let found = store.live(subject).find(|entry| entry.version == number);

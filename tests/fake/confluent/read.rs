@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::sent::sent;
+use super::sent::{sent, without_stamp};
 use super::{Answered, subject_not_found, unknown, version_not_found};
 use crate::fake::http::{Answer, Request};
 use crate::fake::store::{Entry, Store, guid};
@@ -141,13 +141,13 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     if let Some(entry) = sent.by_meaning(known(), sent.metadata.as_ref()) {
         return Ok(Answer::ok(stored(subject, entry, true)));
     }
-    // Then with the metadata of the latest version, as a register would inherit it; then with any.
+    // Then with the metadata of the latest version, as a register would inherit it; then with any version stamp.
     if sent.metadata.is_none() {
         sent.metadata = store.latest(subject).and_then(|latest| latest.metadata.clone());
         if let Some(entry) = sent.by_content(known()) {
             return Ok(Answer::ok(stored(subject, entry, false)));
         }
-        if let Some(entry) = known().find(|entry| sent.is_schema_of(entry)) {
+        if let Some(entry) = sent.by_meaning(known(), without_stamp(sent.metadata.as_ref()).as_ref()) {
             return Ok(Answer::ok(stored(subject, entry, true)));
         }
     }

@@ -41,6 +41,14 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     }
     let as_sent = sent.metadata.clone();
     sent.metadata = sent.metadata.or_else(|| store.latest(subject)?.metadata.clone());
+    for (setting, overrides) in [("defaultMetadata", false), ("overrideMetadata", true)] {
+        for (name, value) in store.setting(subject, setting)["properties"].as_object().into_iter().flatten() {
+            let property = &mut sent.metadata.get_or_insert_default()["properties"][name];
+            if overrides || property.is_null() {
+                *property = value.clone();
+            }
+        }
+    }
     if version.is_none() {
         let live = || store.live(subject).rev();
         if let Some(entry) = sent.by_meaning(live(), as_sent.as_ref()) {
@@ -53,7 +61,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
             return Ok(Answer::ok(registered(entry, true)));
         }
     }
-    let messages = incompatibilities(store, judge, subject, &sent, &targets(store, subject));
+    let messages = incompatibilities(store, judge, subject, &sent, &targets(store, subject, sent.metadata.as_ref()));
     if !messages.is_empty() {
         let details = messages.join(", ");
         return Err(Answer::error(

@@ -34,10 +34,11 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
     }
     let raw = body["schema"].as_str().unwrap_or_default().to_owned();
     let metadata = body.get("metadata").filter(|metadata| !metadata.is_null()).cloned();
+    let normalize = request.flag("normalize") || store.setting(subject, "normalize") == true;
     let rejected = |cause: String| Answer::error(422, 42201, invalid(subject, &schema_type, &raw, &cause));
     let Linked { mut references, texts } = link(store, &body["references"]).map_err(rejected)?;
-    let canonical = text::confluent(&schema_type, &raw, request.flag("normalize"), &texts).map_err(rejected)?;
-    if request.flag("normalize") {
+    let canonical = text::confluent(&schema_type, &raw, normalize, &texts).map_err(rejected)?;
+    if normalize {
         references.dedup();
     }
     let is_other_type = |it: &Value| {
@@ -98,7 +99,7 @@ impl Sent {
 }
 
 /// Metadata without the number that `version` in a request stamps it with.
-fn without_stamp(metadata: Option<&Value>) -> Option<Value> {
+pub fn without_stamp(metadata: Option<&Value>) -> Option<Value> {
     let mut metadata = metadata?.clone();
     let properties = metadata["properties"].as_object_mut()?;
     properties.remove("confluent:version");

@@ -10,8 +10,17 @@ const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 const MODES: [&str; 5] = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"];
 /// What `PUT /config` keeps; all else is dropped in silence.
-const SETTINGS: [&str; 6] =
-    ["compatibility", "normalize", "validateFields", "validateRules", "alias", "compatibilityGroup"];
+const SETTINGS: [&str; 9] = [
+    "compatibilityPolicy",
+    "defaultMetadata",
+    "overrideMetadata",
+    "compatibility",
+    "normalize",
+    "validateFields",
+    "validateRules",
+    "alias",
+    "compatibilityGroup",
+];
 
 pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     match request.method.as_str() {

@@ -8,8 +8,8 @@ use serde_json::Value;
 use crate::fake::{Flavour, Request};
 
 #[derive(Deserialize)]
-struct File {
-    scenarios: Vec<Scenario>,
+pub struct File {
+    pub scenarios: Vec<Scenario>,
 }
 
 /// Requests to an empty registry, one after the other, each with its answer.

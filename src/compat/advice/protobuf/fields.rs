@@ -70,7 +70,7 @@ impl<'a> Adviser<'a> {
         let version = &self.version;
         let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
         let keeps_json = json_name(new) == json_name(old);
-        if !is.is_alike(&was) || !keeps_json && letters(&new.name) != letters(&old.name) {
+        if !is.is_alike(&was) || !keeps_json && !is_same_name(&new.name, &old.name) {
             let (now, before) = (format!("{} {}", is.words(), new.name), format!("{} {}", was.words(), old.name));
             if is.shares_bytes(&was) {
                 self.reused(path.clone(), (new.number, message), [&now, &before], [&new.name, &old.name]);
@@ -359,6 +359,14 @@ fn json_name_of(name: &str) -> String {
         }
     }
     json
+}
+
+/// Whether two names differ only in style or by one typo. In a short name, a suffix or a digit, one character changes the meaning.
+fn is_same_name(new: &str, old: &str) -> bool {
+    let (new, old) = (letters(new), letters(old));
+    let can_be_typo = |name: &str| (6..=64).contains(&name.len()) && !name.contains(|one: char| one.is_ascii_digit());
+    let same_ending = new.chars().last() == old.chars().last();
+    new == old || can_be_typo(&new) && can_be_typo(&old) && same_ending && strsim::osa_distance(&new, &old) == 1
 }
 
 #[cfg(test)]

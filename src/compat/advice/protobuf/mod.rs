@@ -17,14 +17,14 @@ mod tests;
 mod types;
 mod uncompared;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::compared::Compared;
 use super::words::{advice, listed};
 use super::{Advice, Breaks, Change, Code, Given};
 use crate::compat::levels::Direction;
 use crate::compat::rule::protobuf::Rule;
-use crate::schema::protobuf::{Body, Definition, Field, Group, Message, Oneof, Schema, TypeId};
+use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
 
 pub(super) use lint::of_schema;
 use namesakes::{Declared, Targets};
@@ -114,8 +114,7 @@ impl<'a> Adviser<'a> {
         };
         adviser.siblings("#".to_owned(), new.main().types.clone(), old.main().types.clone());
         if !new.refers_to_the_same(old) {
-            let declared = |schema: &Schema| schema.references().iter().flat_map(|file| file.types.clone()).collect();
-            adviser.siblings("#".to_owned(), declared(new), declared(old));
+            adviser.siblings("#".to_owned(), used_imports(new), used_imports(old));
         }
         adviser.moved_types();
         adviser.extensions();
@@ -195,6 +194,27 @@ impl<'a> Adviser<'a> {
     fn is_done(&self) -> bool {
         self.given.is_full() || self.named > MAX_NAMED
     }
+}
+
+/// The top-level types of references that the schema's own messages use, directly or indirectly.
+fn used_imports(schema: &Schema) -> Vec<TypeId> {
+    let mut next: Vec<TypeId> = schema.ids().filter(|id| schema.declares(schema.get(*id))).collect();
+    // A file without types stands for the files that it imports.
+    let uses_all = next.is_empty();
+    let (mut visited, mut used) = (HashSet::new(), HashSet::new());
+    while let Some(id) = next.pop() {
+        let definition = schema.get(id);
+        used.insert((definition.file, definition.local_name.split('.').next()));
+        let (true, Body::Message(message)) = (visited.insert(id), &definition.body) else { continue };
+        for field in message.all_fields().chain(message.groups.iter().flat_map(|group| &group.fields)) {
+            let value = if let FieldType::Map(entry) = &field.field_type { &entry.1 } else { &field.field_type };
+            if let Some(Target::Declared(target)) = value.target() {
+                next.push(target);
+            }
+        }
+    }
+    let all = schema.references().iter().flat_map(|file| file.types.iter().copied());
+    all.filter(|id| uses_all || used.contains(&(schema.get(*id).file, Some(&*schema.get(*id).name)))).collect()
 }
 
 /// The types with these numbers, by name; the last of several.

@@ -1,6 +1,13 @@
-//! The tokens of a Protobuf text, without comments and layout.
+//! The canonical form of a Protobuf text: its tokens, and its statements in a fixed order and spelling.
+
+mod canonical;
+mod options;
+mod statements;
+
+pub(super) use canonical::canonical;
 
 use super::protobuf::scanner::{NotClosed, Scanner};
+use super::protobuf::{Body, Field, FieldType, outline};
 use super::text::{MAX_DEPTH, TextError};
 
 /// The tokens, with one blank between two. Strings are written with double quotes.
@@ -20,6 +27,35 @@ pub(super) fn tokens(text: &str) -> Result<String, TextError> {
         push(&mut out, token);
     }
     Ok(out)
+}
+
+/// Whether a file has no definitions because a `//` comment swallowed them, as happens when YAML folds lines.
+pub(crate) fn comment_hides_definitions(text: &str) -> bool {
+    let defines = |code: &str| {
+        let spaced = code.replace('{', " { ");
+        let words: Vec<&str> = spaced.split_whitespace().collect();
+        words.windows(3).any(|it| ["message", "enum", "service"].contains(&it[0]) && it[2] == "{")
+    };
+    // A comment on its own line in a longer file is deliberate.
+    let is_folded = |before: &str| !before.trim().is_empty() || !text.trim().contains('\n');
+    let hides = |(before, comment): (&str, &str)| {
+        defines(comment) && (is_folded(before) || !comment.trim_start().starts_with("message"))
+    };
+    text.lines().filter_map(|line| line.split_once("//")).any(hides) && tokens(text).is_ok_and(|code| !defines(&code))
+}
+
+/// Whether serializers send another text than this one: they write maps as messages, and type names in full.
+pub(crate) fn needs_normalize(text: &str) -> bool {
+    let is_rewritten = |field: &Field| match &field.field_type {
+        FieldType::Scalar(_) => false,
+        FieldType::Map(_) => true,
+        FieldType::Named(named) => !named.written.starts_with('.'),
+    };
+    outline(text).is_ok_and(|schema| {
+        schema
+            .definitions()
+            .any(|it| matches!(&it.body, Body::Message(message) if message.all_fields().any(is_rewritten)))
+    })
 }
 
 fn push(out: &mut String, token: &str) {

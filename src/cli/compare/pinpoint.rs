@@ -1,0 +1,132 @@
+//! Finds the file and line of advice, of Avro errors, and of differences inside references.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::input::Source;
+use super::position::{Lines, Position};
+use crate::api::SchemaType;
+use crate::compat::advice::Advice;
+use crate::compat::locate::{Side, locate_all};
+use crate::compat::{Difference, Direction, Profile};
+use crate::schema::avro::{self, ParseError};
+use crate::schema::json_text::{Json, Value};
+use crate::schema::protobuf::{Body, Schema, outline};
+use crate::schema::{Reading, shown};
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Location {
+    pub file: String,
+    #[serde(flatten)]
+    pub position: Position,
+}
+
+impl Location {
+    /// `at` is a byte offset in the schema text.
+    fn new(source: &Source, lines: &Lines, at: usize) -> Location {
+        Location { file: source.name.clone(), position: lines.position(source.in_file(at..at).start) }
+    }
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}:{}", shown::name(&self.file), self.position.line, self.position.column)
+    }
+}
+
+/// Adds the location in the new schema to the advice whose path leads to one.
+pub fn advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location>)> {
+    let (json, lines) = (Json::read(&source.text).ok(), Lines::of(source.file()));
+    let protobuf = (source.schema_type == SchemaType::Protobuf).then(|| outline(&source.text).ok()).flatten();
+    let locate = |path: &str| {
+        let steps: Vec<&str> = path.split('/').skip(1).collect();
+        steps.first()?;
+        protobuf.as_ref().map_or_else(|| in_json(json.as_ref()?, &steps), |schema| in_protobuf(schema, &steps))
+    };
+    all.into_iter()
+        .map(|advice| {
+            let location = locate(&advice.path).map(|at| Location::new(source, &lines, at));
+            (advice, location)
+        })
+        .collect()
+}
+
+fn in_json(root: &Json, steps: &[&str]) -> Option<usize> {
+    let found = steps
+        .iter()
+        .try_fold(root, |json, step| json.get(step).or_else(|| json.as_list()?.get(step.parse::<usize>().ok()?)));
+    Some(found?.span().start)
+}
+
+fn in_protobuf(schema: &Schema, steps: &[&str]) -> Option<usize> {
+    let named = |length| {
+        let name = steps[..length].join(".");
+        schema.definitions().find(|it| *it.local_name == name)
+    };
+    let (definition, number) = ((1..=steps.len()).rev().find_map(named)?, steps.last()?.parse().ok());
+    let member = match &definition.body {
+        Body::Message(message) => message.all_fields().find(|it| Some(it.number) == number).map(|it| &it.span),
+        Body::Enum(enumeration) => enumeration.constants.iter().find(|it| Some(it.number) == number).map(|it| &it.span),
+    };
+    Some(member.unwrap_or(&definition.span).start)
+}
+
+/// Searches the references that changed. A reference's own paths are suffixes of the path from the root.
+pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference: &Difference) -> Option<Location> {
+    let path = &difference.path;
+    let root = if path.starts_with('#') { "#" } else { "" };
+    let suffixes = path.match_indices('/').map(|(at, _)| format!("{root}{}", &path[at..]));
+    let candidates: Vec<_> = suffixes.take(32).map(|path| Difference { path, ..difference.clone() }).collect();
+    let candidates: Vec<_> = candidates.iter().map(|it| (direction, it)).collect();
+    let mut found = new.referenced.iter().filter_map(|(name, after)| {
+        let (_, before) = old.referenced.iter().find(|(other, before)| other == name && before.text != after.text)?;
+        let place = locate_all(new.schema_type, &before.text, &after.text, &candidates).into_iter().flatten().next()?;
+        let source = if place.side == Side::New { after } else { before };
+        Some(Location::new(source, &Lines::of(source.file()), place.span.start))
+    });
+    // No location is better than a guess between two files.
+    found.next().filter(|_| found.next().is_none())
+}
+
+/// ` (at file:line:column)` for the field or type that an Avro error names. Lists up to three if the name is not unique.
+pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
+    use ParseError as E;
+    let rules = profile.avro.filter(|_| source.schema_type == SchemaType::Avro)?;
+    let mut error = avro::parse(&source.text, &source.references(), Reading::New, &rules.parsing).err()?;
+    if let E::InReference { reference, error: inner } = error {
+        (source, error) = (&source.referenced.iter().find(|(name, _)| *name == reference)?.1, *inner);
+    }
+    let name = match &error {
+        E::InField { field, .. }
+        | E::BadDefault { field, .. }
+        | E::QuotedDefault { field, .. }
+        | E::NoFieldType { field }
+        | E::DuplicateField { field, .. }
+        | E::BadOrder { field }
+        | E::DefaultWithinItself { field } => field,
+        E::Redefined { name }
+        | E::BadName { name, .. }
+        | E::Missing { name, .. }
+        | E::DuplicateSymbol { name, .. }
+        | E::BadEnumDefault { name, .. }
+        | E::BadSize { name, .. } => name,
+        _ => return None,
+    };
+    let mut offsets = Vec::new();
+    find_named(&Json::read(&source.text).ok()?, name.rsplit('.').next()?, &mut offsets);
+    let lines = Lines::of(source.file());
+    let all: Vec<_> = offsets.iter().take(3).map(|at| Location::new(source, &lines, *at).to_string()).collect();
+    (1..=3).contains(&offsets.len()).then(|| format!(" (at {})", all.join(" or ")))
+}
+
+fn find_named(json: &Json, name: &str, offsets: &mut Vec<usize>) {
+    if json.get_text("name").and_then(|full| full.rsplit('.').next()) == Some(name) {
+        offsets.push(json.span().start);
+    }
+    match &json.value {
+        Value::List(items) => items.iter().for_each(|item| find_named(item, name, offsets)),
+        Value::Object(members) => members.iter().for_each(|member| find_named(&member.json, name, offsets)),
+        _ => {}
+    }
+}

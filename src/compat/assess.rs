@@ -1,0 +1,270 @@
+//! The one path from a candidate and its history to verdicts, findings, hints and advice, for the operator and the CLI.
+
+use std::collections::HashSet;
+
+use super::advice::{self, Advice, Advised, Change, Code};
+use super::effort::Effort;
+use super::engine::{self, Parsed, Unreadable};
+use super::hint::{self, Candidate, Older, Terms};
+use super::history::{Answer, Past, judge_one_by_one};
+use super::levels::{Direction, UpgradeOrder, Verdict, Violation, compared, directions, judge};
+use super::{CONFLUENT_8_3, Harm, Profile, Taken};
+use crate::api::{Level, SchemaType};
+use crate::schema::{Reading, Version};
+
+/// Each hint is verified by parsing the candidate again, so large candidates get fewer.
+const MAX_HINTED_BYTES: usize = 16 << 20;
+
+/// The versions to compare with. They are parsed on demand, because parsed schemas are large.
+pub trait Versions {
+    /// Oldest first.
+    fn numbers(&self) -> Vec<Version>;
+    fn text(&self, version: Version) -> Option<&str>;
+    fn parse(&self, version: Version, profile: &Profile) -> Option<Past>;
+    /// The version's name in messages.
+    fn name(&self, version: Version) -> String;
+}
+
+/// Which differences to report.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Detail {
+    /// Those that violate the level, in the whole history.
+    Violations,
+    /// All differences from the newest version, in both directions, and advice that no change caused.
+    Everything,
+}
+
+pub struct Request<'a> {
+    pub candidate: Candidate<'a>,
+    pub reading: Reading,
+    pub history: &'a dyn Versions,
+    pub terms: Terms<'a>,
+    /// Whether the schema describes message keys.
+    pub is_key: bool,
+    pub detail: Detail,
+    pub max_hints: usize,
+}
+
+pub struct Assessment {
+    /// At the requested level.
+    pub verdict: Verdict,
+    /// In the order of [`Level::ALL`].
+    pub levels: [Answer; 7],
+    /// Why a direction could not be compared. Only with [`Detail::Everything`].
+    pub failure: Option<String>,
+    pub findings: Vec<Finding>,
+    pub order: Option<UpgradeOrder>,
+    pub advice: Vec<Advice>,
+}
+
+/// One difference, with its message and a verified fix.
+pub struct Finding {
+    pub violation: Violation,
+    pub message: String,
+    pub hint: Option<String>,
+}
+
+impl Assessment {
+    pub fn at(&self, level: Level) -> Answer {
+        Level::ALL.into_iter().zip(self.levels).find(|it| it.0 == level).map_or(Answer::Unknown, |it| it.1)
+    }
+}
+
+/// Assesses a candidate.
+pub fn assess(request: &Request<'_>) -> Assessment {
+    let schema = request.parse(request.terms.profile);
+    let newest = request.history.numbers().pop();
+    let in_detail =
+        newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(&schema, it));
+    let (mut assessment, differences, effort) = in_detail.unwrap_or_else(|| request.compare_all(&schema));
+    let Advised { advice, order } = request.advice(&schema, newest);
+    let mut known = HashSet::new();
+    for one in differences {
+        // A difference cannot harm data that is proven to be readable.
+        let difference =
+            one.difference.knowing(Taken::by(order.filter(|_| Some(one.version) == newest), one.direction));
+        let message = engine::sentence_about(&difference, one.direction, &request.history.name(one.version));
+        // The registry's checker repeats itself.
+        if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
+            assessment.findings.push(Finding { violation: Violation { difference, ..one }, message, hint: None });
+        }
+    }
+    request.add_hints(&mut assessment, effort);
+    Assessment { advice, order: order.and_then(|order| request.order_over_history(order, &assessment)), ..assessment }
+}
+
+type Compared = (Assessment, Vec<Violation>, Effort);
+
+fn unexplained(verdict: Verdict, levels: [Answer; 7], failure: Option<String>) -> Assessment {
+    Assessment { verdict, levels, failure, findings: Vec::new(), order: None, advice: Vec::new() }
+}
+
+impl Request<'_> {
+    /// Parses the candidate.
+    pub fn parse(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
+        let Candidate { schema_type, text, references } = self.candidate;
+        engine::read(schema_type, text, references, self.reading, profile)
+    }
+
+    fn past(&self, version: Version) -> Option<Past> {
+        self.history.parse(version, self.terms.profile)
+    }
+
+    fn compare_all(&self, schema: &Result<Parsed, Unreadable>) -> Compared {
+        let (Terms { level, profile, policy }, live) = (self.terms, self.history.numbers());
+        let judgement =
+            judge_one_by_one(schema, &live, live.iter().rev().filter_map(|it| self.past(*it)), level, profile, policy);
+        let violations = if let Verdict::Incompatible(all) = &judgement.verdict { all.clone() } else { Vec::new() };
+        (unexplained(judgement.verdict, judgement.levels, None), violations, judgement.effort)
+    }
+
+    fn compare_one(&self, schema: &Result<Parsed, Unreadable>, version: Version) -> Option<Compared> {
+        let (new, old) = (schema.as_ref().ok()?, self.past(version)?.schema.ok()?);
+        let [backward, forward] = [(new, &old), (&old, new)]
+            .map(|(reader, writer)| engine::differences(reader, writer, self.terms.profile, self.terms.policy));
+        let at = |level| {
+            judge(level, &[version], |direction, _| {
+                if direction == Direction::Backward { &backward } else { &forward }.as_deref().map_err(Clone::clone)
+            })
+        };
+        let failure = [self.terms.level, Level::Full].into_iter().find_map(|level| match at(level) {
+            Verdict::RegistryError(why) | Verdict::Unsupported(why) => Some(why),
+            Verdict::Compatible | Verdict::Incompatible(_) => None,
+        });
+        let assessment = unexplained(at(self.terms.level), Level::ALL.map(|level| Answer::from(&at(level))), failure);
+        let all = [(Direction::Backward, backward), (Direction::Forward, forward)].into_iter().flat_map(
+            |(direction, all)| {
+                all.into_iter().flatten().map(move |difference| Violation { version, direction, difference })
+            },
+        );
+        Some((assessment, all.collect(), Effort::default()))
+    }
+
+    /// Under a transitive level, older versions restrict the order too. None if one of them could not be compared.
+    fn order_over_history(&self, order: UpgradeOrder, assessment: &Assessment) -> Option<UpgradeOrder> {
+        if self.detail == Detail::Everything {
+            return Some(order);
+        }
+        let older = |direction| {
+            let all =
+                if direction == Direction::Backward { Level::BackwardTransitive } else { Level::ForwardTransitive };
+            (self.terms.level.is_transitive() && assessment.at(all.of_latest()) == Answer::Compatible)
+                .then(|| assessment.at(all))
+        };
+        let fails = |direction| {
+            let harms =
+                |one: &Finding| one.violation.direction == direction && one.violation.difference.harm != Harm::None;
+            assessment.findings.iter().any(harms) || older(direction) == Some(Answer::Incompatible)
+        };
+        [Direction::Backward, Direction::Forward]
+            .iter()
+            .all(|it| older(*it) != Some(Answer::Unknown))
+            .then(|| order.unless(fails))
+    }
+
+    fn add_hints(&self, assessment: &mut Assessment, mut effort: Effort) {
+        let (level, live) = (self.terms.level, self.history.numbers());
+        let passes_latest = assessment.at(level.of_latest()) == Answer::Compatible;
+        let mut breaking: Vec<_> =
+            assessment.findings.iter_mut().filter(|one| one.violation.difference.breaks).collect();
+        if breaking.is_empty() || effort.is_spent() {
+            return;
+        }
+        // Only some get a hint: first the root causes at the requested level, alternating between directions.
+        let mut ranks = [0, 0];
+        breaking.sort_by_cached_key(|Finding { violation, .. }| {
+            let rank = &mut ranks[usize::from(violation.direction == Direction::Forward)];
+            *rank += 1;
+            (violation.difference.is_told_elsewhere(), !directions(level).contains(&violation.direction), *rank)
+        });
+        let versions = compared(if level == Level::None { Level::Full } else { level }, &live);
+        let past: Vec<_> =
+            versions.into_iter().filter_map(|it| Some((self.past(it)?, self.history.name(it)))).collect();
+        let older = past.iter().filter_map(|(Past { version, schema }, name)| {
+            Some(Older { version: *version, schema: schema.as_ref().ok()?, text: self.history.text(*version)?, name })
+        });
+        let violations: Vec<_> = breaking.iter().map(|one| one.violation.clone()).collect();
+        let most = self.max_hints.min(MAX_HINTED_BYTES / self.candidate.text.len().max(1));
+        let hints =
+            hint::hints(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut effort);
+        breaking.iter_mut().zip(hints).for_each(|(one, hint)| one.hint = hint);
+        if let (Some(first), Some(newest)) =
+            (breaking.first_mut().filter(|it| passes_latest && it.hint.is_none()), live.last())
+        {
+            first.hint = self.breaks_before(&first.violation, *newest);
+        }
+    }
+
+    /// The hint for a violation that the newest version has as well, and that the change did not cause.
+    fn breaks_before(&self, violation: &Violation, newest: Version) -> Option<String> {
+        let of_latest = self.terms.level.of_latest();
+        if violation.version == newest {
+            return None;
+        }
+        let (latest, older) = (self.past(newest)?.schema.ok()?, self.past(violation.version)?.schema.ok()?);
+        let (reader, writer) = match violation.direction {
+            Direction::Backward => (&latest, &older),
+            Direction::Forward => (&older, &latest),
+        };
+        let all = engine::differences(reader, writer, self.terms.profile, self.terms.policy).ok()?;
+        let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
+        let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
+        is_known.then(|| {
+            format!("version {newest} breaks this already: mend that as well, or set {of_latest} for the subject")
+        })
+    }
+
+    /// What to know about the change from the newest version to the schema. What a change of Protobuf does to data follows from
+    /// the schemas alone: where the registry's rules are not known, they are read as Confluent does.
+    fn advice(&self, schema: &Result<Parsed, Unreadable>, newest: Option<Version>) -> Advised {
+        if self.terms.profile.judges(self.candidate.schema_type) || self.candidate.schema_type != SchemaType::Protobuf {
+            return self.advice_on(schema, newest.and_then(|newest| self.past(newest)).as_ref());
+        }
+        let schema = self.parse(&CONFLUENT_8_3);
+        let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
+        let mut advised = self.advice_on(&schema, newest.as_ref());
+        // What the registry compares is not known.
+        advised.advice.retain(|advice| advice.code != Code::NotCompared);
+        if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
+            let is_told = |one: &Advice| advised.advice.iter().any(|told| told.path == one.path);
+            let unread: Vec<Advice> = self.unread(new, old, *version).into_iter().filter(|one| !is_told(one)).collect();
+            advised.advice.extend(unread);
+        }
+        advised
+    }
+
+    /// What new readers lose of data, by rules that may not be the registry's.
+    fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
+        let profile = &CONFLUENT_8_3;
+        let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;
+        let taken = Taken::by(order, Direction::Backward);
+        let all = engine::differences(new, old, profile, self.terms.policy).unwrap_or_default();
+        let lost = all.into_iter().filter(|one| one.breaks && !one.is_told_elsewhere()).map(|one| one.knowing(taken));
+        lost.filter(|one| one.harm != Harm::None)
+            .map(|one| Advice {
+                code: Code::ValuesMayNotFit,
+                message: engine::sentence(&one, Direction::Backward, version),
+                path: one.path,
+                remedy: None,
+            })
+            .collect()
+    }
+
+    fn change<'a>(&self, new: &'a Parsed, old: &'a Parsed, old_name: &'a str, profile: &'a Profile) -> Change<'a> {
+        let (level, policy, is_key) = (self.terms.level, self.terms.policy, self.is_key);
+        Change { old, new, old_name, level, profile, policy, is_key }
+    }
+
+    fn advice_on(&self, schema: &Result<Parsed, Unreadable>, newest: Option<&Past>) -> Advised {
+        let Ok(new) = schema else { return Advised::default() };
+        let Some(newest) = newest else { return Advised { advice: advice::of_schema(new), order: None } };
+        let Ok(old) = &newest.schema else { return Advised::default() };
+        let name = self.history.name(newest.version);
+        let change = self.change(new, old, &name, self.terms.profile);
+        let mut advised = advice::of_change(&change);
+        if self.detail == Detail::Everything {
+            advised.advice.extend(advice::standing(&change));
+        }
+        advised
+    }
+}

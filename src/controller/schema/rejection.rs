@@ -1,0 +1,53 @@
+//! Caches the registry's rejection of a candidate, so that it is not posted again until something changes.
+
+use super::observed::{Answer, Observed};
+use super::target::Target;
+use crate::api::Level;
+use crate::registry::settings::Settings;
+use crate::schema::{Fingerprint, SchemaId, Version};
+
+#[derive(Debug)]
+pub struct Rejection {
+    circumstances: Circumstances,
+    answer: Answer,
+}
+
+/// Everything visible that the registry's answer depends on.
+#[derive(Debug, PartialEq)]
+struct Circumstances {
+    generation: i64,
+    candidate: Fingerprint,
+    registry: (String, Option<String>),
+    level: Level,
+    settings: Settings,
+    versions: Vec<Version>,
+    latest: Option<SchemaId>,
+}
+
+impl Rejection {
+    /// None if the answer is not a rejection of the candidate, or a change of circumstances could go unnoticed.
+    pub async fn of(answer: &Answer, seen: &Observed, target: &Target) -> Option<Rejection> {
+        if !matches!(answer, Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. }) {
+            return None;
+        }
+        Some(Rejection { circumstances: circumstances(seen, target).await?, answer: answer.clone() })
+    }
+
+    /// The cached answer, if it still applies.
+    pub async fn answer(&self, seen: &Observed, target: &Target) -> Option<Answer> {
+        (circumstances(seen, target).await? == self.circumstances).then(|| self.answer.clone())
+    }
+}
+
+async fn circumstances(seen: &Observed, target: &Target) -> Option<Circumstances> {
+    let connection = &target.session.connection;
+    Some(Circumstances {
+        generation: seen.generation,
+        candidate: seen.spec.fingerprint.clone().ok()?,
+        registry: (connection.url_identity.clone(), target.session.facts.version.clone()),
+        level: seen.known_level()?,
+        settings: connection.track(connection.client.effective_settings(&target.subject).await).ok()?,
+        versions: target.versions().await.ok()?,
+        latest: seen.reading()?.latest.as_ref().map(|latest| latest.id),
+    })
+}

@@ -1,0 +1,111 @@
+//! Checks whether a registry still has the versions that Schemas recorded. Reads only.
+
+use std::cmp::Reverse;
+
+use kube::ResourceExt;
+
+use super::conditions::one_line;
+use super::connection::Connection;
+use super::context::{Context, is_paused};
+use super::dependencies::subject_of;
+use super::ownership::ObjectKey;
+use super::trouble::Trouble;
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Schema, SchemaType};
+use crate::schema::{Form, SchemaId, Version};
+
+/// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
+pub const CONCLUSIVE: usize = 2;
+
+/// The result of checking the newest recorded versions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Evidence {
+    /// One of them still has its id.
+    Intact,
+    /// All that could be checked are lost. Zero if nothing is recorded.
+    Lost(usize),
+}
+
+/// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
+pub fn epoch(context: &Context, registry: &ObjectKey) -> Option<String> {
+    context.registries.get(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
+}
+
+/// Checks this connection's records, then those of other connections to the same URL, each with its own account.
+pub async fn gather(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
+    let mut evidence = check(connection, context).await?;
+    if epoch(context, &connection.registry).is_some() {
+        return Ok(evidence);
+    }
+    for other in context.connections.all() {
+        let Evidence::Lost(lost @ ..CONCLUSIVE) = evidence else { break };
+        let is_usable = other.registry != connection.registry
+            && other.url_identity == connection.url_identity
+            && !other.is_open()
+            && context.registries.get(&other.registry).is_some_and(|registry| !is_paused(&*registry));
+        if is_usable {
+            evidence = match check(&other, context).await {
+                Ok(Evidence::Intact) => Evidence::Intact,
+                Ok(Evidence::Lost(more)) => Evidence::Lost(lost + more),
+                Err(_) => evidence,
+            };
+        }
+    }
+    Ok(evidence)
+}
+
+/// Checks the highest ids, because a registry restored from a backup loses those.
+async fn check(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
+    let (registry, all) = (&connection.registry, context.schemas.all());
+    let epoch = epoch(context, registry);
+    let recorded_id = |schema: &Schema| {
+        let is_ours = schema.metadata.namespace.as_ref() == Some(&registry.namespace)
+            && schema.spec.registry_ref.name == registry.name;
+        let status = schema.status.as_ref().filter(|status| is_ours && status.registry_epoch == epoch)?;
+        Some(status.last_applied.as_ref()?.id)
+    };
+    let mut recorded: Vec<_> = all.iter().flat_map(|it| &it.0).filter_map(|it| Some((recorded_id(it)?, it))).collect();
+    if recorded.len() > CONCLUSIVE {
+        recorded.select_nth_unstable_by_key(CONCLUSIVE, |(id, _)| Reverse(*id));
+    }
+    let mut lost = 0;
+    for (_, schema) in recorded.into_iter().take(CONCLUSIVE) {
+        match is_intact(schema, connection).await {
+            Ok(true) => return Ok(Evidence::Intact),
+            Ok(false) => lost += 1,
+            // An error for one subject proves nothing, and must not block the others.
+            Err(error) if error.is_of_subject => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(Evidence::Lost(lost))
+}
+
+/// Whether the recorded id still means the recorded schema.
+async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, Trouble> {
+    let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
+    let Some(applied) = status.last_applied else { return Ok(true) };
+    let (client, id) = (&connection.client, SchemaId(applied.id));
+    let stored =
+        connection.track(client.version(&subject, Version::new(applied.version).unwrap_or(Version::FIRST)).await)?;
+    let (text, references): (_, Vec<_>) = match stored.filter(|stored| stored.id == id) {
+        Some(stored) => {
+            let references =
+                stored.references.into_iter().map(|it| (it.name, it.subject, it.version.map_or(-1, Version::number)));
+            (Some(stored.text.to_string()), references.collect())
+        }
+        None => {
+            let references = status.references.into_iter().map(|it| (it.name, it.subject, it.version));
+            (connection.track(client.text_by_id(&subject, id).await)?, references.collect())
+        }
+    };
+    let Some(text) = text else { return Ok(false) };
+    // The spec may have another type by now.
+    let types = [schema.spec.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
+    let is_recorded = move || {
+        types.into_iter().flat_map(|schema_type| Form::read(schema_type, &text)).any(|form| {
+            let form = form.with_references(&subject, references.iter().map(|it| (it.0.as_str(), it.1.as_str(), it.2)));
+            applied.stored.iter().chain([&applied.fingerprint]).any(|recorded| form.has_fingerprint(recorded))
+        })
+    };
+    Ok(tokio::task::spawn_blocking(is_recorded).await.unwrap_or(true))
+}

@@ -1,0 +1,185 @@
+//! Resolves a subject's effective level and settings, and their source, for each implementation.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::base_url::segment;
+use super::calls::Route;
+use super::client::Client;
+use super::config::{Comparison, EFFECTIVE, GlobalSettings, LevelInForce, LevelSource, level_in};
+use super::error::RegistryError;
+use super::facts::{Implementation, Release};
+use super::reply::Reply;
+use super::subjects::{another, successful};
+use crate::api::Level;
+use crate::schema::Subject;
+
+/// Settings other than the level, by the registry's names.
+pub type Settings = BTreeMap<String, Value>;
+
+/// Apicurio keeps separate subjects for each value of this header.
+pub const GROUP_HEADER: &str = "X-Registry-GroupId";
+
+/// Confluent takes all of these from the narrowest scope that has any config; it does not merge scopes.
+const INHERITABLE: [&str; 10] = [
+    "compatibilityGroup",
+    "compatibilityPolicy",
+    "defaultMetadata",
+    "defaultRuleSet",
+    "normalize",
+    "overrideMetadata",
+    "overrideRuleSet",
+    "validateFields",
+    "validateNewSchemas",
+    "validateRules",
+];
+
+/// The settings of a subject, and of the scope above it.
+#[derive(Clone, Debug, Default)]
+pub struct Scopes {
+    /// None if the subject has no config.
+    pub own: Option<Settings>,
+    pub parent: Settings,
+}
+
+impl Client {
+    /// The level that applies to a subject. `global` is a recent result of [`Client::global`].
+    ///
+    /// Fails with [`RegistryError::AnotherSubject`] for an alias, whose own level protects nothing.
+    pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
+        let Some(reply) = self.config_of(subject, "").await? else { return self.inherited(subject, global).await };
+        let own = level_in(&reply)?;
+        if let Some(target) = successful::<Value>(&reply)?["alias"].as_str().filter(|alias| !alias.is_empty()) {
+            return Err(another(&reply, subject, target));
+        }
+        let is_apicurio = self.implementation() == Implementation::Apicurio;
+        if is_apicurio || (own == Level::None && self.capabilities().unset_level_reads_none) {
+            return self.own_or_default(subject, own, global).await;
+        }
+        Ok(own_level(own))
+    }
+
+    /// For a subject without a config. In a context it has the context's level, which `global` does not cover.
+    async fn inherited(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
+        let must_ask = subject.context().is_some() || global.level.is_none();
+        let level = if must_ask { self.effective_level(subject).await? } else { None };
+        let default = LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
+        Ok(level.or(global.level).map_or(default, global_level))
+    }
+
+    /// For a subject without a rule, Apicurio reports NONE or its start-up default as if it were the subject's own.
+    async fn own_or_default(
+        &self,
+        subject: &Subject,
+        reported: Level,
+        global: &GlobalSettings,
+    ) -> Result<LevelInForce, RegistryError> {
+        // Older releases ignore defaultToGlobal, and cannot override the global level with NONE.
+        let effective = match self.release() {
+            Some(release) if release < Release(3, 0, 4) && reported == Level::None => global.level,
+            _ => self.effective_level(subject).await?,
+        };
+        let Some(effective) = effective else { return self.inherited(subject, global).await };
+        Ok(match effective {
+            _ if effective != reported => global_level(effective),
+            _ if global.level.is_some_and(|global| global != effective) => own_level(effective),
+            Level::None => LevelInForce { own: Some(Level::None), ..global_level(Level::None) },
+            _ if self.has_apicurio_rule(subject).await? == Some(false) => global_level(effective),
+            _ => own_level(effective),
+        })
+    }
+
+    /// Asks Apicurio's native API. None if that is not exposed.
+    async fn has_apicurio_rule(&self, subject: &Subject) -> Result<Option<bool>, RegistryError> {
+        let channel = self.channel()?;
+        let group = channel.headers.get(GROUP_HEADER).and_then(|group| group.to_str().ok()).unwrap_or("default");
+        let api = if self.release().is_some_and(|release| release.0 < 3) { "v2" } else { "v3" };
+        // In group-concat mode the subject is `group:artifact`.
+        for (group, artifact) in std::iter::once((group, subject.as_str())).chain(subject.as_str().split_once(':')) {
+            let reply = self
+                .get_native(&format!("{api}/groups/{}/artifacts/{}/rules", segment(group), segment(artifact)))
+                .await?;
+            if let (200, Ok(rules)) = (reply.status, reply.list::<String>()) {
+                return Ok(Some(rules.iter().any(|rule| rule == "COMPATIBILITY")));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn effective_level(&self, subject: &Subject) -> Result<Option<Level>, RegistryError> {
+        self.config_of(subject, EFFECTIVE).await?.as_ref().map(level_in).transpose()
+    }
+
+    /// None if nothing is set: 40408, or 40401 before Confluent 5.5.6 and for unknown subjects elsewhere.
+    async fn config_of(&self, subject: &Subject, query: &str) -> Result<Option<Reply>, RegistryError> {
+        let reply =
+            self.get_of(subject, Route::GetLevel, &format!("/config/{}", segment(subject.as_str())), query).await?;
+        Ok(Some(reply).filter(|reply| !reply.is_not_found()))
+    }
+
+    /// How the versions of a subject are compared, apart from the level.
+    pub async fn comparison(&self, subject: &Subject) -> Result<Comparison, RegistryError> {
+        Ok(Comparison::of(&self.effective_settings(subject).await?))
+    }
+
+    /// The settings that apply to a subject. Empty if the account may not read them.
+    pub(crate) async fn effective_settings(&self, subject: &Subject) -> Result<Settings, RegistryError> {
+        let reply = if self.has_settings() { self.config_of(subject, EFFECTIVE).await? } else { None };
+        reply.filter(|reply| reply.status != 403).as_ref().map_or(Ok(Settings::new()), settings_in)
+    }
+
+    /// None if the registry has no such settings, or the account may not read the parent scope.
+    pub(crate) async fn scopes(&self, subject: &Subject) -> Result<Option<Scopes>, RegistryError> {
+        if !self.has_settings() {
+            return Ok(None);
+        }
+        let Some(own) = self.config_of(subject, "").await? else {
+            return Ok(Some(Scopes { own: None, parent: self.effective_settings(subject).await? }));
+        };
+        let parent = match subject.context() {
+            Some(context) => {
+                self.get(Route::GetLevel, &format!("/config/{}", segment(&format!(":.{context}:"))), EFFECTIVE).await?
+            }
+            None => self.get(Route::GetGlobalLevel, "/config", EFFECTIVE).await?,
+        };
+        if parent.status == 403 || parent.is_not_found() {
+            return Ok(None);
+        }
+        Ok(Some(Scopes { own: Some(settings_in(&own)?), parent: settings_in(&parent)? }))
+    }
+
+    fn has_settings(&self) -> bool {
+        matches!(self.implementation(), Implementation::Confluent | Implementation::Unknown)
+    }
+}
+
+impl Comparison {
+    pub(crate) fn of(settings: &Settings) -> Comparison {
+        let text = |name| settings.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
+        Comparison {
+            is_lenient: text("compatibilityPolicy").is_some_and(|policy| policy.eq_ignore_ascii_case("LENIENT")),
+            group: text("compatibilityGroup").map(str::to_owned),
+        }
+    }
+}
+
+/// The value of a metadata property in the next version: the override, else the latest version's, else the default.
+pub fn next_property(settings: &Settings, property: &str, latest: Option<String>) -> Option<String> {
+    let of = |metadata| Some(settings.get(metadata)?["properties"][property].as_str()?.to_owned());
+    of("overrideMetadata").or(latest).or_else(|| of("defaultMetadata"))
+}
+
+fn settings_in(reply: &Reply) -> Result<Settings, RegistryError> {
+    let mut settings: Settings = successful(reply)?;
+    settings.retain(|name, value| INHERITABLE.contains(&name.as_str()) && !value.is_null());
+    Ok(settings)
+}
+
+fn own_level(level: Level) -> LevelInForce {
+    LevelInForce { level, source: LevelSource::Subject, own: Some(level) }
+}
+
+fn global_level(level: Level) -> LevelInForce {
+    LevelInForce { level, source: LevelSource::Global, own: None }
+}
