@@ -31,7 +31,7 @@ async fn the_example_of_each_format_round_trips_with_the_id_in_status() {
     }
     let script = format!("{ROOT}/tests/serializers/round_trip.py");
     let mut lint = python();
-    lint.args(["-m", "ruff", "check", "--no-cache", "--line-length=120", &script]);
+    lint.args(["-m", "ruff", "check", "--no-cache", "--line-length=120", "--target-version=py310", &script]);
     tools::run("ruff", lint, "").await.ok();
 
     let (server, scratch) = (ApiServer::start("serializers").await, Scratch::new("serializers-python"));

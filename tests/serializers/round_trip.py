@@ -9,14 +9,31 @@ import sys
 from datetime import datetime, timezone
 from pathlib import Path
 
-from confluent_kafka.schema_registry import SchemaRegistryClient, avro, json_schema, protobuf
+from confluent_kafka.schema_registry import (
+    Schema,
+    SchemaRegistryClient,
+    SchemaRegistryError,
+    avro,
+    json_schema,
+    protobuf,
+)
 from confluent_kafka.serialization import MessageField, SerializationContext
 from grpc_tools import protoc
+
+
+class TextLookupClient(SchemaRegistryClient):
+    """Looks up the .proto text, because Apicurio does not match the serializer's binary descriptor with it."""
+
+    def lookup_schema(self, subject_name, schema, *args, **kwargs):
+        source = Schema(Path("payment.proto").read_text(), "PROTOBUF")
+        return super().lookup_schema(subject_name, source, *args, **kwargs)
+
 
 client = SchemaRegistryClient({"url": sys.argv[1]})
 resource = json.load(sys.stdin)
 text, schema_type = resource["spec"]["schema"], resource["spec"]["schemaType"]
 config = {"auto.register.schemas": False, "normalize.schemas": resource["spec"].get("normalize", False)}
+context = SerializationContext(resource["status"]["subject"].removesuffix("-value"), MessageField.VALUE)
 
 if schema_type == "AVRO":
     record = {"id": "1", "amount": 250, "placedAt": datetime(2026, 1, 1, tzinfo=timezone.utc)}
@@ -31,10 +48,14 @@ else:
     assert protoc.main(["protoc", "-I.", "--python_out=.", "payment.proto"]) == 0
     sys.path.insert(0, ".")
     record = importlib.import_module("payment_pb2").Payment(id="1", amount=250, currency="EUR")
-    serialize = protobuf.ProtobufSerializer(type(record), client, config)
+    try:
+        protobuf.ProtobufSerializer(type(record), client, config)(record, context)
+        sys.exit("the unmodified client works now; remove TextLookupClient here and in docs/clients.md")
+    except SchemaRegistryError as error:
+        assert error.error_code == 40403
+    serialize = protobuf.ProtobufSerializer(type(record), TextLookupClient({"url": sys.argv[1]}), config)
     deserialize = protobuf.ProtobufDeserializer(type(record))
 
-context = SerializationContext(resource["status"]["subject"].removesuffix("-value"), MessageField.VALUE)
 message = serialize(record, context)
 assert message[0] == 0 and deserialize(message, context) == record
 print(int.from_bytes(message[1:5], "big"))
