@@ -1,4 +1,4 @@
-# What a person and CI run. Needs Rust, Go and a JDK; everything else is fetched from package registries
+# What a person and CI run. Needs Rust, Go, a JDK and Python; everything else is fetched from package registries
 # and kept in the user's cache folder.
 
 CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/schema-registrar

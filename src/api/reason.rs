@@ -68,7 +68,7 @@ pub enum Reason {
     ConfigMapNotFound,
     /// A referenced Schema, subject or version does not exist.
     ReferenceNotFound,
-    /// A referenced Schema is not Ready.
+    /// A referenced Schema is not Ready, or the references reach two versions of one subject.
     DependencyNotReady,
     /// The Schema references itself, directly or through others.
     ReferenceCycle,

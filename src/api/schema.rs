@@ -99,7 +99,7 @@ pub struct SchemaSpec {
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
-    /// Advice of status.advice that was read and accepted, and is not to be told again.
+    /// Advice of status.advice that was read and accepted, and is not reported again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub acknowledge: Vec<Acknowledgement>,

@@ -63,7 +63,7 @@ pub struct SchemaRegistrySpec {
     pub headers: Vec<Header>,
 
     /// Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what
-    /// would be written is told in the column PLAN (-o wide), and nothing is written.
+    /// would be written is reported in the column PLAN (-o wide), and nothing is written.
     #[serde(default)]
     pub management: Management,
 

@@ -210,7 +210,7 @@ impl Request<'_> {
         let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
         let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
         is_known.then(|| {
-            format!("version {newest} breaks this already: mend that as well, or set {of_latest} for the subject")
+            format!("version {newest} breaks this already: fix that as well, or set {of_latest} for the subject")
         })
     }
 
@@ -226,8 +226,9 @@ impl Request<'_> {
         // What the registry compares is not known.
         advised.advice.retain(|advice| advice.code != Code::NotCompared);
         if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
-            let is_told = |one: &Advice| advised.advice.iter().any(|told| told.path == one.path);
-            let unread: Vec<Advice> = self.unread(new, old, *version).into_iter().filter(|one| !is_told(one)).collect();
+            let is_reported = |one: &Advice| advised.advice.iter().any(|known| known.path == one.path);
+            let unread: Vec<Advice> =
+                self.unread(new, old, *version).into_iter().filter(|one| !is_reported(one)).collect();
             advised.advice.extend(unread);
         }
         advised

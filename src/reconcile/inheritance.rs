@@ -54,7 +54,7 @@ impl Inheritance {
 
     pub(crate) fn advice(&self) -> Option<AdviceStatus> {
         let message = format!(
-            "the subject has its own config, so it does not inherit {}; to inherit again, send DELETE /config/{{subject}} to the registry, and the operator recreates the config with copies",
+            "the subject has its own config, so it does not inherit {}; to inherit again, send DELETE /config/{{subject}} to the registry, and the operator recreates the config with copies (save it first: the subject's own settings are deleted too)",
             self.lost.join(", ")
         );
         (!self.lost.is_empty()).then(|| AdviceStatus { code: SETTINGS_LOST.to_owned(), message, path: None })

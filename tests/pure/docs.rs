@@ -52,7 +52,7 @@ fn the_fields_are_those_of_the_definitions() {
     }
     let page = page();
     let other = page.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
-    assert!(page == wanted, "{other:?}; write the fields anew: UPDATE_README=1 cargo test --test pure");
+    assert!(page == wanted, "{other:?}; regenerate the fields: UPDATE_README=1 cargo test --test pure");
 }
 
 fn add_rows(table: &mut String, prefix: &str, object: &Value) {

@@ -1,4 +1,5 @@
 //! Real confluent-kafka serializers, with auto.register.schemas=false, find what the operator registered in real Apicurio.
+//! Protobuf needs the client workaround in docs/clients.md.
 
 #[path = "../bed/mod.rs"]
 mod bed;

@@ -54,7 +54,7 @@ pub struct Comparison {
     /// Who is upgraded first, where both directions could be compared.
     pub order: Option<UpgradeOrder>,
     /// Each once, BACKWARD first, in the registry's order.
-    pub differences: Vec<Told>,
+    pub differences: Vec<Reported>,
     /// What the verdict does not say.
     pub advice: Vec<(Advice, Option<Location>)>,
     /// Why a direction could not be compared, where one could not.
@@ -63,7 +63,7 @@ pub struct Comparison {
 
 /// One difference, in words.
 #[derive(Debug)]
-pub struct Told {
+pub struct Reported {
     /// Who reads whose data.
     pub direction: Direction,
     /// What differs.
@@ -133,7 +133,7 @@ pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparis
     advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
     advice.extend(pair.elsewhere(&verdict));
     advice.retain(|advice| !new.declared.acknowledges(advice));
-    let told = |Finding { violation: Violation { direction, difference, .. }, message, hint }| Told {
+    let reported = |Finding { violation: Violation { direction, difference, .. }, message, hint }| Reported {
         direction,
         difference,
         message,
@@ -141,7 +141,7 @@ pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparis
         place: None,
         in_reference: None,
     };
-    let mut differences: Vec<Told> = findings.into_iter().map(told).collect();
+    let mut differences: Vec<Reported> = findings.into_iter().map(reported).collect();
     pair.place(&mut differences);
     let advice = pinpoint::advice(new, advice);
     Ok(Comparison {
@@ -216,12 +216,12 @@ impl Pair<'_> {
         Ok(assess(&request))
     }
 
-    fn place(&self, told: &mut [Told]) {
+    fn place(&self, reported: &mut [Reported]) {
         if self.old.schema_type != self.new.schema_type {
             return;
         }
         // Those that break come first: a person reads them first.
-        let mut wanted: Vec<&mut Told> = told.iter_mut().collect();
+        let mut wanted: Vec<&mut Reported> = reported.iter_mut().collect();
         wanted.sort_by_key(|one| !one.difference.breaks);
         wanted.truncate(MAX_SEARCHED_BYTES / (self.old.text.len() + self.new.text.len()).max(1));
         let differences: Vec<(Direction, &Difference)> =
@@ -230,7 +230,7 @@ impl Pair<'_> {
         for (one, place) in wanted.into_iter().zip(places) {
             one.place = place.map(|place| self.in_files(place));
         }
-        for one in told.iter_mut().filter(|one| one.place.is_none() && one.difference.breaks).take(MAX_HINTS) {
+        for one in reported.iter_mut().filter(|one| one.place.is_none() && one.difference.breaks).take(MAX_HINTS) {
             one.in_reference = pinpoint::in_reference(self.old, self.new, one.direction, &one.difference);
         }
     }
@@ -247,14 +247,14 @@ impl Pair<'_> {
     fn elsewhere(&self, verdict: &Verdict) -> Vec<Advice> {
         let Terms { level, profile, also, .. } = *self.terms;
         let ours = Reply::from(verdict.clone());
-        let told = |there: &&Profile| {
+        let reported = |there: &&Profile| {
             let theirs = match self.assess(there, 0) {
                 Ok(assessment) => assessment.verdict.into(),
                 Err(NotRead { error, .. }) => error.into(),
             };
             advice::divergence(level, (profile.name, &ours), (there.name, &theirs))
         };
-        also.iter().filter_map(told).collect()
+        also.iter().filter_map(reported).collect()
     }
 }
 

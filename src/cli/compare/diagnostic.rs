@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 
-use super::comparison::Told;
+use super::comparison::Reported;
 use super::input::Source;
 use super::pinpoint::Location;
 use crate::cli::output::{Look, bounded, harmless};
@@ -42,30 +42,31 @@ impl Display {
     }
 
     /// A difference, with how grave it is.
-    pub fn difference(&self, level: Level<'_>, told: &Told) -> String {
-        let mut group = Group::with_title(level.primary_title(bounded(&told.message)).id(told.difference.rule.name()));
-        let parts = told.place.as_ref().map(|place| self.parts(place)).unwrap_or_default();
-        group = match &told.place {
+    pub fn difference(&self, level: Level<'_>, reported: &Reported) -> String {
+        let mut group =
+            Group::with_title(level.primary_title(bounded(&reported.message)).id(reported.difference.rule.name()));
+        let parts = reported.place.as_ref().map(|place| self.parts(place)).unwrap_or_default();
+        group = match &reported.place {
             Some(_) => group.elements(parts.iter().map(Part::snippet)),
-            None if told.difference.path.is_empty() => group,
-            None => group.element(Level::NOTE.message(self.elsewhere(told))),
+            None if reported.difference.path.is_empty() => group,
+            None => group.element(Level::NOTE.message(self.elsewhere(reported))),
         };
-        if let Some(more @ 1..) = told.difference.places.checked_sub(1) {
+        if let Some(more @ 1..) = reported.difference.places.checked_sub(1) {
             let places = if more == 1 { "1 more place".to_owned() } else { format!("{more} more places") };
             group = group.element(Level::NOTE.message(format!("the schema has the same part in {places}")));
         }
-        if let Some(hint) = &told.hint {
+        if let Some(hint) = &reported.hint {
             group = group.element(Level::HELP.message(bounded(hint)));
         }
         parts.iter().fold(self.renderer.render(&[group]), |rendered, part| part.with_column(rendered))
     }
 
-    fn elsewhere(&self, told: &Told) -> String {
-        if let Some(location) = &told.in_reference {
+    fn elsewhere(&self, reported: &Reported) -> String {
+        if let Some(location) = &reported.in_reference {
             return format!("at {location}");
         }
         let where_else = if self.have_references { ", in a referenced schema" } else { "" };
-        format!("at {}{where_else}", bounded(&told.difference.path))
+        format!("at {}{where_else}", bounded(&reported.difference.path))
     }
 
     fn parts(&self, place: &Located) -> Vec<Part<'_>> {

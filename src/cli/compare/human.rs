@@ -6,7 +6,7 @@ use std::fmt::Write;
 use annotate_snippets::Level as Grade;
 use annotate_snippets::renderer::{AnsiColor, Style};
 
-use super::comparison::{Comparison, Terms, Told};
+use super::comparison::{Comparison, Reported, Terms};
 use super::diagnostic::Display;
 use super::input::Source;
 use crate::api::Level;
@@ -61,7 +61,7 @@ impl Report<'_> {
         let (word, rest) = match self.comparison.verdict {
             Answer::Compatible => ("Compatible", format!("{new} may follow {old} {by}.")),
             Answer::Incompatible => {
-                let breaking = self.causes().filter(|told| self.breaks_the_level(told)).count();
+                let breaking = self.causes().filter(|reported| self.breaks_the_level(reported)).count();
                 let counted = if breaking == 1 {
                     "1 difference breaks".to_owned()
                 } else {
@@ -81,44 +81,45 @@ impl Report<'_> {
     }
 
     /// The differences, without those that another one tells as well.
-    fn causes(&self) -> impl Iterator<Item = &Told> {
-        self.comparison.differences.iter().filter(|told| !told.difference.is_told_elsewhere())
+    fn causes(&self) -> impl Iterator<Item = &Reported> {
+        self.comparison.differences.iter().filter(|reported| !reported.difference.is_told_elsewhere())
     }
 
-    fn breaks_the_level(&self, told: &Told) -> bool {
-        told.difference.breaks && directions(self.terms.level).contains(&told.direction)
+    fn breaks_the_level(&self, reported: &Reported) -> bool {
+        reported.difference.breaks && directions(self.terms.level).contains(&reported.direction)
     }
 
     fn differences(&self, display: &Display) -> Vec<String> {
-        let mut shown: Vec<&Told> =
-            self.causes().filter(|told| self.shows_all || self.breaks_the_level(told)).collect();
-        shown.sort_by_key(|told| (!self.breaks_the_level(told), position(told)));
-        let grade = |told: &Told| match told.difference.breaks {
-            true if self.breaks_the_level(told) => Grade::ERROR,
+        let mut shown: Vec<&Reported> =
+            self.causes().filter(|reported| self.shows_all || self.breaks_the_level(reported)).collect();
+        shown.sort_by_key(|reported| (!self.breaks_the_level(reported), position(reported)));
+        let grade = |reported: &Reported| match reported.difference.breaks {
+            true if self.breaks_the_level(reported) => Grade::ERROR,
             true => Grade::WARNING,
             false => Grade::NOTE,
         };
-        shown.into_iter().take(MAX_SHOWN).map(|told| display.difference(grade(told), told)).collect()
+        shown.into_iter().take(MAX_SHOWN).map(|reported| display.difference(grade(reported), reported)).collect()
     }
 
     /// How many differences are not shown.
     fn left_out(&self) -> Option<String> {
-        let all: Vec<&Told> = self.causes().collect();
-        let (of_level, others) = (all.iter().filter(|told| self.breaks_the_level(told)).count(), all.len());
+        let all: Vec<&Reported> = self.causes().collect();
+        let (of_level, others) = (all.iter().filter(|reported| self.breaks_the_level(reported)).count(), all.len());
         let shown = if self.shows_all { others } else { of_level };
         if shown > MAX_SHOWN {
             return Some(format!("… and {} more; -o json lists them all.", shown - MAX_SHOWN));
         }
         let hidden = |(direction, level): (Direction, Level)| {
-            let count = all.iter().filter(|told| told.difference.breaks && told.direction == direction).count();
+            let count =
+                all.iter().filter(|reported| reported.difference.breaks && reported.direction == direction).count();
             let counted =
                 if count == 1 { "1 difference breaks".to_owned() } else { format!("{count} differences break") };
             (count > 0 && !directions(self.terms.level).contains(&direction)).then(|| format!("{counted} {level}"))
         };
         let both = [(Direction::Backward, Level::Backward), (Direction::Forward, Level::Forward)];
-        let told: Vec<String> = both.into_iter().filter_map(hidden).collect();
-        let is_told = !self.shows_all && !told.is_empty();
-        is_told.then(|| format!("{}, which was not asked for; --all shows what.", told.join(" and ")))
+        let reported: Vec<String> = both.into_iter().filter_map(hidden).collect();
+        let is_told = !self.shows_all && !reported.is_empty();
+        is_told.then(|| format!("{}, which was not asked for; --all shows what.", reported.join(" and ")))
     }
 
     fn levels(&self) -> String {
@@ -164,8 +165,8 @@ impl Report<'_> {
 }
 
 /// In the order of the new text, then of the old one.
-fn position(told: &Told) -> (bool, bool, usize) {
-    match &told.place {
+fn position(reported: &Reported) -> (bool, bool, usize) {
+    match &reported.place {
         Some(place) => (false, place.side == Side::Old, place.span.start),
         None => (true, false, 0),
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::comparison::{Comparison, Terms, Told};
+use super::comparison::{Comparison, Reported, Terms};
 use super::input::Source;
 use super::pinpoint::Location;
 use super::position::Lines;
@@ -106,22 +106,22 @@ fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source)
     let (in_old, in_new) = (Lines::of(old.file()), Lines::of(new.file()));
     let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position(at) };
     let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position(at) };
-    let one = |told: &'a Told| Difference {
-        direction: word::direction(told.direction),
-        rule: told.difference.rule.name(),
-        path: &told.difference.path,
-        breaks: told.difference.breaks,
-        message: bounded(&told.message),
-        hint: told.hint.as_deref().map(bounded),
-        location: told
+    let one = |reported: &'a Reported| Difference {
+        direction: word::direction(reported.direction),
+        rule: reported.difference.rule.name(),
+        path: &reported.difference.path,
+        breaks: reported.difference.breaks,
+        message: bounded(&reported.message),
+        hint: reported.hint.as_deref().map(bounded),
+        location: reported
             .place
             .as_ref()
             .map(|place| match place.side {
                 Side::Old => at_old(place.span.start),
                 Side::New => at_new(place.span.start),
             })
-            .or_else(|| told.in_reference.clone()),
-        before: told.place.as_ref().and_then(|place| Some(at_old(place.before.as_ref()?.start))),
+            .or_else(|| reported.in_reference.clone()),
+        before: reported.place.as_ref().and_then(|place| Some(at_old(place.before.as_ref()?.start))),
     };
     comparison.differences.iter().map(one).collect()
 }

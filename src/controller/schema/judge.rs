@@ -367,7 +367,7 @@ mod tests {
     #[case::all(
         Level::BackwardTransitive,
         UpgradeOrder::Coordinated,
-        Some("version 3 breaks this already: mend that as well, or set BACKWARD for the subject")
+        Some("version 3 breaks this already: fix that as well, or set BACKWARD for the subject")
     )]
     fn what_older_versions_break_counts_and_is_not_blamed_on_the_change(
         #[case] level: Level,

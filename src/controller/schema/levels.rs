@@ -27,7 +27,8 @@ pub async fn observe(
     let (RegistrySeen::Read(reading), settings) = (&mut seen.registry, &mut seen.settings) else { return Ok(()) };
     let sets_level =
         |config: &_| context.configs.with(config, |config| config.spec.compatibility.is_some()) == Some(true);
-    settings.owner = context.config_of(&key).filter(sets_level).map(Declarer::Config);
+    let owner = context.config_of(&key);
+    settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);
     match schema.spec.compatibility {
         Some(level) if settings.owner.is_none() && reading.level_is_known => {
             let is_new = before.observed_generation != Some(seen.generation);
@@ -50,7 +51,7 @@ pub async fn observe(
         level => settings.required.extend(level.map(|level| (level, Declarer::Schema))),
     }
     // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
-    let owner = context.config_of(&key).filter(|owner| owner.namespace != key.namespace);
+    let owner = owner.filter(|owner| owner.namespace != key.namespace);
     let mut rivals = lock(&context.config_claims).of_subject(target.subject.without_default_context());
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {

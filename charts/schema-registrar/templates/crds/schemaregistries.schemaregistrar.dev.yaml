@@ -298,7 +298,7 @@ spec:
                 type: object
               management:
                 default: Full
-                description: "Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what would be written is told in the column PLAN (-o wide), and nothing is written."
+                description: "Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what would be written is reported in the column PLAN (-o wide), and nothing is written."
                 enum:
                 - Full
                 - Observe

@@ -64,7 +64,7 @@ spec:
             description: What the latest version of one subject of a registry is to be.
             properties:
               acknowledge:
-                description: Advice of status.advice that was read and accepted, and is not to be told again.
+                description: Advice of status.advice that was read and accepted, and is not reported again.
                 items:
                   description: Advice that was read and accepted.
                   properties:
