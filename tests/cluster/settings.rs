@@ -77,7 +77,10 @@ async fn normalize_is_advised_and_takes_effect_when_it_is_turned_on() {
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF"})).await;
     assert!(stage.until_version("mini", 1).await.advice("NotNormalized").unwrap().contains("spec.normalize: true"));
     stage.vet().await;
+    fake.fail("POST /subjects/{}", usize::MAX, crate::fake::Fault::Reset);
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF", "normalize": true})).await;
+    stage.until_schema_is("mini", "False", "RegistryUnavailable").await;
+    fake.heal();
     assert_eq!(stage.until_version("mini", 2).await.advice("NotNormalized"), None);
     fake.behind("PUT", "/config", json!({"normalize": true}));
     stage.apply_schema("mini", text, json!({"schemaType": "PROTOBUF", "normalize": false})).await;

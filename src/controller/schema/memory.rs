@@ -31,6 +31,8 @@ pub struct SchemaMemory {
     pub form: Option<(i64, ReadForm)>,
     /// The SHA-256 of the text behind `form`. Text in a ConfigMap changes without a new generation.
     pub(crate) text_digest: [u8; 32],
+    /// The spec was edited and has not been in sync since. Outlasts a reconcile that fails after the edit.
+    pub(crate) has_pending_edit: bool,
     /// The current input error, and when it first occurred.
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.

@@ -125,6 +125,7 @@ async fn look(schema: &Schema, context: &Arc<Context>, memory: &mut Memory<Schem
         effect = apply::Effect::Registered(change);
     }
     if let (Plan::InSync(why), Some(target)) = (&plan, &target) {
+        memory.own.has_pending_edit = false;
         look_back(*why, &mut seen, &before, target, memory).await;
         if effect != apply::Effect::None {
             // Only advice is at stake, and the next reconcile derives it again.

@@ -40,8 +40,12 @@ pub async fn observe(seen: &mut Observed, target: &Target, was_edited: bool) -> 
         }
         _ => return Ok(()),
     };
-    if connection.client.lookup_submission(&target.subject, target.submission(), true).await == Ok(Lookup::Absent) {
-        settings.normalize_due = was_edited && normalize == Some(true);
+    let is_requested = was_edited && normalize == Some(true);
+    let lookup = connection.client.lookup_submission(&target.subject, target.submission(), true).await;
+    // A failed lookup must not drop a requested registration. Otherwise only advice depends on it.
+    let lookup = if is_requested { Some(connection.track(lookup)?) } else { lookup.ok() };
+    if lookup == Some(Lookup::Absent) {
+        settings.normalize_due = is_requested;
         settings.advice.push(plain(NOT_NORMALIZED, message));
     }
     Ok(())

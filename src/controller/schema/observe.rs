@@ -55,6 +55,8 @@ pub async fn observe(
     let now = Instant::now();
     let age = memory.generation_age(generation, before.observed_generation, now);
     let provenance = provenance(schema, before, context, &memory.own);
+    memory.own.has_pending_edit |=
+        before.last_applied.is_some() && before.observed_generation != Some(generation) && !provenance.is_restored;
     let mut seen = Observed {
         generation,
         now: context.now(),
@@ -172,10 +174,7 @@ async fn observe_settings(
         seen.settings.advice.push(advice::plain(advice::UNSUPPORTED_DRAFT, message.to_owned()));
     }
     levels::observe(schema, before, seen, target, memory).await?;
-    let was_edited = before.last_applied.is_some()
-        && before.observed_generation != Some(seen.generation)
-        && !seen.provenance.is_restored;
-    normalize::observe(seen, target, was_edited).await
+    normalize::observe(seen, target, memory.has_pending_edit).await
 }
 
 /// A status of release 0.1.0 has no UID. It is trusted, unless it replaced one that this process wrote.
