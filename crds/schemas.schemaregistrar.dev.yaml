@@ -519,7 +519,7 @@ spec:
                   them once a subject has its own level, so the operator keeps the copies equal to
                   their source. Absent if it does not maintain copies for this subject.
                 items:
-                  description: The name of a setting.
+                  description: "A setting and a digest of its value: name@digest."
                   maxLength: 64
                   type: string
                 maxItems: 16

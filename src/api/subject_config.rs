@@ -84,7 +84,7 @@ pub struct SubjectConfigStatus {
     /// Settings copied from the global or context config. Confluent stops inheriting them once a subject has its own level,
     /// so the operator keeps the copies equal to their source. Absent if it does not maintain copies for this subject.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 16), extend("items" = {"description": "The name of a setting.", "type": "string", "maxLength": 64}))]
+    #[schemars(length(max = 16), extend("items" = {"description": "A setting and a digest of its value: name@digest.", "type": "string", "maxLength": 64}))]
     pub inherited_settings: Option<Vec<String>>,
 
     /// Warnings about the subject's configuration.

@@ -1,6 +1,7 @@
 //! Checks whether a registry still has the versions that Schemas recorded. Reads only.
 
 use std::cmp::Reverse;
+use std::collections::HashMap;
 
 use kube::ResourceExt;
 
@@ -30,50 +31,37 @@ pub fn epoch(context: &Context, registry: &ObjectKey) -> Option<String> {
     context.registries.get(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
 }
 
-/// Checks this connection's records, then those of other connections to the same URL, each with its own account.
+/// Checks the highest ids recorded through any connection to the same URL. A restore from a backup loses those.
 pub async fn gather(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
-    let mut evidence = check(connection, context).await?;
-    if epoch(context, &connection.registry).is_some() {
-        return Ok(evidence);
-    }
-    for other in context.connections.all() {
-        let Evidence::Lost(lost @ ..CONCLUSIVE) = evidence else { break };
-        let is_usable = other.registry != connection.registry
+    let is_accepted = epoch(context, &connection.registry).is_some();
+    let mut peers = context.connections.all();
+    peers.retain(|other| {
+        !is_accepted
             && other.url_identity == connection.url_identity
             && !other.is_open()
-            && context.registries.get(&other.registry).is_some_and(|registry| !is_paused(&*registry));
-        if is_usable {
-            evidence = match check(&other, context).await {
-                Ok(Evidence::Intact) => Evidence::Intact,
-                Ok(Evidence::Lost(more)) => Evidence::Lost(lost + more),
-                Err(_) => evidence,
-            };
-        }
-    }
-    Ok(evidence)
-}
-
-/// Checks the highest ids, because a registry restored from a backup loses those.
-async fn check(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
-    let (registry, all) = (&connection.registry, context.schemas.all());
-    let epoch = epoch(context, registry);
-    let recorded_id = |schema: &Schema| {
-        let is_ours = schema.metadata.namespace.as_ref() == Some(&registry.namespace)
-            && schema.spec.registry_ref.name == registry.name;
-        let status = schema.status.as_ref().filter(|status| is_ours && status.registry_epoch == epoch)?;
-        Some(status.last_applied.as_ref()?.id)
-    };
-    let mut recorded: Vec<_> = all.iter().flat_map(|it| &it.0).filter_map(|it| Some((recorded_id(it)?, it))).collect();
+            && context.registries.get(&other.registry).is_some_and(|registry| !is_paused(&*registry))
+    });
+    let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
+        .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(context, &it.registry))))
+        .collect();
+    let all = context.schemas.all();
+    let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
+        let (source, epoch) = sources.get(&(schema.metadata.namespace.as_deref()?, &*schema.spec.registry_ref.name))?;
+        let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;
+        Some((status.last_applied.as_ref()?.id, schema, *source))
+    });
+    let mut recorded: Vec<_> = recorded.collect();
     if recorded.len() > CONCLUSIVE {
-        recorded.select_nth_unstable_by_key(CONCLUSIVE, |(id, _)| Reverse(*id));
+        recorded.select_nth_unstable_by_key(CONCLUSIVE, |(id, ..)| Reverse(*id));
     }
     let mut lost = 0;
-    for (_, schema) in recorded.into_iter().take(CONCLUSIVE) {
-        match is_intact(schema, connection).await {
+    for (_, schema, source) in recorded.into_iter().take(CONCLUSIVE) {
+        let is_own = source.registry == connection.registry;
+        match is_intact(schema, source).await {
             Ok(true) => return Ok(Evidence::Intact),
             Ok(false) => lost += 1,
-            // An error for one subject proves nothing, and must not block the others.
-            Err(error) if error.is_of_subject => {}
+            // An error for one subject or another account proves nothing, and must not block the others.
+            Err(error) if error.is_of_subject || !is_own => {}
             Err(error) => return Err(error),
         }
     }

@@ -1,6 +1,7 @@
 //! Decides which inherited settings to copy into a subject's config, so that setting a level changes nothing else. Pure.
 
 use serde_json::Value;
+use sha2::{Digest, Sha256};
 
 use crate::api::AdviceStatus;
 use crate::registry::settings::{Scopes, Settings};
@@ -11,7 +12,7 @@ pub const SETTINGS_LOST: &str = "InheritedSettingsLost";
 /// The state of a subject's copies of inherited settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inheritance {
-    /// The names of the copies, for status. None if copies are not maintained.
+    /// The copies as `name@digest`, for status. None if copies are not maintained.
     pub(crate) copies: Option<Vec<String>>,
     /// The settings to write with the level. Null removes a copy.
     pub(crate) changes: Settings,
@@ -26,20 +27,34 @@ impl Inheritance {
             return Inheritance { copies: copies.map(<[_]>::to_vec), ..Inheritance::default() };
         };
         // A recreated resource recognises its predecessor's copies by their values.
-        let copies_all = own.as_ref().is_none_or(|own| is_new && *own == parent);
+        let has_copies = |own: &Settings| {
+            *own == parent
+                || parent.keys().all(|name| own.contains_key(name))
+                    && parent.iter().any(|(name, value)| own.get(name) == Some(value))
+        };
+        let starts_copying = own.as_ref().is_none_or(|own| is_new && copies.is_none() && has_copies(own));
         let own = own.unwrap_or_default();
-        let mut names: Vec<String> =
-            parent.keys().filter(|name| copies_all || !own.contains_key(*name)).cloned().collect();
+        let is_equal = |name: &str| own.get(name) == parent.get(name);
+        let mut names: Vec<String> = parent
+            .keys()
+            .filter(|name| (starts_copying && is_equal(name)) || !own.contains_key(*name))
+            .cloned()
+            .collect();
         // Producers may depend on the config as it is by now, so it is not changed.
-        if !copies_all && copies.is_none() {
+        if !starts_copying && copies.is_none() {
             return Inheritance { lost: names, ..Inheritance::default() };
         }
-        names.extend(copies.into_iter().flatten().filter(|name| own.contains_key(*name)).cloned());
+        // A copy that was changed on the subject has become the subject's own setting.
+        names.extend(copies.into_iter().flatten().filter_map(|copy| {
+            let name = copy.split('@').next()?;
+            (entry(name, own.get(name)?) == *copy || is_equal(name)).then(|| name.to_owned())
+        }));
         names.sort();
         names.dedup();
-        let differing = names.iter().filter(|name| own.get(*name) != parent.get(*name));
+        let differing = names.iter().filter(|name| !is_equal(name));
         let changes = differing.map(|name| (name.clone(), parent.get(name).cloned().unwrap_or(Value::Null))).collect();
-        Inheritance { copies: Some(names), changes, lost: Vec::new() }
+        let copies = names.iter().filter_map(|name| Some(entry(name, own.get(name).or(parent.get(name))?)));
+        Inheritance { copies: Some(copies.collect()), changes, lost: Vec::new() }
     }
 
     /// Reports changes that the registry ignored instead of sending them again. Confluent before 7.7.4 ignores null.
@@ -61,6 +76,14 @@ impl Inheritance {
     }
 }
 
+/// The status entry for a copy. It holds a digest, because rule sets are large and may be confidential.
+fn entry(name: &str, value: &Value) -> String {
+    let mut value = value.clone();
+    value.sort_all_objects();
+    let digest: String = Sha256::digest(value.to_string()).iter().take(4).map(|byte| format!("{byte:02x}")).collect();
+    format!("{name}@{digest}")
+}
+
 #[cfg(test)]
 mod tests {
     use rstest::rstest;
@@ -71,11 +94,14 @@ mod tests {
     /// The parent scope has `a: 1`. Expected: copies, changes, lost.
     #[rstest]
     #[case::no_config(json!(null), json!(null), false, json!([["a"], {"a": 1}, []]))]
-    #[case::in_sync(json!({"a": 1}), json!(["a"]), false, json!([["a"], {}, []]))]
-    #[case::source_changed(json!({"a": 2}), json!(["a"]), false, json!([["a"], {"a": 1}, []]))]
-    #[case::source_added(json!({}), json!([]), false, json!([["a"], {"a": 1}, []]))]
-    #[case::source_removed(json!({"a": 1, "b": 1}), json!(["a", "b"]), false, json!([["a", "b"], {"b": null}, []]))]
-    #[case::own_setting(json!({"a": 2}), json!([]), false, json!([[], {}, []]))]
+    #[case::in_sync(json!({"a": 1}), json!({"a": 1}), false, json!([["a"], {}, []]))]
+    #[case::source_changed(json!({"a": 2}), json!({"a": 2}), false, json!([["a"], {"a": 1}, []]))]
+    #[case::read_back(json!({"a": 1}), json!({"a": 2}), false, json!([["a"], {}, []]))]
+    #[case::source_added(json!({}), json!({}), false, json!([["a"], {"a": 1}, []]))]
+    #[case::source_removed(json!({"a": 1, "b": 1}), json!({"a": 1, "b": 1}), false, json!([["a", "b"], {"b": null}, []]))]
+    #[case::own_setting(json!({"a": 2}), json!({}), false, json!([[], {}, []]))]
+    #[case::overridden_on_the_subject(json!({"a": 2, "b": 2}), json!({"a": 1, "b": 1}), false, json!([[], {}, []]))]
+    #[case::recreated_with_own_setting(json!({"a": 1, "b": 1}), json!(null), true, json!([["a"], {}, []]))]
     #[case::already_lost(json!({}), json!(null), true, json!([null, {}, ["a"]]))]
     #[case::recreated(json!({"a": 1}), json!(null), true, json!([["a"], {}, []]))]
     #[case::upgraded(json!({"a": 1}), json!(null), false, json!([null, {}, []]))]
@@ -86,9 +112,11 @@ mod tests {
         #[case] expected: Value,
     ) {
         let scopes = Scopes { own: from_value(own).unwrap(), parent: from_value(json!({"a": 1})).unwrap() };
-        let copies: Option<Vec<String>> = from_value(copies).unwrap();
+        let copies: Option<Vec<String>> =
+            copies.as_object().map(|all| all.iter().map(|(name, value)| entry(name, value)).collect());
         let found = Inheritance::of(Some(scopes), copies.as_deref(), is_new);
-        assert_eq!(json!([found.copies, found.changes, found.lost]), expected);
+        let names: Option<Vec<_>> = found.copies.as_ref().map(|all| all.iter().map(|it| &it[..1]).collect());
+        assert_eq!(json!([names, found.changes, found.lost]), expected);
         assert_eq!(found.clone().unless_ignored(&mut found.changes.clone()).changes, Settings::new());
     }
 }

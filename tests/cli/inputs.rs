@@ -53,10 +53,23 @@ fn irrelevant_advice_is_left_out(#[case] folder: &str, #[case] arguments: &str, 
 #[case::pipe("63", include_str!("cases/input/a.yaml"), 1)]
 #[case::carriage_returns("a.proto", "// a\rmessage A {\r  optional long a = 1;\r}\rmessage long {}\r", 1)]
 #[case::error_response("a.json", r#"{"error_code": 40401, "message": "long"}"#, 2)]
+#[case::folded("a.proto", "syntax = \"proto3\"; // a message A { long a = 1; }", 2)]
+#[case::yaml_from_a_pipe("63", "type: string\npattern: long\n", 1)]
+#[case::export("a.json", r#"{"subject": "a", "type": "AVRO", "schema": "\"long\""}"#, 1)]
+#[case::unknown_export("a.json", r#"{"subject": "a", "format": "avro", "definition": "\"long\""}"#, 2)]
 #[case::data("a.json", r#"{"name": "long", "description": "a package"}"#, 2)]
 fn the_content_decides_how_a_file_is_read(#[case] name: &str, #[case] text: &str, #[case] code: i32) {
     let scratch = Scratch::new();
     let (old, new) = (scratch.file(name, text), scratch.file(&format!("new-{name}"), text.replace("long", "int")));
     let ran = compare_with(&[&old, &new], b"");
     assert_eq!(ran.code, code, "{}{}", ran.stdout, ran.stderr);
+}
+
+#[test]
+fn a_reference_may_be_a_map_of_definitions() {
+    let scratch = Scratch::new();
+    let main = scratch.file("a.json", r#"{"properties": {"a": {"$ref": "common.json#/Money"}}}"#);
+    let common = format!("common.json={}", scratch.file("common.json", r#"{"Money": {"type": "number"}}"#));
+    let ran = compare_with(&[&main, &main, "--reference", &common], b"");
+    assert_eq!(ran.code, 0, "{}", ran.stderr);
 }

@@ -17,7 +17,10 @@ async fn inherited_settings_are_copied_and_follow_their_source() {
     stage.kubectl_apply(&[stage.config("config", "FULL"), stage.config("lost", "FULL")]).await;
     stage.apply_schema("schema", V1, json!({"compatibility": "FULL"})).await;
     for ready in [stage.until_config_is("config", "True", "InSync").await, stage.until_version("schema", 1).await] {
-        assert_eq!(ready.object["status"]["inheritedSettings"], json!(["compatibilityPolicy", "normalize"]));
+        assert_eq!(
+            ready.object["status"]["inheritedSettings"],
+            json!(["compatibilityPolicy@27c176dd", "normalize@b5bea41b"])
+        );
         assert_eq!(
             config(ready.name()),
             json!({"compatibilityLevel": "FULL", "normalize": true, "compatibilityPolicy": "LENIENT"})
@@ -100,4 +103,15 @@ async fn inherited_and_override_metadata_decide_the_compatibility_group() {
     fake.behind("PUT", "/config", json!({"overrideMetadata": major("2")}));
     stage.until_version("orders", 2).await;
     stage.end().await;
+}
+
+#[tokio::test]
+async fn reordered_protobuf_fields_get_advice_for_producers() {
+    let (stage, _fake) = Stage::with_fake("reordered", Flavour::Confluent).await;
+    for (fields, is_advised) in [("string a = 1; string b = 2;", false), ("string b = 2; string a = 1;", true)] {
+        let text = format!(r#"syntax = "proto3"; message M {{ {fields} }}"#);
+        stage.apply_schema("m", &text, json!({"schemaType": "PROTOBUF"})).await;
+        assert_eq!(stage.until_version("m", 1).await.advice("NotNormalized").is_some(), is_advised);
+    }
+    stage.end_without_vetting().await;
 }

@@ -66,7 +66,9 @@ async fn a_wiped_registry_gets_no_write_until_it_is_accepted() {
 #[tokio::test]
 async fn a_registry_restored_from_an_older_backup_is_detected_and_deleted_subjects_are_not() {
     let (stage, fake) = Stage::with_fake("older-backup", Flavour::Confluent).await;
-    stage.register("a", V1, 1).await;
+    let other = Stage::bare(shared().await, "older-backup-other", &fake.url()).await;
+    other.connect(json!({})).await;
+    other.register("a", V1, 1).await;
     let older = fake.backup();
     stage.register("b", WITH_COUPON, 1).await;
     stage.register("c", WITH_CURRENCY, 1).await;
@@ -74,6 +76,9 @@ async fn a_registry_restored_from_an_older_backup_is_detected_and_deleted_subjec
     let newer = fake.backup();
     fake.restore(older);
     stage.until_registry_is("default", "False", "RegistryIdentityChanged").await;
+    other.apply(&other.schema("new", WITH_COUPON)).await;
+    other.until_schema_is("new", "False", "RegistryIdentityChanged").await;
+    other.end().await;
     fake.restore(newer);
     stage.until_version("b", 1).await;
     for name in ["b", "c"] {

@@ -162,7 +162,7 @@ pub fn read(files: &Files<'_>) -> Result<[Source; 2], InputError> {
         return Err(InputError::StandardInputTwice);
     }
     let [old, new] = files.schemas;
-    let texts = [Text::read(old)?, Text::read(new)?];
+    let texts = [Text::read(old, false)?, Text::read(new, false)?];
     let of_old = schema_type(files, old, &texts[0])?;
     let of_new = schema_type(files, new, &texts[1])?;
     let unknown = |file| InputError::UnknownType { file: shown(file) };
@@ -184,11 +184,14 @@ struct Text {
 }
 
 impl Text {
-    fn read(file: &Path) -> Result<Text, InputError> {
+    fn read(file: &Path, is_reference: bool) -> Result<Text, InputError> {
         let text = text(file)?;
-        let Some((read, part)) =
-            unwrap(&text, &extension(file)).map_err(|error| InputError::NoSchema { file: shown(file), error })?
-        else {
+        let unwrapped = match unwrap(&text, &extension(file)) {
+            // A referenced file may be a plain map of definitions.
+            Err(ManifestError::NotASchema) if is_reference => None,
+            other => other.map_err(|error| InputError::NoSchema { file: shown(file), error })?,
+        };
+        let Some((read, part)) = unwrapped else {
             return Ok(Text {
                 schema: text,
                 schema_type: None,
@@ -204,12 +207,15 @@ impl Text {
 }
 
 fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&NamedFile]) -> Result<Source, InputError> {
+    if schema_type == SchemaType::Protobuf && crate::schema::comment_hides_definitions(&text.schema) {
+        return Err(InputError::NoSchema { file: shown(file), error: ManifestError::FoldedComment });
+    }
     let mut read: Vec<(String, Source)> = Vec::with_capacity(references.len());
     for NamedFile { name, file: path } in references {
         if read.iter().any(|(known, _)| known == name) {
             return Err(InputError::ReferenceTwice { name: name.clone(), file: shown(file) });
         }
-        read.push((name.clone(), source(path, schema_type, Text::read(path)?, &[])?));
+        read.push((name.clone(), source(path, schema_type, Text::read(path, true)?, &[])?));
     }
     let name = text.part.map_or_else(|| shown(file), |part| format!("{} ({part})", shown(file)));
     Ok(Source { name, schema_type, text: text.schema, referenced: read, declared: text.declared, around: text.around })

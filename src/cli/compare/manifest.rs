@@ -80,6 +80,8 @@ pub enum ManifestError {
     NoConfigMap,
     #[error("this JSON has no schema keyword; if it is meant as a JSON Schema, add \"$schema\"")]
     NotASchema,
+    #[error("{}", crate::reconcile::input_error::InputError::FoldedComment)]
+    FoldedComment,
     #[error("this is an error response from a registry (error_code {0}), not a schema")]
     ErrorResponse(Value),
     #[error("Avro IDL is not supported; convert it with `avro-tools idl2schemata` and compare the .avsc files")]

@@ -89,7 +89,18 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> Answer<'a> {
     let old = engine::read_stored(schema_type, &pair.old, &own, &candidates, profile);
     let new = engine::read(schema_type, &pair.new, &candidates, Reading::New, profile);
     match (old, new) {
-        (Ok(old), Ok(new)) => judged(pair.id, &old, &new, profile, policy),
+        (Ok(old), Ok(new)) => {
+            let mut answer = judged(pair.id, &old, &new, profile, policy);
+            // The verdict stays the registry's, which does not check a stored schema's imports.
+            if schema_type == SchemaType::Protobuf
+                && pair.old.contains("import")
+                && let Err(Unreadable::Undefined(why)) =
+                    engine::read(schema_type, &pair.old, &own, Reading::New, profile)
+            {
+                answer.reason.get_or_insert(format!("old: {why}; changes to that type were not compared"));
+            }
+            answer
+        }
         (Err(error), _) => unreadable(pair.id, "old", error),
         (_, Err(error)) => unreadable(pair.id, "new", error),
     }
@@ -158,6 +169,13 @@ fn id_of(line: &[u8]) -> Option<&RawValue> {
 mod tests {
     use super::*;
     use crate::compat::CONFLUENT_8_3;
+
+    #[test]
+    fn a_missing_import_of_the_old_schema_is_named() {
+        let old = r#"import "m.proto"; message A { optional Money a = 1; }"#;
+        let line = serde_json::json!({"schemaType": "PROTOBUF", "old": old, "new": "message A {}"}).to_string();
+        assert!(answer(line.as_bytes(), &CONFLUENT_8_3).reason.unwrap().contains("Money"));
+    }
 
     /// All data of the old schema has c, so that `compare` says that none is ruled out.
     #[test]

@@ -26,7 +26,10 @@ pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static 
     let documents = match serde_json::from_str(text) {
         Ok(json) => vec![json],
         Err(_) if is_yaml => manifest::documents(text)?,
-        Err(_) if text.contains("schemaregistrar.dev/") || (!is_json && has_key("$schema")) => {
+        Err(_)
+            if text.contains("schemaregistrar.dev/")
+                || (!is_json && (has_key("$schema") || text.lines().any(|line| line.starts_with("type: ")))) =>
+        {
             manifest::documents(text).unwrap_or_default()
         }
         Err(_) => return Ok(None),
@@ -54,6 +57,10 @@ fn is_schema(document: &Value) -> bool {
     else {
         return false;
     };
+    // The export of a version has a `type` or `format` too.
+    if document["subject"].is_string() && (document["schema"].is_string() || document["definition"].is_string()) {
+        return false;
+    }
     object.keys().any(|key| key.starts_with('$') || KEYWORDS.split(' ').any(|keyword| keyword == key))
         || object.keys().all(|key| ANNOTATIONS.contains(&key.as_str()))
 }

@@ -27,6 +27,7 @@ pub async fn observe(seen: &mut Observed, target: &Target, was_edited: bool) -> 
             "normalize: false has no effect, because the registry's config has normalize: true; remove one of them";
         settings.advice.push(plain(NORMALIZE_IGNORED, message.to_owned()));
     }
+    let mut as_normalized = true;
     let message = match schema_type {
         SchemaType::Json | SchemaType::Protobuf if normalize == Some(true) => {
             format!(
@@ -38,10 +39,17 @@ pub async fn observe(seen: &mut Observed, target: &Target, was_edited: bool) -> 
                 "serializers with auto.register.schemas=false will not find version {latest} (40403); set spec.normalize: true and normalize.schemas=true in producers, or use use.latest.version=true"
             )
         }
+        // The order of fields is not part of the fingerprint, but the registry's lookup depends on it.
+        SchemaType::Protobuf => {
+            as_normalized = false;
+            format!(
+                "version {latest} has this schema in another order or spelling, so serializers built from this text may not find it (40403); set spec.normalize: true and normalize.schemas=true in producers"
+            )
+        }
         _ => return Ok(()),
     };
     let is_requested = was_edited && normalize == Some(true);
-    let lookup = connection.client.lookup_submission(&target.subject, target.submission(), true).await;
+    let lookup = connection.client.lookup_submission(&target.subject, target.submission(), as_normalized).await;
     // A failed lookup must not drop a requested registration. Otherwise only advice depends on it.
     let lookup = if is_requested { Some(connection.track(lookup)?) } else { lookup.ok() };
     if lookup == Some(Lookup::Absent) {

@@ -40,11 +40,16 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         let found =
             if is_spec { (Sameness::Same, None) } else { sameness(seen, target, stored, kept.as_ref()).await? };
         spec_at = found.1;
+        // Normalization qualifies imported type names, which the canonical form can only guess.
+        let is_qualified = found.0 == Sameness::SameToRegistry
+            && session.facts.implementation == Implementation::Confluent
+            && (stored.schema_type, target.candidate.normalize) == (crate::api::SchemaType::Protobuf, Some(true))
+            && !target.references.is_empty();
         latest = Some(Latest {
             version: stored.version,
             id: stored.id,
             schema_type: stored.schema_type,
-            sameness: found.0,
+            sameness: if is_qualified { Sameness::Same } else { found.0 },
             refers: !stored.references.is_empty(),
             has_same_text: form.as_ref().is_some_and(|form| form.canonical() == target.form.canonical()),
             stored: kept,
