@@ -1,6 +1,5 @@
 //! Checks whether a registry still has the versions that Schemas recorded. Reads only.
 
-use std::cmp::Reverse;
 use std::collections::HashMap;
 
 use kube::ResourceExt;
@@ -51,19 +50,25 @@ pub async fn gather(connection: &Connection, context: &Context) -> Result<Eviden
         Some((status.last_applied.as_ref()?.id, schema, *source))
     });
     let mut recorded: Vec<_> = recorded.collect();
-    if recorded.len() > CONCLUSIVE {
-        recorded.select_nth_unstable_by_key(CONCLUSIVE, |(id, ..)| Reverse(*id));
-    }
     let mut lost = 0;
-    for (_, schema, source) in recorded.into_iter().take(CONCLUSIVE) {
-        let is_own = source.registry == connection.registry;
+    let mut checked = 0;
+    while checked < CONCLUSIVE
+        && let Some(highest) = (0..recorded.len()).max_by_key(|at| recorded[*at].0)
+    {
+        let (_, schema, source) = recorded.swap_remove(highest);
         match is_intact(schema, source).await {
             Ok(true) => return Ok(Evidence::Intact),
             Ok(false) => lost += 1,
-            // An error for one subject or another account proves nothing, and must not block the others.
-            Err(error) if error.is_of_subject || !is_own => {}
+            // Another account's error must neither block this connection nor replace its check.
+            Err(_) if source.registry != connection.registry => {
+                recorded.retain(|(.., other)| other.registry != source.registry);
+                continue;
+            }
+            // An error for one subject proves nothing, and must not block the others.
+            Err(error) if error.is_of_subject => {}
             Err(error) => return Err(error),
         }
+        checked += 1;
     }
     Ok(Evidence::Lost(lost))
 }
