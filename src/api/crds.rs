@@ -8,7 +8,9 @@ use serde::ser::Error as _;
 use serde_json::Value;
 use serde_saphyr::ser::Error;
 
-use super::{Schema, SchemaRegistry, SubjectConfig};
+use super::schema::Schema;
+use super::schema_registry::SchemaRegistry;
+use super::subject_config::SubjectConfig;
 
 /// Every CustomResourceDefinition, in the order of their names.
 pub fn crds() -> Vec<CustomResourceDefinition> {

@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
-use super::{BrokenDependent, Level, ReferenceStatus, SchemaReference, SchemaSource, SchemaType};
+use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
+use super::vocabulary::{Level, SchemaType};
 
 /// What the latest version of one subject of a registry is to be.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]

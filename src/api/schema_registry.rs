@@ -6,7 +6,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
 use super::common::conditions_schema;
-use super::{Auth, Header, Level, Mode, Tls};
+use super::credentials::{Auth, Header, Tls};
+use super::vocabulary::{Level, Mode};
 
 /// A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the same namespace name it in registryRef.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]

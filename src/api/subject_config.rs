@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
-use super::{AdviceStatus, Level};
+use super::schema::AdviceStatus;
+use super::vocabulary::Level;
 
 /// How one subject of a registry may change: its compatibility level.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]

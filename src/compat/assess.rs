@@ -3,12 +3,15 @@
 use std::collections::HashSet;
 
 use super::advice::{self, Advice, Advised, Change, Code};
-use super::effort::Effort;
-use super::engine::{self, Parsed, Unreadable};
-use super::hint::{self, Candidate, Older, Terms};
-use super::history::{Answer, Past, judge_one_by_one};
-use super::levels::{Direction, UpgradeOrder, Verdict, Violation, compared, directions, judge};
-use super::{CONFLUENT_8_3, Harm, Profile, Taken};
+use super::formats::{self, Parsed, Unreadable};
+use super::hint;
+use super::hint::model::{Candidate, Older, Terms};
+use super::model::budget::Effort;
+use super::model::direction::{Direction, UpgradeOrder};
+use super::model::impact::{Harm, Taken};
+use super::model::levels::{Verdict, Violation, compared, directions, judge};
+use super::model::profile::{CONFLUENT_8_3, Profile};
+use super::verdicts::{Answer, Past, judge_one_by_one};
 use crate::api::{Level, SchemaType};
 use crate::schema::{Reading, Version};
 
@@ -83,7 +86,7 @@ pub fn assess(request: &Request<'_>) -> Assessment {
         // A difference cannot harm data that is proven to be readable.
         let difference =
             one.difference.knowing(Taken::by(order.filter(|_| Some(one.version) == newest), one.direction));
-        let message = engine::sentence_about(&difference, one.direction, &request.history.name(one.version));
+        let message = formats::sentence_about(&difference, one.direction, &request.history.name(one.version));
         // The registry's checker repeats itself.
         if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
             assessment.findings.push(Finding { violation: Violation { difference, ..one }, message, hint: None });
@@ -103,7 +106,7 @@ impl Request<'_> {
     /// Parses the candidate.
     pub fn parse(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
         let Candidate { schema_type, text, references } = self.candidate;
-        engine::read(schema_type, text, references, self.reading, profile)
+        formats::read(schema_type, text, references, self.reading, profile)
     }
 
     fn past(&self, version: Version) -> Option<Past> {
@@ -121,7 +124,7 @@ impl Request<'_> {
     fn compare_one(&self, schema: &Result<Parsed, Unreadable>, version: Version) -> Option<Compared> {
         let (new, old) = (schema.as_ref().ok()?, self.past(version)?.schema.ok()?);
         let [backward, forward] = [(new, &old), (&old, new)]
-            .map(|(reader, writer)| engine::differences(reader, writer, self.terms.profile, self.terms.policy));
+            .map(|(reader, writer)| formats::differences(reader, writer, self.terms.profile, self.terms.policy));
         let at = |level| {
             judge(level, &[version], |direction, _| {
                 if direction == Direction::Backward { &backward } else { &forward }.as_deref().map_err(Clone::clone)
@@ -206,7 +209,7 @@ impl Request<'_> {
             Direction::Backward => (&latest, &older),
             Direction::Forward => (&older, &latest),
         };
-        let all = engine::differences(reader, writer, self.terms.profile, self.terms.policy).ok()?;
+        let all = formats::differences(reader, writer, self.terms.profile, self.terms.policy).ok()?;
         let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
         let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
         is_known.then(|| {
@@ -239,12 +242,12 @@ impl Request<'_> {
         let profile = &CONFLUENT_8_3;
         let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;
         let taken = Taken::by(order, Direction::Backward);
-        let all = engine::differences(new, old, profile, self.terms.policy).unwrap_or_default();
+        let all = formats::differences(new, old, profile, self.terms.policy).unwrap_or_default();
         let lost = all.into_iter().filter(|one| one.breaks && !one.is_told_elsewhere()).map(|one| one.knowing(taken));
         lost.filter(|one| one.harm != Harm::None)
             .map(|one| Advice {
                 code: Code::ValuesMayNotFit,
-                message: engine::sentence(&one, Direction::Backward, version),
+                message: formats::sentence(&one, Direction::Backward, version),
                 path: one.path,
                 remedy: None,
             })

@@ -14,13 +14,14 @@ use kube::{Client, ResourceExt};
 use tokio::sync::{Notify, Semaphore};
 
 use super::api_reads;
-use super::context::{Context, lock};
-use super::dependencies::Dependency;
-use super::ownership::ObjectKey;
-use super::scope::{Scope, WatchBackoff, key_of};
-use super::status_write::number;
+use super::context::Context;
+use super::stores::{Scope, WatchBackoff};
 use crate::api::KeyRef;
+use crate::reconcile::dependencies::Dependency;
 use crate::reconcile::input_error::InputError;
+use crate::reconcile::object::{ObjectKey, key_of};
+use crate::reconcile::sync::lock;
+use crate::reconcile::written::number;
 use crate::schema::encoding::decode;
 
 /// Bounds concurrent reads: each needs a connection and up to 1 MiB.

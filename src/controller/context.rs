@@ -1,37 +1,32 @@
 //! What all controllers share.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
 use kube::{Client, Resource, ResourceExt};
 
 use super::config_maps::ConfigMaps;
-use super::connection::Connection;
-use super::connections::Connections;
-use super::dependencies::Dependencies;
 use super::events::Events;
-use super::memory::Memories;
-use super::ownership::{Claim, Claimant, ObjectKey, Ownership};
-use super::schema::SchemaMemory;
-use super::schema_registry::RegistryMemory;
-use super::scope::{Guarded, Stores, key_of};
-use super::subject_config::ConfigMemory;
-use super::turns::Turns;
-use super::wakes::Wakes;
-use crate::api::{PAUSED_ANNOTATION, RegistryRef, Schema, SchemaRegistry, SubjectConfig};
-use crate::schema::Subject;
+use super::pool::Connections;
+use super::stores::{Guarded, Stores};
+use super::triggers::Wakes;
+use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::connection::Connection;
+use crate::reconcile::dependencies::Dependencies;
+use crate::reconcile::object::{ObjectKey, is_paused, key_of};
+use crate::reconcile::ownership::{Claim, Claimant, Ownership};
+use crate::reconcile::registry_state::RegistryMemory;
+use crate::reconcile::schema::state::SchemaMemory;
+use crate::reconcile::state::Memories;
+use crate::reconcile::subject_config::state::ConfigMemory;
+use crate::reconcile::subject_lock::Turns;
+use crate::reconcile::sync::lock;
 use crate::telemetry::Metrics;
 
 /// What tells two states of an object's spec apart: its uid and generation.
 pub type Stamp = (Option<String>, Option<i64>);
-
-/// Whether an object is paused by its annotation. In an emergency nobody looks up how to spell it: any value but false
-/// does.
-pub fn is_paused(object: &impl ResourceExt) -> bool {
-    object.annotations().get(PAUSED_ANNOTATION).is_some_and(|paused| !paused.eq_ignore_ascii_case("false"))
-}
 
 /// Operator settings in addition to the public `Settings`, which cannot gain fields.
 #[derive(Clone, Debug, Default)]
@@ -185,29 +180,4 @@ impl Context {
         self.wake_configs.wake_all(lock(&self.config_claims).contested());
         self.wake_schemas.wake_all(lock(&self.schema_claims).contested());
     }
-}
-
-/// What a resource claims.
-pub fn claimant<K: ResourceExt + kube::Resource>(
-    object: &K,
-    reference: &RegistryRef,
-    subject: Option<&str>,
-) -> Claimant {
-    let key = key_of(object);
-    let named = subject.unwrap_or(&key.name);
-    // A name that cannot be a subject claims itself, and is refused elsewhere.
-    let subject =
-        Subject::parse(named).map_or_else(|_| named.to_owned(), |subject| subject.without_default_context().to_owned());
-    Claimant {
-        registry: ObjectKey { namespace: key.namespace.clone(), name: reference.name.clone() },
-        subject,
-        created: object.creation_timestamp().map_or(i64::MAX, |created| created.0.as_second()),
-        uid: object.uid().unwrap_or_default(),
-        object: key,
-    }
-}
-
-/// The content of a lock, also after a panic elsewhere: each change to what is behind it is whole.
-pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

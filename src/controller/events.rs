@@ -9,8 +9,8 @@ use kube::runtime::events::{Event, EventType, Recorder, Reporter};
 use kube::{Api, Client};
 use tokio::sync::Semaphore;
 
-use super::conditions::one_line;
 use crate::api::Reason;
+use crate::reconcile::conditions::one_line;
 
 /// Events carry at most 1 kB of note.
 const MAX_NOTE: usize = 1000;

@@ -10,9 +10,11 @@ use kube::runtime::watcher::Event;
 use serde::de::DeserializeOwned;
 
 use super::context::Context;
-use super::scope::Guarded;
+use super::stores::Guarded;
 use super::{schema, schema_registry, subject_config, watches};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::schema::status::is_converged;
+use crate::reconcile::subject_config::readiness;
 
 /// A kind that is reconciled.
 pub trait Kind:
@@ -49,9 +51,9 @@ impl Kind for SubjectConfig {
     }
 
     fn on_listed_anew(context: &Context) {
-        context.wake_configs.wake_all(context.configs.keys_where(|config| !subject_config::is_converged(config)));
+        context.wake_configs.wake_all(context.configs.keys_where(|config| !readiness::is_converged(config)));
         // They may have waited for one that is gone.
-        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !schema::is_converged(schema)));
+        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
     async fn look(&self, context: &Arc<Context>) -> Action {
@@ -65,7 +67,7 @@ impl Kind for Schema {
     }
 
     fn on_listed_anew(context: &Context) {
-        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !schema::is_converged(schema)));
+        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
     async fn look(&self, context: &Arc<Context>) -> Action {

@@ -19,18 +19,18 @@ use tokio::sync::watch;
 use tracing::Instrument;
 
 use super::config_maps::{self, ConfigMaps};
-use super::connection::Connection;
-use super::connections::Connections;
 use super::context::{Context, Options};
 use super::events::Events;
+use super::invalid_object;
 use super::kind::Kind;
-use super::memory::Memories;
-use super::ownership::ObjectKey;
-use super::scope::{Guarded, Scope, Stores, key_of, watch_kind};
-use super::turns::Turns;
-use super::unreadable;
-use super::wakes::{Wakes, as_triggers};
+use super::pool::Connections;
+use super::stores::{Guarded, Scope, Stores, watch_kind};
+use super::triggers::{Wakes, as_triggers};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::connection::Connection;
+use crate::reconcile::object::{ObjectKey, key_of};
+use crate::reconcile::state::Memories;
+use crate::reconcile::subject_lock::Turns;
 use crate::registry::CallCount;
 use crate::telemetry::{Metrics, RegistryFigures};
 
@@ -214,7 +214,7 @@ async fn reconcile<K: Kind>(object: Arc<Guarded<K>>, context: Arc<Context>) -> R
     let look = async {
         match &object.0 {
             Ok(object) => object.look(&context).await,
-            Err(invalid) => unreadable::report::<K>(invalid, &context).await,
+            Err(invalid) => invalid_object::report::<K>(invalid, &context).await,
         }
     };
     let ended = AssertUnwindSafe(look).catch_unwind().instrument(span.clone()).await;

@@ -7,11 +7,11 @@ use kube::{Client, ResourceExt};
 use tokio::time::Instant;
 
 use super::api_reads::{self, ReadError};
-use super::connection::Connection;
-use super::schema::plan::MISSING_PATIENCE;
-use super::trouble::Trouble;
 use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
+use crate::reconcile::connection::Connection;
 use crate::reconcile::credentials::{self, CredentialsError, Object, Objects};
+use crate::reconcile::error::Trouble;
+use crate::reconcile::timeouts::MISSING_PATIENCE;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 

@@ -15,6 +15,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
+use crate::reconcile::written::{Written, number};
+
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
 
@@ -30,19 +32,6 @@ static TURNS: Semaphore = Semaphore::const_new(AT_ONCE);
 
 /// An object that changes this often in a moment is left alone for a while: a label that changes leads to no look.
 const TRIES: usize = 4;
-
-/// The status as this process last wrote it. It counts for more than an older cache.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Written<S> {
-    version: u64,
-    status: S,
-}
-
-impl<S> Written<S> {
-    pub fn status(&self) -> &S {
-        &self.status
-    }
-}
 
 /// Whether a status has to be written even if the spec moved on meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,18 +67,6 @@ fn told(error: &kube::Error) -> String {
         _ => "",
     };
     format!("the API server refused the status ({}): {}{hint}", status.code, status.message)
-}
-
-/// The status to go by: the cached one, unless this process wrote a newer one.
-pub fn newest<'a, S>(
-    cached: Option<&'a S>,
-    resource_version: Option<&str>,
-    written: Option<&'a Written<S>>,
-) -> Option<&'a S> {
-    match written {
-        Some(written) if number(resource_version) < written.version => Some(&written.status),
-        _ => cached,
-    }
 }
 
 /// Writes the status. Nothing is returned where the object went or moved on, which leads to another look by itself.
@@ -211,11 +188,6 @@ async fn in_time<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Resul
     // Closed it never is. The time counts from here on: who waits for a turn finds no fault with the API server.
     let _turn = TURNS.acquire().await;
     Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)
-}
-
-/// Resource versions of one resource are ordered numbers (Kubernetes API concepts, resource versions).
-pub fn number(version: Option<&str>) -> u64 {
-    version.and_then(|version| version.parse().ok()).unwrap_or_default()
 }
 
 #[cfg(test)]

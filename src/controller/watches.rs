@@ -3,12 +3,14 @@
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
-use super::context::{Context, claimant, is_paused, lock};
-use super::dependencies::Dependency;
-use super::ownership::ObjectKey;
-use super::scope::{Guarded, key_of};
-use super::subject_config::{is_unsettled, waits_for_history, waits_for_schema};
+use super::context::Context;
+use super::stores::Guarded;
 use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
+use crate::reconcile::dependencies::Dependency;
+use crate::reconcile::object::{ObjectKey, is_paused, key_of};
+use crate::reconcile::ownership::claimant;
+use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
+use crate::reconcile::sync::lock;
 
 /// A Schema came, changed or went.
 pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {

@@ -1,6 +1,29 @@
 //! Reconcile decisions over plain data. May use `api`, `schema` and `registry`, but no Kubernetes client.
 
+pub mod conditions;
+pub mod connection;
 pub mod credentials;
+pub mod dependencies;
+pub mod error;
+pub mod history;
+pub mod hold;
+pub mod identity;
 pub mod inheritance;
 pub mod input_error;
+pub mod messages;
+pub mod object;
+pub mod ownership;
+pub mod profile;
 pub mod references;
+pub mod registry_state;
+pub mod retry;
+pub mod schema;
+pub mod session;
+pub mod state;
+pub mod subject_config;
+pub mod subject_lock;
+pub mod sync;
+pub mod timeouts;
+pub mod trust;
+pub mod version_cache;
+pub mod written;

@@ -71,7 +71,7 @@ impl BaseUrl {
 
     /// `registry.kafka:8081`, for messages; the port is always there.
     pub fn host_and_port(&self) -> String {
-        super::network::host_and_port(&self.0)
+        crate::registry::network::host_and_port(&self.0)
     }
 
     pub(crate) fn url(&self) -> &Url {

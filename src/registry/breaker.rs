@@ -49,7 +49,7 @@ impl Breaker {
     /// A call failed in a way that says something about the registry ([`RegistryError::hits_breaker`]).
     /// `jitter`, from 0 to 1, shortens the pause by up to a half, so that many breakers do not try at once.
     ///
-    /// [`RegistryError::hits_breaker`]: super::RegistryError::hits_breaker
+    /// [`RegistryError::hits_breaker`]: crate::registry::RegistryError::hits_breaker
     pub fn on_failure(&mut self, now: Instant, jitter: f64) {
         let pause = match self.0 {
             State::Closed { failures } if failures + 1 < FAILURES => {

@@ -9,8 +9,8 @@ use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::CallCounts;
 use super::error::RegistryError;
-use super::facts::{Capabilities, Facts, Implementation, Release};
 use super::limits::Bucket;
+use super::server_info::{Capabilities, Facts, Implementation, Release};
 use crate::api::{ReferenceStatus, SchemaType};
 
 /// The most bytes of a reply that are read, unless the caller says otherwise: 4 MiB. Registries keep schemas under 1 MB.
@@ -138,7 +138,7 @@ impl Client {
     }
 
     fn unusable(&self, why: &str) -> RegistryError {
-        RegistryError::NoClient { host: self.base().host_and_port(), why: super::text::one_line(why) }
+        RegistryError::NoClient { host: self.base().host_and_port(), why: crate::registry::text::one_line(why) }
     }
 
     /// The message for an error of this client, with the specific cause and fix where they are known.

@@ -32,7 +32,7 @@ mod tests {
     use rstest::rstest;
 
     use super::*;
-    use crate::registry::{Cause, Unknown};
+    use crate::registry::error::{Cause, Unknown};
 
     fn reply(status: u16) -> Result<Reply, RegistryError> {
         let (host, retry_after, redirect_to, server, content_type, body) = Default::default();

@@ -6,8 +6,8 @@ use serde::de::DeserializeOwned;
 use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
-use super::facts::{Capabilities, Facts, Implementation};
 use super::reply::Reply;
+use super::server_info::{Capabilities, Facts, Implementation};
 use super::text::one_line;
 
 /// Where Apicurio serves this API; its own begins at `/apis/registry`.

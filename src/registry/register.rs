@@ -3,7 +3,7 @@
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
-use super::refusal::Refusal;
+use super::rejection::Refusal;
 use super::reply::Reply;
 use super::transport::{normalize_query, versions_path};
 use super::wire::RegisteredBody;

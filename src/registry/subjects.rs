@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::base_url::segment;
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
-use super::facts::Implementation;
 use super::reply::Reply;
+use super::server_info::Implementation;
 use super::transport::versions_path;
 use super::wire::{MetadataBody, ReferenceBody, StoredBody};
 use crate::api::SchemaType;
-use crate::registry::base_url::segment;
-use crate::schema::{SchemaId, Subject, Version, shown};
+use crate::schema::{SchemaId, Subject, Version, sanitize};
 
 /// Apicurio gives at most this many versions and says nothing of the rest; 3.3.3 does not give them by offset either.
 const PAGE: usize = 500;
@@ -211,7 +211,7 @@ pub(super) fn another(reply: &Reply, asked: &Subject, answered: &str) -> Registr
     RegistryError::AnotherSubject {
         host: reply.host.clone(),
         asked: asked.shown().into_owned(),
-        answered: shown::name(answered).into_owned(),
+        answered: sanitize::name(answered).into_owned(),
     }
 }
 

@@ -1,13 +1,13 @@
 //! Text that a registry wrote, made fit for a message: one line, short, nothing that moves a cursor or hides a letter.
 
-use crate::schema::shown::{self, Limit};
+use crate::schema::sanitize::{self, Limit};
 
 /// The most characters of a registry's text that any message repeats.
 pub(super) const MAX_CHARS: usize = 300;
 
 /// The first [`MAX_CHARS`] characters as one line; empty for a web page.
 pub(super) fn one_line(text: &str) -> String {
-    if looks_like_html(text) { String::new() } else { shown::one_line(text, Limit::Characters(MAX_CHARS)) }
+    if looks_like_html(text) { String::new() } else { sanitize::one_line(text, Limit::Characters(MAX_CHARS)) }
 }
 
 /// Whether a body is a web page rather than a message.

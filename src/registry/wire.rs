@@ -106,7 +106,7 @@ pub(super) struct ModeBody {
 mod tests {
     use super::*;
     use crate::api::SchemaType;
-    use crate::registry::Candidate;
+    use crate::registry::client::Candidate;
     use rstest::rstest;
 
     #[rstest]

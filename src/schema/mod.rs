@@ -1,26 +1,26 @@
 //! Schema text, what makes two texts the same schema, subjects and versions. Pure: no IO, no Kubernetes.
 
 pub mod avro;
-mod avro_form;
+mod canonical;
+mod detect;
 pub(crate) mod encoding;
-mod form;
-pub(crate) mod java;
+pub(crate) mod java_hash_order;
 pub mod json;
 pub(crate) mod json_text;
-mod looks;
 mod numbers;
 pub mod protobuf;
-mod protobuf_form;
 mod reference;
-pub mod shown;
+mod released;
+pub(crate) mod sanitize;
 mod subject;
 mod text;
 mod version;
 
-pub use form::{Fingerprint, Form};
-pub use looks::is_plainly_another_type;
-pub(crate) use protobuf_form::{comment_hides_definitions, needs_normalize};
+pub(crate) use canonical::protobuf::{comment_hides_definitions, needs_normalize};
+pub use canonical::{Fingerprint, Form};
+pub use detect::is_plainly_another_type;
 pub use reference::{Reading, Reference};
+pub use released::*;
 pub use subject::{MAX_SUBJECT_BYTES, Subject, SubjectError};
 pub use text::{MAX_DEPTH, TextError};
 pub use version::{SchemaId, Version};

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-use super::shown;
+use super::sanitize;
 
 /// The longest subject that is taken, in bytes of UTF-8. Apicurio refuses 600 characters and takes 255.
 pub const MAX_SUBJECT_BYTES: usize = 1024;
@@ -83,7 +83,7 @@ impl Subject {
 
     /// The name in a sentence, with all in it that would not be seen.
     pub fn shown(&self) -> Cow<'_, str> {
-        shown::name(&self.0)
+        sanitize::name(&self.0)
     }
 
     /// The name without the default context, which a registry adds by itself: `:.:orders` is `orders`.

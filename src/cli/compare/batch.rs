@@ -4,7 +4,7 @@
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
 
 use super::pair;
-use crate::compat::Profile;
+use crate::compat::model::profile::Profile;
 
 /// A line longer than this is not read: two schemas at the bound, with room to spare.
 const MAX_LINE: usize = 16 << 20;

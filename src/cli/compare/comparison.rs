@@ -5,12 +5,15 @@ use super::pinpoint::{self, Location};
 use crate::api::{Level, SchemaType};
 use crate::compat::advice::{self, Advice, Reply};
 use crate::compat::assess::{Assessment, Detail, Finding, Request, Versions, assess};
-use crate::compat::engine::{self, Unreadable};
-use crate::compat::hint::{self, Candidate};
-use crate::compat::history::{Answer, Past};
-use crate::compat::levels::{UpgradeOrder, Verdict, Violation};
-use crate::compat::locate::{Located, Side, locate_all};
-use crate::compat::{Difference, Direction, Policy, Profile};
+use crate::compat::explain::locate::{Located, Side, locate_all};
+use crate::compat::formats::{self, Unreadable};
+use crate::compat::hint;
+use crate::compat::hint::model::Candidate;
+use crate::compat::model::direction::{Direction, UpgradeOrder};
+use crate::compat::model::finding::Difference;
+use crate::compat::model::levels::{Verdict, Violation};
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::verdicts::{Answer, Past};
 use crate::schema::{Form, Reading, Reference, TextError, Version, is_plainly_another_type};
 
 /// What messages call the older schema.
@@ -177,7 +180,7 @@ impl Versions for Pair<'_> {
         let Source { schema_type, text, .. } = self.old;
         Some(Past {
             version,
-            schema: engine::read_stored(*schema_type, text, &self.old.references(), &self.new.references(), profile),
+            schema: formats::read_stored(*schema_type, text, &self.old.references(), &self.new.references(), profile),
         })
     }
 
@@ -208,7 +211,7 @@ impl Pair<'_> {
         // A stored schema may have unresolved types, but their changes would go unnoticed.
         if !missing_imports(old).is_empty()
             && let Err(error @ Unreadable::Undefined(_)) =
-                engine::read(old.schema_type, &old.text, &old.references(), Reading::New, profile)
+                formats::read(old.schema_type, &old.text, &old.references(), Reading::New, profile)
         {
             return Err(not_read(old, error));
         }

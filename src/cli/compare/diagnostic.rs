@@ -10,7 +10,7 @@ use super::input::Source;
 use super::pinpoint::Location;
 use crate::cli::output::{Look, bounded, harmless};
 use crate::compat::advice::Advice;
-use crate::compat::locate::{Located, Side};
+use crate::compat::explain::locate::{Located, Side};
 
 /// So much of a line is underlined at most.
 const MAX_UNDERLINED: usize = 80;

@@ -11,11 +11,11 @@ use super::diagnostic::Display;
 use super::input::Source;
 use crate::api::Level;
 use crate::cli::output::{Look, bounded};
-use crate::compat::Direction;
 use crate::compat::advice::Code;
-use crate::compat::history::Answer;
-use crate::compat::levels::{UpgradeOrder, directions};
-use crate::compat::locate::Side;
+use crate::compat::explain::locate::Side;
+use crate::compat::model::direction::{Direction, UpgradeOrder};
+use crate::compat::model::levels::directions;
+use crate::compat::verdicts::Answer;
 
 /// So many differences are shown; `-o json` has all.
 const MAX_SHOWN: usize = 50;

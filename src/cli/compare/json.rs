@@ -8,12 +8,12 @@ use super::comparison::{Comparison, Reported, Terms};
 use super::input::Source;
 use super::pinpoint::Location;
 use super::position::Lines;
-use super::word::{self, Word};
+use super::verdict::{self, Word};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::bounded;
 use crate::compat::advice::{Advice, Code};
-use crate::compat::levels::UpgradeOrder;
-use crate::compat::locate::Side;
+use crate::compat::explain::locate::Side;
+use crate::compat::model::direction::UpgradeOrder;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -107,7 +107,7 @@ fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source)
     let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position(at) };
     let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position(at) };
     let one = |reported: &'a Reported| Difference {
-        direction: word::direction(reported.direction),
+        direction: verdict::direction(reported.direction),
         rule: reported.difference.rule.name(),
         path: &reported.difference.path,
         breaks: reported.difference.breaks,

@@ -12,19 +12,19 @@ mod pair;
 mod pinpoint;
 mod position;
 mod unwrap;
-mod word;
+mod verdict;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::ValueEnum;
 
-use self::comparison::{Comparison, Terms};
-use self::input::{Files, NamedFile};
 use super::output::{self, Look, bounded};
 use crate::api::{Level, SchemaType};
-use crate::compat::history::Answer;
-use crate::compat::{Policy, Profile};
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::verdicts::Answer;
+use comparison::{Comparison, Terms};
+use input::{Files, NamedFile};
 
 /// What is compared, and how.
 #[derive(Debug, clap::Args)]

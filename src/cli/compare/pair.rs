@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use super::object::Object;
-use super::word::{self, Word};
+use super::verdict::{self, Word};
 use crate::api::SchemaType;
-use crate::compat::engine::{self, Parsed, Unreadable};
-use crate::compat::levels::Direction;
-use crate::compat::{Difference, Policy, Profile, Taken};
+use crate::compat::formats::{self, Parsed, Unreadable};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::impact::Taken;
+use crate::compat::model::profile::{Policy, Profile};
 use crate::schema::{Reading, Reference, Version};
 
 /// What messages call the old schema.
@@ -86,8 +88,8 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> Answer<'a> {
     let schema_type = pair.schema_type.unwrap_or_default();
     let listed = |references| Option::as_deref(references).unwrap_or_default();
     let (own, candidates) = (references(listed(&pair.old_references)), references(listed(&pair.new_references)));
-    let old = engine::read_stored(schema_type, &pair.old, &own, &candidates, profile);
-    let new = engine::read(schema_type, &pair.new, &candidates, Reading::New, profile);
+    let old = formats::read_stored(schema_type, &pair.old, &own, &candidates, profile);
+    let new = formats::read(schema_type, &pair.new, &candidates, Reading::New, profile);
     match (old, new) {
         (Ok(old), Ok(new)) => {
             let mut answer = judged(pair.id, &old, &new, profile, policy);
@@ -95,7 +97,7 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> Answer<'a> {
             if schema_type == SchemaType::Protobuf
                 && pair.old.contains("import")
                 && let Err(Unreadable::Undefined(why)) =
-                    engine::read(schema_type, &pair.old, &own, Reading::New, profile)
+                    formats::read(schema_type, &pair.old, &own, Reading::New, profile)
             {
                 answer.reason.get_or_insert(format!("old: {why}; changes to that type were not compared"));
             }
@@ -112,7 +114,7 @@ fn references<'a>(named: &'a [Object<Named<'_>>]) -> Vec<Reference<'a>> {
 
 fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Profile, policy: Policy) -> Answer<'a> {
     let (mut differences, mut reason) = (Vec::new(), None);
-    let mut word = |direction: Direction, reader: &Parsed, writer: &Parsed| match engine::differences(
+    let mut word = |direction: Direction, reader: &Parsed, writer: &Parsed| match formats::differences(
         reader, writer, profile, policy,
     ) {
         Ok(all) => {
@@ -133,9 +135,9 @@ fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Pr
 /// Whether all data is read in spite of a difference takes too long to tell for many pairs.
 fn told(direction: Direction, difference: Difference) -> Told {
     let difference = difference.knowing(Taken::Unknown);
-    let message = engine::sentence(&difference, direction, OLD);
+    let message = formats::sentence(&difference, direction, OLD);
     Told {
-        direction: word::direction(direction),
+        direction: verdict::direction(direction),
         rule: difference.rule.name(),
         path: difference.path,
         message,
@@ -168,7 +170,7 @@ fn id_of(line: &[u8]) -> Option<&RawValue> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::compat::CONFLUENT_8_3;
+    use crate::compat::model::profile::CONFLUENT_8_3;
 
     #[test]
     fn a_missing_import_of_the_old_schema_is_named() {

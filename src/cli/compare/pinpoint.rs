@@ -8,12 +8,14 @@ use super::input::Source;
 use super::position::{Lines, Position};
 use crate::api::SchemaType;
 use crate::compat::advice::Advice;
-use crate::compat::locate::{Side, locate_all};
-use crate::compat::{Difference, Direction, Profile};
+use crate::compat::explain::locate::{Side, locate_all};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::profile::Profile;
 use crate::schema::avro::{self, ParseError};
 use crate::schema::json_text::{Json, Value};
 use crate::schema::protobuf::{Body, Schema, outline};
-use crate::schema::{Reading, shown};
+use crate::schema::{Reading, sanitize};
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Location {
@@ -31,7 +33,7 @@ impl Location {
 
 impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}:{}", shown::name(&self.file), self.position.line, self.position.column)
+        write!(f, "{}:{}:{}", sanitize::name(&self.file), self.position.line, self.position.column)
     }
 }
 

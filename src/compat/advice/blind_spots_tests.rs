@@ -5,8 +5,9 @@ use rstest::rstest;
 
 use super::notation::Case;
 use crate::api::{Level, SchemaType};
-use crate::compat::levels::{Direction, directions};
-use crate::compat::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::levels::directions;
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 
 /// The registry takes the change under the level, and the advice is there.
 fn is_covered(case: &Case, code_and_path: &str) {
@@ -14,7 +15,8 @@ fn is_covered(case: &Case, code_and_path: &str) {
         assert!(case.passes(*direction), "the registry refuses this ({direction:?}), so it is no blind spot");
     }
     let given = case.given();
-    let is_it = |advice: &super::Advice| format!("{} {}", advice.code, advice.path) == code_and_path;
+    let is_it =
+        |advice: &crate::compat::advice::model::Advice| format!("{} {}", advice.code, advice.path) == code_and_path;
     assert!(given.iter().any(is_it), "{code_and_path} is not among {given:#?}");
 }
 

@@ -5,12 +5,13 @@ use std::time::{Duration, Instant};
 
 use rstest::rstest;
 
-use super::given::Told;
+use super::collector::Told;
+use super::frozen;
+use super::history::of_history;
 use super::notation::Case;
-use super::{Policy, frozen, of_history};
 use crate::api::{Level, SchemaType};
-use crate::compat::CONFLUENT_8_3;
-use crate::compat::history::Past;
+use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
+use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
 /// Far more than these take on a busy machine without optimization; what is not bounded takes hours.
@@ -169,7 +170,7 @@ fn a_thousand_versions() {
     };
     let past = |at: usize| Past {
         version: Version::new(at as i64).unwrap(),
-        schema: Ok(super::notation::read(SchemaType::Avro, &fields(at))),
+        schema: Ok(crate::compat::advice::notation::read(SchemaType::Avro, &fields(at))),
     };
     let history: Vec<Past> = (1..=1_000).map(past).collect();
     let start = Instant::now();
@@ -217,7 +218,7 @@ fn json_of_long_name(format: &str) -> String {
 #[case::json(SchemaType::Json, json_of_long_name("date"), json_of_long_name("email"))]
 fn a_long_name_is_not_told_a_thousand_times(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
     let case = Case::of(schema_type, &old, &new);
-    for told in [case.given(), case.standing(), super::of_schema(&case.new)] {
+    for told in [case.given(), case.standing(), crate::compat::advice::of_schema(&case.new)] {
         let bytes: usize = told.iter().map(Told::bytes).sum();
         assert!(bytes < 8 << 20, "{} pieces of {bytes} bytes", told.len());
     }

@@ -1,6 +1,6 @@
 //! For whom a change breaks something, whatever the registry says.
 
-use crate::compat::levels::Direction;
+use crate::compat::model::direction::Direction;
 
 /// Who does not get all of the other side's data as it was written, or may not.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

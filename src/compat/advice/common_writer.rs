@@ -3,8 +3,8 @@
 use std::collections::HashSet;
 
 use super::conflict::Conflict;
-use crate::compat::avro::subject;
-use crate::compat::lists;
+use crate::compat::explain::avro::element;
+use crate::compat::model::lists;
 use crate::schema::avro::{Field, Kind, Primitive, Schema, TypeId};
 
 /// So many pairs of types are looked at; beyond that there may be one.
@@ -15,7 +15,7 @@ pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
     let mut search = Search { old, new, seen: HashSet::new(), why: None };
     let shares = search.may_share(old.root(), new.root(), 0);
     let why = search.why.filter(|_| !shares && search.seen.len() < MAX_PAIRS)?;
-    let subject = why.field.map_or_else(|| "the schema".to_owned(), |field| subject::field(field, None));
+    let subject = why.field.map_or_else(|| "the schema".to_owned(), |field| element::field(field, None));
     Some(Conflict { subject, old: words(old, why.old), new: words(new, why.new) })
 }
 

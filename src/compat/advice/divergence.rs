@@ -1,10 +1,11 @@
 //! What another registry would answer to the same change: A22.
 
-use super::words::advice;
-use super::{Advice, Code};
+use super::code::Code;
+use super::messages::advice;
+use super::model::Advice;
 use crate::api::Level;
-use crate::compat::engine::Unreadable;
-use crate::compat::levels::Verdict;
+use crate::compat::formats::Unreadable;
+use crate::compat::model::levels::Verdict;
 
 /// What a registry answers to a change.
 #[derive(Clone, Debug, PartialEq, Eq)]

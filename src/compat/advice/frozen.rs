@@ -3,16 +3,19 @@
 //! Only transitive levels compare with more than one version. What is said here is certain; that nothing is said does
 //! not mean that there is room.
 
+use super::code::Code;
+use super::common_writer;
 use super::conflict::Conflict;
+use super::messages::advice;
+use super::model::Advice;
 use super::pairs::Pairs;
-use super::words::advice;
-use super::{Advice, Code, common_writer};
 use crate::api::Level;
-use crate::compat::engine::Parsed;
-use crate::compat::history::Past;
-use crate::compat::json::is_type;
-use crate::compat::rule::{Rule, json, protobuf};
-use crate::compat::{Difference, Policy, Profile};
+use crate::compat::explain::json::messages::is_type;
+use crate::compat::formats::Parsed;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::model::rule::{Rule, json, protobuf};
+use crate::compat::verdicts::Past;
 
 /// So many of the newest versions are looked at.
 const MAX_VERSIONS: usize = 200;

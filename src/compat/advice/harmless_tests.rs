@@ -105,6 +105,6 @@ fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
 fn json_changes(#[case] old: &str, #[case] new: &str) {
     let mut given = Case::of(SchemaType::Json, old, new).given();
     // What only new readers take is for consumers first, which is said of every such change.
-    given.retain(|advice| advice.code != super::Code::LatestClients);
+    given.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);
     assert_eq!(places(&given), "", "{given:#?}");
 }

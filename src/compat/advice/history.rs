@@ -1,13 +1,16 @@
 //! What all live versions of a subject show together: A19 and A20.
 
+use super::code::Code;
+use super::messages::{advice, listed};
+use super::model::Advice;
 use super::pairs::Pairs;
-use super::words::{advice, listed};
-use super::{Advice, Code};
 use crate::api::Level;
-use crate::compat::engine;
-use crate::compat::history::Past;
-use crate::compat::levels::{Direction, directions};
-use crate::compat::{Policy, Profile, Taken};
+use crate::compat::formats;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::impact::Taken;
+use crate::compat::model::levels::directions;
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
 /// So many of the newest versions are looked at.
@@ -54,7 +57,7 @@ fn breach(level: Level, pairs: &mut Pairs<'_>, newer: &Past, older: &Past) -> Op
         pairs.broken(reader, writer).next().map(|found| (*direction, found.knowing(Taken::Unknown)))
     })?;
     let why = match std::mem::discriminant(new) == std::mem::discriminant(old) {
-        true => engine::sentence(&difference, direction, older.version),
+        true => formats::sentence(&difference, direction, older.version),
         false => "they have different schema types".to_owned(),
     };
     Some(Breach { newer: newer.version, older: older.version, path: difference.path, why })

@@ -2,11 +2,13 @@
 
 use rstest::rstest;
 
+use super::code::Code;
+use super::history::of_history;
 use super::notation::{Case, read};
-use super::{Code, Policy, frozen, names_a_key, of_history};
+use super::{frozen, names_a_key};
 use crate::api::{Level, SchemaType};
-use crate::compat::CONFLUENT_8_3;
-use crate::compat::history::Past;
+use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
+use crate::compat::verdicts::Past;
 use crate::schema::Version;
 use Level::{Backward, BackwardTransitive, Forward, ForwardTransitive, Full, FullTransitive};
 
@@ -110,14 +112,14 @@ fn what_is_frozen_takes_none_of_its_own_versions() {
         assert!(frozen(FullTransitive, &past, &CONFLUENT_8_3, Policy::Strict).is_some(), "{texts:?}");
         for text in texts {
             let candidate = Ok(read(schema_type, text));
-            let judgement = crate::compat::history::judge_candidate(
+            let judgement = crate::compat::verdicts::judge_candidate(
                 &candidate,
                 &past,
                 FullTransitive,
                 &CONFLUENT_8_3,
                 Policy::Strict,
             );
-            assert!(matches!(judgement.verdict, crate::compat::levels::Verdict::Incompatible(_)), "{text}");
+            assert!(matches!(judgement.verdict, crate::compat::model::levels::Verdict::Incompatible(_)), "{text}");
         }
     }
 }

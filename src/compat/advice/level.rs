@@ -1,7 +1,8 @@
 //! What a level means to those who live with it: A17 and A18.
 
-use super::words::advice;
-use super::{Advice, Code};
+use super::code::Code;
+use super::messages::advice;
+use super::model::Advice;
 use crate::api::Level;
 
 /// What stands while a level is in force.

@@ -17,86 +17,44 @@
 mod avro;
 mod breaks;
 mod code;
+mod collector;
 mod common_writer;
-mod compared;
+mod comparison;
 mod conflict;
 mod divergence;
 mod frozen;
-mod given;
 mod history;
 mod json;
 mod level;
+mod messages;
+mod missed_breaks;
+mod model;
 mod pairs;
 mod protobuf;
 mod references;
-mod unreadable;
-mod words;
 
-pub(super) use breaks::Breaks;
+use super::formats::Parsed;
+use super::model::profile::Policy;
+use crate::api::Level;
+use comparison::Compared;
+
 pub use code::{Code, UnknownCode};
 pub use divergence::{Reply, divergence};
 pub use frozen::frozen;
 pub use history::of_history;
 pub use level::of_level;
+pub use model::{Advice, Advised, Change};
 pub use references::{pinned_reference, reference_bump};
-
-use self::compared::Compared;
-use self::given::Given;
-use super::engine::Parsed;
-use super::levels::{Direction, UpgradeOrder, directions};
-use super::profile::{Policy, Profile};
-use crate::api::Level;
-
-/// One thing worth knowing.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Advice {
-    /// What it is.
-    pub code: Code,
-    /// Where in the schema, as the registry writes paths of its format. Empty where it is about the whole subject.
-    pub path: String,
-    /// What is the case: who, what, against what. One line.
-    pub message: String,
-    /// What to do. One line; none where there is nothing to do but to know.
-    pub remedy: Option<String>,
-}
-
-/// A change to advise about.
-#[derive(Clone, Copy, Debug)]
-pub struct Change<'a> {
-    /// The schema before.
-    pub old: &'a Parsed,
-    /// The schema after.
-    pub new: &'a Parsed,
-    /// What `old` is called: `version 3`, `the old schema`.
-    pub old_name: &'a str,
-    /// The level in force.
-    pub level: Level,
-    /// The registry's rules.
-    pub profile: &'a Profile,
-    /// The registry's policy.
-    pub policy: Policy,
-    /// Whether messages' keys have this schema: the resource says so, or the subject's name does ([`names_a_key`]).
-    pub is_key: bool,
-}
-
-/// What there is to know of a change.
-#[derive(Clone, Debug, Default)]
-pub struct Advised {
-    /// What it caused.
-    pub advice: Vec<Advice>,
-    /// Who is upgraded first for it, whatever the level; none where a direction cannot be told.
-    pub order: Option<UpgradeOrder>,
-}
 
 /// What a change caused, and who is upgraded first for it.
 pub fn of_change(change: &Change<'_>) -> Advised {
     let mut compared = Compared::of(change);
-    let mut given: Vec<Advice> = compared::registry_fails(change, &compared).into_iter().collect();
-    given.extend(compared::registry_is_slow(change, &compared));
-    given.extend(unreadable::accepted(change, &mut compared));
+    let mut given: Vec<Advice> = comparison::registry_fails(change, &compared).into_iter().collect();
+    given.extend(comparison::registry_is_slow(change, &compared));
+    given.extend(missed_breaks::accepted(change, &mut compared));
     given.extend(of_format(change, &mut compared, &given));
-    given.extend(compared::latest_clients(change, &compared));
-    given.extend(compared::key_schema_changed(change));
+    given.extend(comparison::latest_clients(change, &compared));
+    given.extend(comparison::key_schema_changed(change));
     given.retain(|advice| !advice.code.is_standing());
     Advised { advice: given, order: compared.upgrade_order() }
 }
@@ -141,25 +99,6 @@ pub fn names_a_key(subject: &str) -> bool {
     subject.ends_with("-key")
 }
 
-impl Change<'_> {
-    /// Whether the level in force promises that one side reads the other's data. NONE promises nothing and says nothing
-    /// about a change, so that new readers of old data are taken to matter there.
-    pub(super) fn promises(&self, direction: Direction) -> bool {
-        match self.level {
-            Level::None => direction == Direction::Backward,
-            level => directions(level).contains(&direction),
-        }
-    }
-
-    /// The reader and the writer of a direction.
-    pub(super) fn sides(&self, direction: Direction) -> (&Parsed, &Parsed) {
-        match direction {
-            Direction::Backward => (self.new, self.old),
-            Direction::Forward => (self.old, self.new),
-        }
-    }
-}
-
 #[cfg(test)]
 mod blind_spots_tests;
 #[cfg(test)]
@@ -169,8 +108,8 @@ mod harmless_tests;
 #[cfg(test)]
 mod history_tests;
 #[cfg(test)]
+mod messages_tests;
+#[cfg(test)]
 mod notation;
 #[cfg(test)]
 mod order_tests;
-#[cfg(test)]
-mod words_tests;

@@ -1,15 +1,16 @@
 //! Changes in few words, for tests.
 
-use super::{Advice, Change, of_change, standing};
+use super::model::{Advice, Change};
+use super::{of_change, standing};
 use crate::api::{Level, SchemaType};
-use crate::compat::engine::{self, Parsed};
-use crate::compat::levels::Direction;
-use crate::compat::{CONFLUENT_8_3, Policy, Profile};
+use crate::compat::formats::{self, Parsed};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::profile::{CONFLUENT_8_3, Policy, Profile};
 use crate::schema::Reading;
 
 /// A schema as a registry holds it.
 pub(super) fn read(schema_type: SchemaType, text: &str) -> Parsed {
-    engine::read(schema_type, text, &[], Reading::Stored, &CONFLUENT_8_3)
+    formats::read(schema_type, text, &[], Reading::Stored, &CONFLUENT_8_3)
         .unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
@@ -57,7 +58,7 @@ impl Case {
     pub(super) fn passes(&self, direction: Direction) -> bool {
         let change = self.change();
         let (reader, writer) = change.sides(direction);
-        let all = engine::differences(reader, writer, self.profile, Policy::Strict).unwrap();
+        let all = formats::differences(reader, writer, self.profile, Policy::Strict).unwrap();
         !all.iter().any(|difference| difference.breaks)
     }
 }

@@ -5,7 +5,7 @@ use rstest::rstest;
 use super::notation::Case;
 use super::of_change;
 use crate::api::{Level, SchemaType};
-use crate::compat::levels::UpgradeOrder::{self, AnyOrder, ConsumersFirst, Coordinated, ProducersFirst};
+use crate::compat::model::direction::UpgradeOrder::{self, AnyOrder, ConsumersFirst, Coordinated, ProducersFirst};
 
 /// The level changes nothing about it.
 fn is_upgraded(mut case: Case, order: UpgradeOrder) {

@@ -1,8 +1,9 @@
 //! Compares versions of a history in pairs, with one bound of work for all of them together.
 
-use crate::compat::effort::Effort;
-use crate::compat::engine::{self, Parsed};
-use crate::compat::{Difference, Policy, Profile};
+use crate::compat::formats::{self, Parsed};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::profile::{Policy, Profile};
 
 /// By what pairs are compared, and what work is left.
 pub(super) struct Pairs<'a> {
@@ -20,7 +21,7 @@ impl<'a> Pairs<'a> {
     pub(super) fn broken(&mut self, reader: &Parsed, writer: &Parsed) -> impl Iterator<Item = Difference> + use<> {
         let all = match self.effort.is_spent() {
             true => Vec::new(),
-            false => engine::differences_within(reader, writer, self.profile, self.policy, &mut self.effort)
+            false => formats::differences_within(reader, writer, self.profile, self.policy, &mut self.effort)
                 .unwrap_or_default(),
         };
         all.into_iter().filter(|one| one.breaks)

@@ -1,7 +1,8 @@
 //! What a schema's references mean: A21, and numbers that do not travel.
 
-use super::words::{advice, listed};
-use super::{Advice, Code};
+use super::code::Code;
+use super::messages::{advice, listed};
+use super::model::Advice;
 use crate::schema::Version;
 
 /// A21: only what a schema refers to changed, not its own text. `changed`: the names that it uses for that.

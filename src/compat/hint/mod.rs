@@ -1,61 +1,24 @@
 //! What change of the newer schema would mend a difference: tried out before it is told, on all that the level compares
 //! the schema with.
 
-mod broken;
-mod changes;
-mod trial;
+pub(crate) mod avro;
+mod candidates;
+pub(crate) mod json;
+pub(crate) mod model;
+pub(crate) mod protobuf;
+mod verify;
+mod violation_set;
 
 use std::cmp::Reverse;
 
-use self::trial::{Trials, Tried};
-use super::effort::Effort;
-use super::engine::Parsed;
-use super::levels::Violation;
-use super::profile::{Policy, Profile};
+use super::model::budget::Effort;
+use super::model::levels::Violation;
+use super::model::profile::Policy;
 use crate::api::{Level, SchemaType};
-use crate::schema::{Reference, Version};
+use crate::schema::Version;
+use verify::{Trials, Tried};
 
-/// The text of a newer schema.
-#[derive(Clone, Copy, Debug)]
-pub struct Candidate<'a> {
-    /// Its type.
-    pub schema_type: SchemaType,
-    /// Its text.
-    pub text: &'a str,
-    /// What it refers to.
-    pub references: &'a [Reference<'a>],
-}
-
-/// An older schema.
-#[derive(Clone, Copy, Debug)]
-pub struct Older<'a> {
-    /// Its version.
-    pub version: Version,
-    /// What it says.
-    pub schema: &'a Parsed,
-    /// Its text.
-    pub text: &'a str,
-    /// What it is called: `version 3`, `the old schema`.
-    pub name: &'a str,
-}
-
-/// What a change has to pass.
-#[derive(Clone, Copy, Debug)]
-pub struct Terms<'a> {
-    /// The level in force.
-    pub level: Level,
-    /// The registry's rules.
-    pub profile: &'a Profile,
-    /// The subject's.
-    pub policy: Policy,
-}
-
-impl Terms<'_> {
-    /// Not every release knows another than the strict one.
-    fn policy_in_force(&self) -> Policy {
-        self.profile.json.map_or(Policy::Strict, |rules| rules.policy(self.policy))
-    }
-}
+pub use model::{Candidate, Older, Terms};
 
 /// Where more breaks, each for a cause of its own, no change of one part is a way out, and trying some takes long.
 const MOST_MENDED: usize = 5_000;

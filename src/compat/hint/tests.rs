@@ -4,9 +4,11 @@ use rstest::rstest;
 
 use super::*;
 use crate::api::SchemaType::{Avro, Json, Protobuf};
-use crate::compat::history::{Past, judge_candidate};
-use crate::compat::levels::{Direction, Verdict};
-use crate::compat::{CONFLUENT_8_3, engine};
+use crate::compat::formats;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::levels::Verdict;
+use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::verdicts::{Past, judge_candidate};
 use crate::schema::Reading;
 
 /// The hints at all that breaks in a direction, in the order of the differences; `-` where there is none.
@@ -19,10 +21,10 @@ fn hints_one_way(schema_type: SchemaType, old: &str, new: &str, direction: Direc
 fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str) -> String {
     let past = |(index, text): (usize, &&str)| Past {
         version: Version::new(index as i64 + 1).unwrap(),
-        schema: engine::read(schema_type, text, &[], Reading::Stored, &CONFLUENT_8_3),
+        schema: formats::read(schema_type, text, &[], Reading::Stored, &CONFLUENT_8_3),
     };
     let history: Vec<Past> = versions.iter().enumerate().map(past).collect();
-    let candidate = engine::read(schema_type, new, &[], Reading::New, &CONFLUENT_8_3);
+    let candidate = formats::read(schema_type, new, &[], Reading::New, &CONFLUENT_8_3);
     let judgement = judge_candidate(&candidate, &history, level, &CONFLUENT_8_3, Policy::Strict);
     let Verdict::Incompatible(violations) = judgement.verdict else { panic!("{judgement:?}") };
     let names: Vec<String> = history.iter().map(|past| format!("version {}", past.version)).collect();

@@ -6,20 +6,21 @@ use std::time::Duration;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::apply::Effect;
-use super::decision::{Blocked, Change, Plan, Wait};
-use super::observed::{Answer, EngineAnswer, Observed, RegistrySeen};
-use super::plan::until_more_is_said;
-use super::status::applied_from;
-use super::{SchemaMemory, status, words};
 use crate::api::{Reason, Schema, SchemaStatus, condition, find_condition};
-use crate::controller::conditions::{Progress, Truth};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
-use crate::controller::memory::{Memory, backoff};
 use crate::controller::status_write::{self, Importance, StatusError};
+use crate::reconcile::conditions::{Progress, Truth};
 use crate::reconcile::input_error::InputError;
-
+use crate::reconcile::retry::backoff;
+use crate::reconcile::schema::apply::Effect;
+use crate::reconcile::schema::decision::{Blocked, Change, Plan, Wait};
+use crate::reconcile::schema::messages;
+use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistrySeen};
+use crate::reconcile::schema::state::SchemaMemory;
+use crate::reconcile::schema::status::{self, applied_from};
+use crate::reconcile::state::Memory;
+use crate::reconcile::timeouts::until_more_is_said;
 use crate::telemetry::RefusedBy;
 
 /// A write that is not seen yet is looked for this often.
@@ -97,7 +98,7 @@ async fn write(
 fn loosened(seen: &Observed, plan: &Plan, effect: Effect, memory: &mut SchemaMemory) -> Option<String> {
     let (candidate, before) = memory.rejected_under.take_if(|_| matches!(plan, Plan::InSync(_)))?;
     let is_same = effect != Effect::None && seen.spec.fingerprint.as_ref() == Ok(&candidate);
-    (is_same && !seen.known_level()?.implies(before)).then(|| words::loosened(seen, before))
+    (is_same && !seen.known_level()?.implies(before)).then(|| messages::loosened(seen, before))
 }
 
 fn again_soon(memory: &mut Memory<SchemaMemory>) -> Action {
@@ -154,7 +155,7 @@ fn transition(
     let same_reason = was.is_some_and(|was| was.reason == now.reason.as_str());
     match (effect, now.progress) {
         (Effect::Registered(change), Progress::Settled) if was.is_some() => {
-            Some(Transition::normal(done(change), words::done(seen, change)))
+            Some(Transition::normal(done(change), messages::done(seen, change)))
         }
         (_, Progress::Stalled) if !(was_stalled && same_reason && next.candidate == before.candidate) => {
             Some(Transition::warning(now.reason, now.message))

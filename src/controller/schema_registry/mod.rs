@@ -7,25 +7,11 @@ use std::sync::Arc;
 
 use kube::runtime::controller::Action;
 
-use super::context::{Context, is_paused};
-use super::scope::key_of;
-use super::status_write::{self, Written};
-use super::trouble::Trouble;
-use crate::api::{SchemaRegistry, SchemaRegistryStatus};
-use crate::registry::Facts;
-
-/// What this process remembers of one SchemaRegistry.
-#[derive(Debug, Default)]
-pub struct RegistryMemory {
-    written: Option<Written<SchemaRegistryStatus>>,
-}
-
-/// What a look at a connection found.
-enum Seen {
-    Paused,
-    Connected { facts: Arc<Facts>, identity: String },
-    Trouble(Trouble),
-}
+use super::context::Context;
+use crate::api::SchemaRegistry;
+use crate::reconcile::object::{is_paused, key_of};
+use crate::reconcile::written::newest;
+use status::Seen;
 
 /// Looks at one SchemaRegistry and reports.
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
@@ -35,7 +21,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let key = key_of(registry);
     let mut memory = context.registry_memories.take(&key, &registry.metadata);
     let version = registry.metadata.resource_version.as_deref();
-    let before = status_write::newest(registry.status.as_ref(), version, memory.own.written.as_ref());
+    let before = newest(registry.status.as_ref(), version, memory.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     let seen = observe(registry, context, memory.is_asked_anew).await;
     let action = report::report(registry, &before, &seen, context, &mut memory).await;

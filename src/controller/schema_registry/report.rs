@@ -5,14 +5,15 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::status::{status, verdict};
-use super::{RegistryMemory, Seen};
+use super::status::{Seen, status, verdict};
 use crate::api::{SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
-use crate::controller::conditions::{Truth, Verdict};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
-use crate::controller::memory::{Memory, backoff};
 use crate::controller::status_write::{self, Importance};
+use crate::reconcile::conditions::{Truth, Verdict};
+use crate::reconcile::registry_state::RegistryMemory;
+use crate::reconcile::retry::backoff;
+use crate::reconcile::state::Memory;
 
 /// Tells how the connection is.
 pub async fn report(

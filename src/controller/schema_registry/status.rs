@@ -1,13 +1,15 @@
 //! The status of a `SchemaRegistry`. Pure.
 
+use std::sync::Arc;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
-use super::Seen;
 use crate::api::{
     ImplementationStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
 };
-use crate::controller::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::controller::profile;
+use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::error::Trouble;
+use crate::reconcile::profile;
 use crate::registry::Facts;
 
 /// What the definition lets a release be long: a registry's own words must not make a status that is refused.
@@ -84,6 +86,13 @@ fn connected(registry: &SchemaRegistry, facts: &Facts) -> String {
         Management::Full => format!("{who} answers"),
         Management::Observe => format!("{who} answers; management is Observe, so nothing is written to it"),
     }
+}
+
+/// What a look at a connection found.
+pub(crate) enum Seen {
+    Paused,
+    Connected { facts: Arc<Facts>, identity: String },
+    Trouble(Trouble),
 }
 
 #[cfg(test)]

@@ -5,15 +5,18 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::plan::{Blocked, Observed, Plan, RegistrySeen, Wait};
-use super::{ConfigMemory, Set, is_missing_subject, status};
 use crate::api::{SubjectConfig, SubjectConfigStatus, condition, find_condition};
-use crate::controller::conditions::{Progress, Truth};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
-use crate::controller::memory::{Memory, backoff};
-use crate::controller::schema::plan::until_more_is_said;
 use crate::controller::status_write::{self, Importance, StatusError};
+use crate::reconcile::conditions::{Progress, Truth};
+use crate::reconcile::retry::backoff;
+use crate::reconcile::state::Memory;
+use crate::reconcile::subject_config::plan::{Blocked, Observed, Plan, RegistrySeen, Wait};
+use crate::reconcile::subject_config::readiness::is_missing_subject;
+use crate::reconcile::subject_config::state::{ConfigMemory, Set};
+use crate::reconcile::subject_config::status;
+use crate::reconcile::timeouts::until_more_is_said;
 
 /// Tells what was seen and done. `set` tells what was sent to the registry, where anything was.
 pub async fn report(
@@ -121,8 +124,9 @@ mod tests {
 
     use super::*;
     use crate::api::{Level, Management, Mode};
-    use crate::controller::memory::Memories;
-    use crate::controller::ownership::{Claim, ObjectKey};
+    use crate::reconcile::object::ObjectKey;
+    use crate::reconcile::ownership::Claim;
+    use crate::reconcile::state::Memories;
     use crate::registry::{LevelInForce, LevelSource};
     use crate::schema::Subject;
 

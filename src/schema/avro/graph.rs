@@ -48,7 +48,7 @@ pub enum Kind {
     Enum(Box<Enum>),
     /// So many bytes.
     Fixed(Box<Fixed>),
-    /// A full name that nothing has defined yet. No schema that [`super::parse`] returns has one.
+    /// A full name that nothing has defined yet. No schema that [`crate::schema::avro::parse`] returns has one.
     #[doc(hidden)]
     Unresolved(Box<str>),
 }

@@ -7,18 +7,14 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::OnceLock;
 
-use super::copies;
-use super::defaults;
 use super::error::ParseError;
 use super::graph::{Index, Kind, Property, Schema, Type, TypeId};
-use super::misnamed;
 use super::name::Name;
-use super::python;
-use super::repeated;
 use super::rules::{Checks, Library, ParsingRules};
 use super::types::Reader;
+use super::{copies, defaults, misnamed, python, repeated};
 use crate::schema::json_text::Json;
-use crate::schema::{Reading, Reference};
+use crate::schema::reference::{Reading, Reference};
 
 /// How many bytes the full names and aliases of all types have, at most: each repeats the namespace that it is in,
 /// which makes of one long namespace any number of long names. Real schemas have some hundred KiB of them.

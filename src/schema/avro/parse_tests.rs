@@ -3,8 +3,12 @@
 
 use rstest::rstest;
 
-use super::{Checks, Kind, Library, ParseError, ParsingRules, Schema, parse};
-use crate::schema::{MAX_DEPTH, Reading, Reference};
+use super::error::ParseError;
+use super::graph::{Kind, Schema};
+use super::parse;
+use super::rules::{Checks, Library, ParsingRules};
+use crate::schema::reference::{Reading, Reference};
+use crate::schema::text::MAX_DEPTH;
 
 fn new_rules() -> ParsingRules {
     ParsingRules { library: Library::Java1_12, unwraps_names: true, new: Checks::ALL, stored: Checks::FEWEST }

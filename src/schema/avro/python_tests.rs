@@ -3,9 +3,12 @@
 
 use rstest::rstest;
 
+use super::error::ParseError;
+use super::graph::{Kind, Schema};
+use super::parse;
 use super::python::MAX_LEVELS;
-use super::{Checks, Kind, Library, ParseError, ParsingRules, Schema, parse};
-use crate::schema::{Reading, Reference};
+use super::rules::{Checks, Library, ParsingRules};
+use crate::schema::reference::{Reading, Reference};
 
 fn read(text: &str, references: &[Reference]) -> Result<Schema, ParseError> {
     let checks = Checks { defaults: false, ..Checks::ALL };

@@ -5,11 +5,10 @@ use std::collections::HashSet;
 use super::defaults::{self, Defaults};
 use super::error::ParseError;
 use super::graph::{Aliases, Enum, Field, Fixed, Index, Kind, Order, Primitive, Property, Record, Type, TypeId};
-use super::misnamed;
 use super::name::Name;
 use super::parse::Parser;
-use super::python;
 use super::rules::Library;
+use super::{misnamed, python};
 use crate::schema::json_text::{Json, Member, Value, compact};
 
 /// Keys that Avro defines for types; all others are properties. `default` is one of enums only.

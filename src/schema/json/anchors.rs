@@ -4,12 +4,11 @@
 use std::collections::HashMap;
 
 use super::bases::Bases;
-use super::error::ParseError;
+use super::error::{ParseError, wrong};
 use super::lookup::unescaped;
 use super::skema::is_known;
 use super::uri;
 use super::value::{Object, Value};
-use super::wrong;
 use crate::schema::reference::Reference;
 
 /// The URI of a schema that has none.

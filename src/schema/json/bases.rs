@@ -6,9 +6,8 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::error::ParseError;
+use super::error::{ParseError, wrong};
 use super::uri;
-use super::wrong;
 
 /// How many bytes of bases, and of what is resolved against them, may be gone through. An ordinary schema of a megabyte
 /// needs half of it.

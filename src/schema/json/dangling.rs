@@ -6,7 +6,7 @@ use std::collections::HashSet;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
-use crate::schema::Reference;
+use crate::schema::reference::Reference;
 use crate::schema::text::parse_json;
 
 /// A `$ref` that leads to nothing in its schema.

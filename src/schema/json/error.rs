@@ -87,3 +87,7 @@ impl ParseError {
         }
     }
 }
+
+pub(super) fn wrong(what: &str) -> ParseError {
+    ParseError::NotASchema { what: what.to_owned(), at: String::new() }
+}

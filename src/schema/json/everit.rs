@@ -1,7 +1,7 @@
 //! Drafts 4, 6 and 7 as the registry loads them (everit's loader): keywords are told apart by group and become one
 //! object each; where there are several, they become branches of an `allOf` that nobody wrote (compat.md §3.2).
 
-use super::error::ParseError;
+use super::error::{ParseError, wrong};
 use super::keys::rest;
 use super::keywords::{
     boolean, const_node, enum_node, integer, is_connect_bytes, is_note, notes, number_node, string_node, strings,
@@ -9,13 +9,12 @@ use super::keywords::{
 };
 use super::lookup::{Documents, Place};
 use super::model::{
-    ArrayNode, CombinedNode, Criterion, Kind, Node, NodeId, ObjectNode, Property, ReferenceNode, Schema,
+    ArrayNode, CombinedNode, Criterion, Kind, MAX_NODES, Node, NodeId, ObjectNode, Property, ReferenceNode, Schema,
 };
 use super::number::Number;
 use super::pattern;
 use super::value::{Object, Value};
-use super::{MAX_NODES, wrong};
-use crate::schema::java;
+use crate::schema::java_hash_order;
 
 /// The drafts that this loader knows, in their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -440,11 +439,15 @@ impl<'v> Loader<'_, 'v> {
             }
             let schema = self.child(place, name, value).map_err(|error| error.inside("properties"))?;
             let required = false;
-            properties.push(Property { name: name.into(), hash: java::hash(name), schema, required });
+            properties.push(Property { name: name.into(), hash: java_hash_order::hash(name), schema, required });
         }
         let count = object.len();
-        for capacity in [java::capacity(16, count), java::capacity(count, count), java::capacity(16, count)] {
-            java::iteration_order(&mut properties, capacity, |property| property.hash);
+        for capacity in [
+            java_hash_order::capacity(16, count),
+            java_hash_order::capacity(count, count),
+            java_hash_order::capacity(16, count),
+        ] {
+            java_hash_order::iteration_order(&mut properties, capacity, |property| property.hash);
         }
         Ok(properties)
     }
@@ -471,9 +474,13 @@ impl<'v> Loader<'_, 'v> {
             }
         }
         let count = object.len();
-        for capacity in [java::capacity(16, count), java::capacity(count, count)] {
-            java::iteration_order(&mut node.property_dependencies, capacity, |(name, _)| java::hash(name));
-            java::iteration_order(&mut node.schema_dependencies, capacity, |(name, _)| java::hash(name));
+        for capacity in [java_hash_order::capacity(16, count), java_hash_order::capacity(count, count)] {
+            java_hash_order::iteration_order(&mut node.property_dependencies, capacity, |(name, _)| {
+                java_hash_order::hash(name)
+            });
+            java_hash_order::iteration_order(&mut node.schema_dependencies, capacity, |(name, _)| {
+                java_hash_order::hash(name)
+            });
         }
         Ok(())
     }

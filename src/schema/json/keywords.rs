@@ -1,12 +1,12 @@
 //! What single keywords of drafts 4, 6 and 7 become.
 
-use super::error::ParseError;
+use super::error::{ParseError, wrong};
 use super::everit::Draft;
 use super::keys::key;
 use super::model::{ConstNode, Default_, EnumNode, Notes, NumberNode, StringNode, Text};
 use super::number::Number;
+use super::pattern;
 use super::value::{Object, Value};
-use super::{pattern, wrong};
 
 pub(super) fn is_note(name: &str) -> bool {
     matches!(name, "title" | "description" | "default" | "id" | "$id" | "readOnly" | "writeOnly")

@@ -4,12 +4,11 @@
 use std::collections::HashMap;
 
 use super::bases::Bases;
-use super::error::ParseError;
+use super::error::{ParseError, wrong};
 use super::everit::Draft;
 use super::model::{NodeId, Text};
 use super::uri;
 use super::value::{Object, Value};
-use super::wrong;
 use crate::schema::reference::Reference;
 
 /// Where a part of a document stands, as far as that matters for what it refers to.

@@ -13,13 +13,18 @@ mod model;
 mod number;
 mod pattern;
 mod pieces;
+mod raw;
 pub(crate) mod recursion;
 mod skema;
 #[cfg(test)]
 mod tests;
 mod uri;
 mod value;
-mod written;
+
+use super::reference::{Reading, Reference};
+use super::text::MAX_DEPTH;
+use error::wrong;
+use raw::Source;
 
 pub use dangling::{Dangling, dangling};
 pub use error::ParseError;
@@ -31,15 +36,8 @@ pub(crate) use model::{
 };
 pub(crate) use number::Number;
 pub(crate) use pattern::Patterns;
-
+pub(crate) use raw::{Dialect, Part, Written};
 pub(crate) use value::{Object, Value};
-pub(crate) use written::{Dialect, Part, Written};
-
-use self::written::Source;
-use super::{MAX_DEPTH, Reading, Reference};
-
-/// More objects than any schema of at most half a million characters has, unless its references multiply.
-const MAX_NODES: usize = 1_000_000;
 
 /// Schemas within schemas that are loaded on the stack of whoever asks, which may be small.
 const SHALLOW: usize = 50;
@@ -92,8 +90,4 @@ fn load<'v>(
         }
         _ => Err(wrong("a schema is an object or a boolean")),
     }
-}
-
-fn wrong(what: &str) -> ParseError {
-    ParseError::NotASchema { what: what.to_owned(), at: String::new() }
 }

@@ -5,8 +5,8 @@
 
 use super::keys::NULL;
 use super::number::Number;
-use super::written::{Source, Texts};
-use crate::schema::java;
+use super::raw::{Source, Texts};
+use crate::schema::java_hash_order;
 
 /// Text of the user's.
 pub(crate) type Text = Box<str>;
@@ -407,7 +407,7 @@ impl ObjectNode {
         }
         for at in 0..self.required.len() {
             let name = &self.required[at];
-            if let Some(place) = self.place(name, java::hash(name)) {
+            if let Some(place) = self.place(name, java_hash_order::hash(name)) {
                 self.properties[place].required = true;
             }
         }
@@ -433,3 +433,6 @@ impl ArrayNode {
         }
     }
 }
+
+/// More objects than any schema of at most half a million characters has, unless its references multiply.
+pub(super) const MAX_NODES: usize = 1_000_000;

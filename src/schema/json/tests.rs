@@ -2,8 +2,10 @@
 
 use rstest::rstest;
 
-use super::{Kind, ParseError, Schema, parse};
-use crate::schema::{Reading, Reference};
+use super::error::ParseError;
+use super::model::{Kind, Schema};
+use super::parse;
+use crate::schema::reference::{Reading, Reference};
 
 const LATER: &str = "https://json-schema.org/draft/2020-12/schema";
 

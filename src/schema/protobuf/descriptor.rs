@@ -81,7 +81,8 @@ fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Reading, parse};
+    use crate::schema::protobuf::parse;
+    use crate::schema::reference::Reading;
     use rstest::rstest;
 
     #[rstest]

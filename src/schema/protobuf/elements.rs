@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use super::Import;
+use super::imports::Import;
 
-/// A type of one [`super::Schema`].
+/// A type of one [`crate::schema::protobuf::Schema`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct TypeId(pub(super) u32);
 
@@ -268,7 +268,7 @@ pub struct Named {
 /// What a name means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
-    /// A type of the same [`super::Schema`].
+    /// A type of the same [`crate::schema::protobuf::Schema`].
     Declared(TypeId),
     /// A type that every registry knows.
     WellKnown(TypeId),

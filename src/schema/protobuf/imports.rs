@@ -2,7 +2,8 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::{Schema, Target};
+use super::Schema;
+use super::elements::Target;
 
 /// An import of another file.
 #[derive(Debug)]

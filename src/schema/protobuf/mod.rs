@@ -1,7 +1,7 @@
 //! Protobuf text into types whose names are resolved, references included.
 //!
 //! Types are kept as written, before linking: Confluent compares those, and takes much that protoc refuses. Bounded:
-//! messages nest at most [`crate::schema::MAX_DEPTH`] deep, all else is read in one pass.
+//! messages nest at most [`crate::schema::text::MAX_DEPTH`] deep, all else is read in one pass.
 
 mod descriptor;
 mod elements;
@@ -18,17 +18,17 @@ mod tests;
 mod uses;
 mod well_known;
 
+use super::reference::{Reading, Reference};
+use parser::{Parser, Use};
+use resolve::{Names, TooMuch, Unknown};
+use scanner::Scanner;
+
 pub use elements::{
     Body, Constant, Definition, Enum, Extension, Field, FieldOptions, FieldType, File, Group, Label, Message, Named,
     Oneof, Reserved, Scalar, Target, TypeId,
 };
 pub use error::ParseError;
 pub use imports::Import;
-
-use super::{Reading, Reference};
-use parser::{Parser, Use};
-use resolve::{Names, TooMuch, Unknown};
-use scanner::Scanner;
 
 /// A schema and all that it refers to.
 #[derive(Debug, Default)]

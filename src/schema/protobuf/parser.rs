@@ -4,14 +4,14 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use super::Import;
 use super::elements::{
     Body, Constant, Definition, Enum, Extension, Field, FieldType, Group, Label, Message, Named, Oneof, Reserved,
     Scalar, TypeId,
 };
 use super::error::ParseError;
+use super::imports::Import;
 use super::scanner::Scanner;
-use crate::schema::MAX_DEPTH;
+use crate::schema::text::MAX_DEPTH;
 
 /// Names of nested types repeat those around them; real schemas stay far below.
 pub(super) const MAX_NAME_BYTES: usize = 4 << 20;

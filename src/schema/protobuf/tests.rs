@@ -2,8 +2,11 @@
 
 use rstest::rstest;
 
-use super::{Body, Definition, Field, FieldType, Label, Message, ParseError, Reading, Schema, parse};
-use crate::schema::{MAX_DEPTH, Reference};
+use super::elements::{Body, Definition, Field, FieldType, Label, Message};
+use super::error::ParseError;
+use super::{Schema, parse};
+use crate::schema::reference::{Reading, Reference};
+use crate::schema::text::MAX_DEPTH;
 
 fn read(text: &str) -> Schema {
     parse(text, &[], Reading::New).unwrap()

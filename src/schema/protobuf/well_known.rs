@@ -3,8 +3,9 @@
 
 use std::sync::LazyLock;
 
+use super::Schema;
+use super::elements::TypeId;
 use super::resolve::Names;
-use super::{Schema, TypeId};
 
 /// Each with its file, or the folder of its files.
 const TEXTS: [(&str, &str); 5] = [
@@ -44,8 +45,8 @@ pub(super) fn find(full_name: &str) -> Option<TypeId> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Body, FieldType};
     use super::*;
+    use crate::schema::protobuf::elements::{Body, FieldType};
 
     #[test]
     fn every_text_is_read() {

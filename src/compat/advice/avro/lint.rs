@@ -2,12 +2,13 @@
 
 use std::collections::HashSet;
 
-use crate::compat::advice::given::Given;
-use crate::compat::advice::words::advice;
-use crate::compat::advice::{Advice, Code};
-use crate::compat::avro::outcome::{Findings, Place, PlaceId, Step};
-use crate::compat::avro::subject::{self, bare};
-use crate::compat::avro::told;
+use crate::compat::advice::code::Code;
+use crate::compat::advice::collector::Given;
+use crate::compat::advice::messages::advice;
+use crate::compat::advice::model::Advice;
+use crate::compat::check::avro::findings::{Findings, Place, PlaceId, Step};
+use crate::compat::explain::avro::describe;
+use crate::compat::explain::avro::element::{self, bare};
 use crate::schema::avro::{DefaultFit, Kind, Name, Record, Schema, TypeId, is_plain};
 use crate::schema::json_text::same_value;
 
@@ -61,10 +62,10 @@ impl<'s> Linter<'s> {
         let kind = self.schema.kind(id);
         if let Some((name, _)) = kind.names() {
             if !all_plain(name) {
-                self.note(here, None, subject::of_type(self.schema, kind), name.full(), Fault::Name);
+                self.note(here, None, element::of_type(self.schema, kind), name.full(), Fault::Name);
             }
             if !self.defined.insert(name.full()) {
-                self.note(here, None, subject::of_type(self.schema, kind), name.full(), Fault::Repeated);
+                self.note(here, None, element::of_type(self.schema, kind), name.full(), Fault::Repeated);
             }
         }
         match kind {
@@ -78,7 +79,7 @@ impl<'s> Linter<'s> {
                     self.note(
                         here,
                         None,
-                        format!("a symbol of {}", subject::of_type(self.schema, kind)),
+                        format!("a symbol of {}", element::of_type(self.schema, kind)),
                         symbol,
                         Fault::Name,
                     );
@@ -95,7 +96,7 @@ impl<'s> Linter<'s> {
             if self.given.is_full() {
                 return;
             }
-            let subject = || subject::of_field(schema, field, record);
+            let subject = || element::of_field(schema, field, record);
             let fit = self.schema.default_fit(field, &mut self.steps_left);
             if let Some(fit) = fit {
                 let default = field.default.as_deref().unwrap_or_default();
@@ -114,7 +115,7 @@ impl<'s> Linter<'s> {
     }
 
     fn note(&mut self, here: PlaceId, field: Option<u32>, subject: String, what: &str, fault: Fault) {
-        let path = told::path(&self.places.steps(here), field.map(|at| format!("fields/{at}")));
+        let path = describe::path(&self.places.steps(here), field.map(|at| format!("fields/{at}")));
         if let Some((message, remedy)) = sentence(fault, &subject, what) {
             self.given.push(advice(Code::InvalidElsewhere, path, message, remedy));
         }

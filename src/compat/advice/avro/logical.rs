@@ -1,9 +1,9 @@
 //! What a changed logical type makes of values: compat.md §7, A6. The registry compares what they are stored as, and
 //! nothing else.
 
-use crate::compat::advice::Breaks;
-use crate::compat::avro::rules;
-use crate::compat::levels::Direction;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::check::avro::rules;
+use crate::compat::model::direction::Direction;
 use crate::schema::avro::{Kind, Primitive, Schema, TypeId};
 use crate::schema::json_text::{Json, same_value};
 

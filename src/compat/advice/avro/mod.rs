@@ -1,21 +1,26 @@
 //! Avro: A1 to A8, A11 and A24.
 
+mod detect;
 mod lint;
 mod logical;
-mod noted;
-mod unreadable;
+mod missed_breaks;
+mod resolution;
 
-pub(super) use unreadable::unreadable;
-
-use self::lint::lint;
-use self::logical::Meaning;
-use self::noted::{Detail, Noted, noted};
-use super::words::{advice, named};
-use super::{Advice, Breaks, Change, Code, Given};
-use crate::compat::Facts;
-use crate::compat::avro::subject::{bare, is, kind};
-use crate::compat::levels::{Direction, directions};
+use super::breaks::Breaks;
+use super::code::Code;
+use super::collector::Given;
+use super::messages::advice;
+use super::model::{Advice, Change};
+use crate::compat::explain::avro::element::{bare, is, kind};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Facts, named};
+use crate::compat::model::levels::directions;
 use crate::schema::avro::Schema;
+use detect::{Detail, Noted, noted};
+use lint::lint;
+use logical::Meaning;
+
+pub(super) use missed_breaks::unreadable;
 
 /// What a change caused, and what stands; and for whom that breaks something.
 pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
@@ -288,6 +293,6 @@ fn relabelled_type(meaning: Meaning, facts: &Facts, old: &str) -> (String, Strin
 }
 
 #[cfg(test)]
-mod noted_tests;
+mod detect_tests;
 #[cfg(test)]
-mod unreadable_tests;
+mod missed_breaks_tests;

@@ -1,12 +1,14 @@
 //! Branches of allOf, anyOf and oneOf: which stand for each other, and A16.
 
-use super::listed::{Rest, declares};
-use super::same::is_anything;
+use super::access::{list, members};
+use super::adviser::{Adviser, MAX_COMBINED, Pair, Segment, Side};
+use super::declared::{Rest, declares};
+use super::equivalence::is_anything;
 use super::types::{families, types};
-use super::{Adviser, MAX_COMBINED, Pair, Segment, Side, list, members, vocabulary};
-use crate::compat::advice::Code;
-use crate::compat::json::COMBINATIONS;
-use crate::compat::levels::Direction;
+use super::vocabulary;
+use crate::compat::advice::code::Code;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Object, Part, Value};
 
 /// More branches against branches are paired by their places.

@@ -1,12 +1,15 @@
 //! A15: keywords that the registry does not look at, one function each.
 
-use super::same::{is_anything, key};
+use super::access::list;
+use super::adviser::{Adviser, BESIDE_REFERENCE, MAX_COMBINED, Pair, Side};
+use super::drafts;
+use super::equivalence::{is_anything, key};
 use super::types::{families_in, family, type_of, type_words, types_in};
 use super::vocabulary::demands;
-use super::{Adviser, BESIDE_REFERENCE, Breaks, MAX_COMBINED, Pair, Side, drafts, list};
-use crate::compat::json::COMBINATIONS;
-use crate::compat::json::types::ALL;
-use crate::compat::levels::Direction;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::explain::json::types::ALL;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Dialect, Object, Part, Value};
 
 impl<'v> Adviser<'_, 'v> {
@@ -151,7 +154,12 @@ impl<'v> Adviser<'_, 'v> {
                     self.version
                 );
                 let remedy = format!("agree on {keyword} with those who write and read it");
-                self.give(super::Code::IgnoredKeyword, self.path(pair.place, keyword), message, remedy);
+                self.give(
+                    crate::compat::advice::json::Code::IgnoredKeyword,
+                    self.path(pair.place, keyword),
+                    message,
+                    remedy,
+                );
             }
         }
     }
@@ -244,7 +252,12 @@ impl<'v> Adviser<'_, 'v> {
                 self.named(pair)
             );
             let remedy = format!("put $ref and {keyword} into an allOf, as two branches");
-            self.give(super::Code::IgnoredKeyword, self.path(pair.place, keyword), message, remedy);
+            self.give(
+                crate::compat::advice::json::Code::IgnoredKeyword,
+                self.path(pair.place, keyword),
+                message,
+                remedy,
+            );
         }
     }
 

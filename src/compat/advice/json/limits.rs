@@ -1,6 +1,7 @@
 //! A15: limits of numbers that the registry compares as something else than they are.
 
-use super::{Adviser, Breaks, Pair};
+use super::adviser::{Adviser, Pair};
+use crate::compat::advice::breaks::Breaks;
 use crate::schema::json::{Dialect, Object, Value};
 
 impl<'v> Adviser<'_, 'v> {

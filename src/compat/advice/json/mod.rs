@@ -4,45 +4,41 @@
 //! Walks two texts side by side, each pair of parts once. A part is paired with the one in the same place, a branch of
 //! a combination with the one that is most like it.
 
+mod access;
+mod adviser;
 mod branches;
+mod content_model;
+mod declared;
 mod drafts;
+mod equivalence;
 mod keywords;
 mod limits;
-mod listed;
-mod models;
+#[cfg(test)]
+mod messages_tests;
 mod overlap;
 mod properties;
+mod prover;
 mod renames;
-mod same;
-mod shown;
 #[cfg(test)]
 pub(super) mod tests;
 mod types;
 mod vocabulary;
-#[cfg(test)]
-mod words_tests;
 
 use std::collections::{HashMap, HashSet};
 
-use super::compared::{BOTH, Compared};
-use super::words::advice;
-use super::{Advice, Breaks, Change, Code, Given};
-use crate::compat::json::{as_segment, subject};
-use crate::compat::levels::{Direction, directions};
-use crate::compat::rule::json::Rule;
-use crate::compat::{Difference, Harm};
-use crate::schema::json::{Dialect, Object, Part, Patterns, Schema, Value, Written};
-
-/// How many pairs of parts are looked at, and how often one is followed, held against another or searched.
-const MAX_STEPS: usize = 100_000;
-/// Where paths are long, by depth or by names, a pair takes more.
-const BYTES_OF_STEP: usize = 1_024;
-/// Combinations within combinations that are looked into for types.
-const MAX_COMBINED: usize = 3;
-/// What counts in 2019-09 and later, and for nobody before.
-const BESIDE_REFERENCE: &str = "what stands beside $ref";
-/// `$ref`s in a row that are followed.
-const MAX_CHAIN: usize = 64;
+use super::breaks::Breaks;
+use super::code::Code;
+use super::collector::Given;
+use super::comparison::{BOTH, Compared};
+use super::model::{Advice, Change};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::impact::Harm;
+use crate::compat::model::levels::directions;
+use crate::compat::model::rule::json::Rule;
+use crate::schema::json::{Object, Patterns, Schema, Value, Written};
+use access::{in_both, list, members};
+use adviser::{Adviser, Around, MAX_STEPS, Pair, Segment, Side, place_in_data, told_of};
 
 /// What a change caused.
 pub(super) fn of_change(
@@ -52,7 +48,7 @@ pub(super) fn of_change(
     old: &Schema,
     told: &[Advice],
 ) -> Vec<Advice> {
-    let mut given = models::of_differences(change, compared);
+    let mut given = content_model::of_differences(change, compared);
     let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return given };
     let (Some(new), Some(old)) = (Written::open(&new), Written::open(&old)) else { return given };
     let mut adviser = Adviser {
@@ -66,7 +62,7 @@ pub(super) fn of_change(
         steps_left: MAX_STEPS,
         known_same: HashMap::new(),
         patterns: Patterns::default(),
-        told_of: told.iter().chain(&given).map(shown::told_of).collect(),
+        told_of: told.iter().chain(&given).map(told_of).collect(),
         refused: refused(compared),
         is_draft_told: false,
         is_taken: !directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)),
@@ -84,7 +80,7 @@ pub(super) fn of_change(
     adviser.walk();
     // That a property has another name says nothing of what it may hold.
     let of_data = adviser.given.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
-    adviser.told_of.extend(of_data.map(shown::told_of));
+    adviser.told_of.extend(of_data.map(told_of));
     for direction in BOTH {
         let is_taken = change.promises(direction) && compared.holds(direction) == Some(true);
         if is_taken && !adviser.shown.has(direction) {
@@ -110,72 +106,9 @@ fn refused(compared: &Compared) -> HashSet<(Direction, String)> {
     };
     let all = BOTH.into_iter().flat_map(|direction| {
         let wholes = compared.differences(direction).iter().filter(is_whole);
-        wholes.map(move |one| (direction, shown::place_in_data(&one.path)))
+        wholes.map(move |one| (direction, place_in_data(&one.path)))
     });
     all.collect()
-}
-
-/// One of the two schemas.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Side {
-    New,
-    Old,
-}
-
-/// Two parts that stand for each other.
-#[derive(Clone, Copy)]
-struct Pair<'v> {
-    new: Part<'v>,
-    old: Part<'v>,
-    /// Where, in [`Adviser::places`].
-    place: usize,
-    /// One of them, or both, is a branch of what stands there.
-    is_branch: bool,
-    /// Within `not`, what tightens loosens.
-    is_negated: bool,
-}
-
-/// A step of a path.
-#[derive(Clone, Copy)]
-enum Segment<'v> {
-    Key(&'v str),
-    Index(usize),
-}
-
-/// What is around a place, the last step to it, and how many bytes its path has, about.
-#[derive(Clone, Copy)]
-struct Around<'v> {
-    place: usize,
-    segment: Segment<'v>,
-    length: usize,
-}
-
-struct Adviser<'a, 'v> {
-    change: &'a Change<'a>,
-    /// `version 3`
-    version: String,
-    new: Written<'v>,
-    old: Written<'v>,
-    seen: HashSet<(*const Value<'v>, *const Value<'v>, bool)>,
-    /// Each place by the one around it.
-    places: Vec<Around<'v>>,
-    given: Given<Advice>,
-    steps_left: usize,
-    /// Whether two parts demand the same, where that is known.
-    known_same: HashMap<same::Ids<'v>, bool>,
-    patterns: Patterns<'v>,
-    /// The places in data that other advice speaks of, and by which code.
-    told_of: Vec<(Code, String)>,
-    /// The places in data where the registry itself refuses all that stands there, and says why.
-    refused: HashSet<(Direction, String)>,
-    /// What comes of another $schema was told.
-    is_draft_told: bool,
-    /// The registry takes the change.
-    is_taken: bool,
-    /// Whose readers certainly take all data of the other side: nothing breaks them.
-    shown: Breaks,
-    /// Who may fail over what the registry lets pass, also where nobody was promised anything.
-    breaks: Breaks,
 }
 
 impl<'v> Adviser<'_, 'v> {
@@ -308,199 +241,4 @@ impl<'v> Adviser<'_, 'v> {
             next.push(Pair { new, old, place, is_branch: false, ..*of });
         }
     }
-
-    /// Where a part's `$ref` leads in the end, where nothing stands beside it that counts.
-    fn followed(&mut self, side: Side, part: Part<'v>) -> Part<'v> {
-        let mut part = part;
-        for _ in 0..MAX_CHAIN {
-            let counts_alone = part.dialect() != Dialect::Later
-                || part
-                    .value
-                    .as_object()
-                    .is_some_and(|object| !object.iter().any(|(name, _)| vocabulary::demands(name)));
-            if !counts_alone {
-                break;
-            }
-            match self.written(side).behind(part) {
-                Some(target) => part = target,
-                None => break,
-            }
-        }
-        part
-    }
-
-    /// What a `$ref` beside other keywords leads to, where it counts.
-    fn beside(&mut self, side: Side, part: Part<'v>) -> Option<(Side, Part<'v>)> {
-        let counts = part.dialect() == Dialect::Later;
-        counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
-    }
-
-    fn written(&mut self, side: Side) -> &mut Written<'v> {
-        match side {
-            Side::New => &mut self.new,
-            Side::Old => &mut self.old,
-        }
-    }
-
-    fn step(&mut self, from: usize, segment: Segment<'v>) -> usize {
-        let name = match segment {
-            Segment::Key(key) => key.len(),
-            Segment::Index(_) => 1,
-        };
-        let length = self.places[from].length + 1 + name;
-        self.places.push(Around { place: from, segment, length });
-        self.places.len() - 1
-    }
-
-    /// As the registry writes paths: `#/properties/a/format`.
-    fn path(&self, place: usize, last: &str) -> String {
-        let mut segments = self.segments(place, str::to_owned);
-        if !last.is_empty() {
-            segments.push(last.to_owned());
-        }
-        format!("#/{}", segments.join("/"))
-    }
-
-    fn segments(&self, place: usize, written: fn(&str) -> String) -> Vec<String> {
-        let mut segments = Vec::new();
-        let mut at = place;
-        while at != 0 {
-            let around = self.places[at];
-            segments.push(match around.segment {
-                Segment::Key(key) => written(key),
-                Segment::Index(index) => index.to_string(),
-            });
-            at = around.place;
-        }
-        segments.reverse();
-        segments
-    }
-
-    /// `property a.b`, or `the schema`.
-    fn subject(&self, place: usize) -> String {
-        super::words::named(&subject(&self.segments(place, as_segment).join("/"))).to_owned()
-    }
-
-    /// The same for a pair, which may be of branches.
-    fn named(&self, pair: &Pair<'_>) -> String {
-        let of_place = self.subject(pair.place);
-        if pair.is_branch { format!("a branch of {of_place}") } else { of_place }
-    }
-
-    /// The direction in which somebody who was promised something fails, and the registry does not say so itself.
-    fn broken(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Option<Direction> {
-        let mut breaks = self.failing(pair, breaks);
-        if !self.refused.is_empty() {
-            let place = shown::place_in_data(&self.path(pair.place, ""));
-            let is_refused = |direction| self.refused.contains(&(direction, place.clone()));
-            let told = Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
-            breaks = breaks.without(told);
-        }
-        self.promised(breaks)
-    }
-
-    /// Who may fail, where not all data is shown to fit.
-    fn failing(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Breaks {
-        let breaks = if pair.is_negated && breaks != Breaks::NOBODY { Breaks::BOTH } else { breaks };
-        let breaks = breaks.without(self.shown);
-        self.breaks.add(breaks);
-        breaks
-    }
-
-    /// The direction in which somebody fails who was promised something.
-    fn promised(&self, breaks: Breaks) -> Option<Direction> {
-        if breaks.backward && self.change.promises(Direction::Backward) {
-            return Some(Direction::Backward);
-        }
-        (breaks.forward && self.change.promises(Direction::Forward)).then_some(Direction::Forward)
-    }
-
-    /// A15: what changed, if it breaks somebody.
-    fn ignored(&mut self, pair: &Pair<'_>, last: &str, keyword: &str, breaks: Breaks, what: &str) {
-        let Some(direction) = self.broken(pair, breaks) else { return };
-        let so = self.refused(direction);
-        let message = format!("{what}: the registry does not look at {keyword}, and {so}");
-        let has = |part: Part<'_>, keyword: &str| part.value.as_object().is_some_and(|object| object.has(keyword));
-        let subject = if pair.is_branch { "that branch".to_owned() } else { self.subject(pair.place) };
-        let kept = match self.keyword_at(pair.place, last) {
-            Some(keyword) if has(pair.new, keyword) && !has(pair.old, keyword) => {
-                format!("leave {keyword} out of {subject}")
-            }
-            Some(keyword) => format!("keep {keyword} of {subject} as in {}", self.version),
-            None if self.is_new_property(pair) => format!("leave {} out", self.subject(pair.place)),
-            None => format!("keep {subject} as in {}", self.version),
-        };
-        let remedy = match direction {
-            Direction::Backward => format!("{kept}, unless all data of {} fits", self.version),
-            Direction::Forward => format!("{kept} until readers with {} are gone", self.version),
-        };
-        self.give(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
-    }
-
-    /// The keyword that a path leads to; none where it leads to a part itself.
-    fn keyword_at<'p>(&self, place: usize, last: &'p str) -> Option<&'p str> {
-        match self.places[place].segment {
-            Segment::Key("patternProperties") => Some("patternProperties"),
-            _ => last.split('/').next().filter(|word| vocabulary::demands(word)),
-        }
-    }
-
-    /// Whether a place is that of a property which the old one of the two objects around it does not list.
-    fn is_new_property(&self, around: &Pair<'_>) -> bool {
-        let Segment::Key(name) = self.places[around.place].segment else { return false };
-        around.old.value.as_object().is_some_and(|old| !listed::declares(old, name))
-    }
-
-    /// Who may fail.
-    fn refused(&self, direction: Direction) -> String {
-        match direction {
-            Direction::Backward => format!("readers of this schema may refuse data of {}", self.version),
-            Direction::Forward => format!("readers with {} may refuse new data", self.version),
-        }
-    }
-
-    fn give(&mut self, code: Code, path: String, message: String, remedy: String) {
-        self.given.push(advice(code, path, message, remedy));
-    }
-
-    /// $schema: the registry sees no difference in it. It is to blame for all that means something else by it, and told
-    /// once.
-    fn of_draft(&mut self, pair: &Pair<'_>, keyword: &str, direction: Direction, what: &str) {
-        self.told_of.push((Code::IgnoredKeyword, shown::place_in_data(&self.path(pair.place, keyword))));
-        if std::mem::replace(&mut self.is_draft_told, true) {
-            return;
-        }
-        let (is, was) = (pair.new.dialect(), pair.old.dialect());
-        let (version, so) = (&self.version, self.refused(direction));
-        let message = format!(
-            "the schema is of {is}, and of {was} in {version}, and {what} does not mean the same in both: the registry sees \
-             no difference in $schema, and {so}"
-        );
-        let otherwise = match direction {
-            Direction::Backward => format!("leave {what} out"),
-            Direction::Forward if what == BESIDE_REFERENCE => format!("move {what} into an allOf"),
-            Direction::Forward => format!("demand the same without {what}"),
-        };
-        let remedy = format!("keep $schema as in {version}, or {otherwise}");
-        self.give(Code::IgnoredKeyword, self.path(0, "$schema"), message, remedy);
-    }
-}
-
-fn list<'v>(object: &'v Object<'v>, keyword: &str) -> &'v [Value<'v>] {
-    match object.get(keyword) {
-        Some(Value::Array(items)) => items,
-        _ => &[],
-    }
-}
-
-/// What both name, with what each says of it.
-fn in_both<'v>(
-    new: &'v Object<'v>,
-    old: &'v Object<'v>,
-) -> impl Iterator<Item = (&'v str, &'v Value<'v>, &'v Value<'v>)> {
-    new.iter().filter_map(|(name, after)| Some((name, after, old.get(name)?)))
-}
-
-fn members<'v>(object: &'v Object<'v>, keyword: &str) -> Option<&'v Object<'v>> {
-    object.get(keyword).and_then(Value::as_object)
 }

@@ -3,11 +3,12 @@
 
 use std::collections::HashSet;
 
-use super::listed::Rest;
-use super::same::key;
+use super::access::{list, members};
+use super::adviser::{Adviser, Side};
+use super::declared::Rest;
+use super::equivalence::key;
 use super::types::{listed, types};
-use super::{Adviser, Side, list, members};
-use crate::compat::json::types::{ARRAY, NUMBER, OBJECT, STRING};
+use crate::compat::explain::json::types::{ARRAY, NUMBER, OBJECT, STRING};
 use crate::schema::json::{Dialect, Object, Part, Value};
 
 /// How deep properties within properties are looked into.

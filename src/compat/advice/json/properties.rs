@@ -2,10 +2,12 @@
 
 use std::collections::HashSet;
 
-use super::listed::{Rest, declares};
-use super::same::is_anything;
-use super::{Adviser, BYTES_OF_STEP, Breaks, Pair, Segment, list, members};
-use crate::compat::levels::Direction;
+use super::access::{list, members};
+use super::adviser::{Adviser, BYTES_OF_STEP, Pair, Segment};
+use super::declared::{Rest, declares};
+use super::equivalence::is_anything;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::model::direction::Direction;
 use crate::schema::json::{Object, Value};
 
 impl<'v> Adviser<'_, 'v> {

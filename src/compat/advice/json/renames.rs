@@ -3,10 +3,11 @@
 
 use std::collections::HashMap;
 
-use super::{Adviser, Pair, Segment, Side, members};
-use crate::compat::advice::Code;
-use crate::compat::levels::Direction;
-use crate::compat::names::{likeness, words};
+use super::access::members;
+use super::adviser::{Adviser, Pair, Segment, Side};
+use crate::compat::advice::code::Code;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::names::{likeness, words};
 use crate::schema::json::{Object, Value};
 
 /// Where more came and went at once, nobody can tell which was which but by their words.

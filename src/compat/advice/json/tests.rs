@@ -3,10 +3,11 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
+use crate::compat::advice::code::Code;
 use crate::compat::advice::notation::{Case, places};
-use crate::compat::advice::{Code, of_change};
-use crate::compat::levels::UpgradeOrder::{self, AnyOrder, ConsumersFirst, ProducersFirst};
-use crate::compat::{CONFLUENT_7_9, CONFLUENT_8_3, Policy};
+use crate::compat::advice::of_change;
+use crate::compat::model::direction::UpgradeOrder::{self, AnyOrder, ConsumersFirst, ProducersFirst};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Policy};
 
 fn case(draft: &str, old: &str, new: &str) -> Case {
     Case::of(SchemaType::Json, &of_draft(draft, old), &of_draft(draft, new))
@@ -638,6 +639,6 @@ fn what_takes_the_registry_seconds_is_told() {
     let (quick, slow) = (mutual(3), mutual(4));
     assert_eq!(told(&case("7", &quick, &quick)), "");
     assert_eq!(told(&case("7", &slow, &slow)), "RegistrySlow ");
-    let next = Case { profile: &crate::compat::CONFLUENT_NEXT, ..case("7", &slow, &slow) };
+    let next = Case { profile: &crate::compat::model::profile::CONFLUENT_NEXT, ..case("7", &slow, &slow) };
     assert_eq!(told(&next), "");
 }

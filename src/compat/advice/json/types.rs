@@ -1,8 +1,10 @@
 //! The types that a schema asks for, leaves room for, and has keywords of.
 
-use super::same::key;
+use super::equivalence::key;
 use super::{drafts, vocabulary};
-use crate::compat::json::types::{ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types};
+use crate::compat::explain::json::types::{
+    ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types,
+};
 use crate::schema::json::{Dialect, Object, Value};
 
 /// The types that a schema leaves room for.

@@ -1,6 +1,7 @@
 //! The keywords that demand something of data, in one table.
 
 use crate::schema::json::Dialect::{self, Four, Later, Seven, Six};
+use Holds::{Named, Schemas, Set, Value};
 
 pub(super) struct Keyword {
     /// The type of data that it speaks of; none where that is any.
@@ -24,8 +25,6 @@ pub(super) enum Holds {
     /// Something else.
     Value,
 }
-
-use Holds::{Named, Schemas, Set, Value};
 
 pub(super) fn keyword(name: &str) -> Option<Keyword> {
     let (of, since, holds, is_seen) = match name {

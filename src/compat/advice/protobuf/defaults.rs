@@ -3,7 +3,7 @@
 use super::Adviser;
 use super::fields::Pair;
 use super::types::Held;
-use crate::compat::advice::Code;
+use crate::compat::advice::code::Code;
 use crate::schema::protobuf::{Field, Label, Scalar, Schema};
 
 /// What is read where a field is unset.

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use super::Adviser;
 use super::fields::letters;
 use super::numbers::{Names, Owner};
-use crate::compat::advice::words::listed;
-use crate::compat::advice::{Breaks, Code};
-use crate::compat::levels::Direction;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::advice::code::Code;
+use crate::compat::advice::messages::listed;
+use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Constant, Enum};
 
 impl Adviser<'_> {

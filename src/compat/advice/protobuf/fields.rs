@@ -4,9 +4,10 @@ use std::collections::{HashMap, HashSet};
 
 use super::types::{Held, lost};
 use super::{Adviser, Slot, Slots};
-use crate::compat::advice::words::listed;
-use crate::compat::advice::{Breaks, Code};
-use crate::compat::levels::Direction;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::advice::code::Code;
+use crate::compat::advice::messages::listed;
+use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof};
 
 /// A field on both sides.

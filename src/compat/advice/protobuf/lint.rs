@@ -5,8 +5,10 @@ use std::collections::{HashMap, HashSet};
 use super::fields::json_name;
 use super::scope::Scope;
 use super::{Slot, slots};
-use crate::compat::advice::words::advice;
-use crate::compat::advice::{Advice, Code, Given};
+use crate::compat::advice::code::Code;
+use crate::compat::advice::collector::Given;
+use crate::compat::advice::messages::advice;
+use crate::compat::advice::model::Advice;
 use crate::schema::protobuf::{Body, Definition, Enum, Field, FieldType, Message, Oneof, Schema, TypeId};
 
 /// The largest number that a field can have.

@@ -6,7 +6,7 @@ use protox::file::{ChainFileResolver, File, FileResolver, GoogleFileResolver};
 use rstest::rstest;
 
 use crate::compat::advice::of_schema;
-use crate::compat::engine::Parsed;
+use crate::compat::formats::Parsed;
 use crate::schema::protobuf::parse;
 use crate::schema::{Reading, Reference};
 

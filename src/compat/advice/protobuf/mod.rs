@@ -9,7 +9,7 @@ mod fields;
 mod lint;
 #[cfg(test)]
 mod lint_tests;
-mod namesakes;
+mod moved_types;
 mod numbers;
 mod scope;
 #[cfg(test)]
@@ -19,16 +19,19 @@ mod uncompared;
 
 use std::collections::{HashMap, HashSet};
 
-use super::compared::Compared;
-use super::words::{advice, listed};
-use super::{Advice, Breaks, Change, Code, Given};
-use crate::compat::levels::Direction;
-use crate::compat::rule::protobuf::Rule;
+use super::breaks::Breaks;
+use super::code::Code;
+use super::collector::Given;
+use super::comparison::Compared;
+use super::messages::{advice, listed};
+use super::model::{Advice, Change};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
+use moved_types::{Declared, Targets};
+use types::Held;
 
 pub(super) use lint::of_schema;
-use namesakes::{Declared, Targets};
-use types::Held;
 
 /// How many bytes of paths and of messages' names are put together, at most: for each field, changed or not.
 const MAX_NAMED: usize = 16 << 20;

@@ -3,8 +3,9 @@
 use std::collections::{HashMap, HashSet};
 
 use super::Adviser;
-use crate::compat::advice::words::listed;
-use crate::compat::advice::{Breaks, Code};
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::advice::code::Code;
+use crate::compat::advice::messages::listed;
 use crate::schema::protobuf::Reserved;
 
 /// The numbers of a message or an enum.

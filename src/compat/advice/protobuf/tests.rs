@@ -3,9 +3,11 @@
 use rstest::rstest;
 
 use crate::api::{Level, SchemaType};
+use crate::compat::advice::code::Code;
 use crate::compat::advice::notation::{Case, places};
-use crate::compat::advice::{Code, of_schema};
-use crate::compat::{CONFLUENT_8_3, engine};
+use crate::compat::advice::of_schema;
+use crate::compat::formats;
+use crate::compat::model::profile::CONFLUENT_8_3;
 use crate::schema::{Reading, Reference};
 
 fn case(syntax: &str, old: &str, new: &str) -> Case {
@@ -336,7 +338,7 @@ fn a_type_that_moved_to_an_import_is_looked_at(#[case] old: &str, #[case] import
     let old = text(&format!("message M {{ N n = 1; }} {old}"));
     let new = text(&format!("import \"n.proto\"; message M {{ {package}N n = 1; }}"));
     let imported = [Reference { name: "n.proto", text: &text(imported) }];
-    let new = engine::read(SchemaType::Protobuf, &new, &imported, Reading::Stored, &CONFLUENT_8_3).unwrap();
+    let new = formats::read(SchemaType::Protobuf, &new, &imported, Reading::Stored, &CONFLUENT_8_3).unwrap();
     let mut given = Case { new, ..Case::of(SchemaType::Protobuf, &old, &old) }.given();
     given.retain(|advice| !matches!(advice.code, Code::LatestClients | Code::FullNameChanged));
     assert_eq!(places(&given), expected);

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::compat::protobuf::{ScalarKind, scalar_kind};
+use crate::compat::check::protobuf::node::{ScalarKind, scalar_kind};
 use crate::schema::protobuf::{Body, Enum, FieldType, Named, Scalar, Schema};
 
 /// What a field holds, seen from its bytes.

@@ -4,8 +4,9 @@ use std::collections::HashMap;
 
 use super::types::Held;
 use super::{Adviser, Slot};
-use crate::compat::advice::{Breaks, Code};
-use crate::compat::levels::Direction;
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::advice::code::Code;
+use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, Group, Label};
 
 impl Adviser<'_> {

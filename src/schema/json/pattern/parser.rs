@@ -1,11 +1,10 @@
 //! Reads the syntax of `java.util.regex`.
 
-mod escape;
-
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::{End, Greed, Set, Tree};
+use Trouble::{Syntax, Unknown};
 
 /// Groups within groups.
 const MAX_DEPTH: usize = 60;
@@ -13,16 +12,14 @@ const MAX_DEPTH: usize = 60;
 /// Repeats that are written out.
 const MAX_COUNT: usize = 5_000;
 
-pub(super) enum Trouble {
+pub(crate) enum Trouble {
     /// Java refuses it.
     Syntax(&'static str),
     /// Java may take it; it is not known here.
     Unknown,
 }
 
-use Trouble::{Syntax, Unknown};
-
-type Parsed<T> = Result<T, Trouble>;
+pub(super) type Parsed<T> = Result<T, Trouble>;
 
 /// The tree and the number of groups.
 pub(super) fn parse(pattern: &str) -> Parsed<(Tree, usize)> {
@@ -58,46 +55,46 @@ fn unquoted(pattern: &str) -> Vec<char> {
 }
 
 #[derive(Clone, Copy, Default)]
-struct Flags {
-    any_case: bool,
+pub(super) struct Flags {
+    pub(super) any_case: bool,
     dot_all: bool,
     lines: bool,
     comments: bool,
 }
 
-struct Parser<'p> {
-    chars: &'p [char],
-    at: usize,
-    groups: usize,
-    names: HashMap<String, usize>,
-    depth: usize,
-    flags: Flags,
+pub(super) struct Parser<'p> {
+    pub(super) chars: &'p [char],
+    pub(super) at: usize,
+    pub(super) groups: usize,
+    pub(super) names: HashMap<String, usize>,
+    pub(super) depth: usize,
+    pub(super) flags: Flags,
 }
 
 impl Parser<'_> {
-    fn peek(&self) -> Option<char> {
+    pub(super) fn peek(&self) -> Option<char> {
         self.chars.get(self.at).copied()
     }
 
-    fn next(&mut self) -> Option<char> {
+    pub(super) fn next(&mut self) -> Option<char> {
         let c = self.peek();
         self.at += usize::from(c.is_some());
         c
     }
 
-    fn take(&mut self, c: char) -> bool {
+    pub(super) fn take(&mut self, c: char) -> bool {
         let is = self.peek() == Some(c);
         self.at += usize::from(is);
         is
     }
 
-    fn take_all(&mut self, text: &str) -> bool {
+    pub(super) fn take_all(&mut self, text: &str) -> bool {
         let is = text.chars().enumerate().all(|(n, c)| self.chars.get(self.at + n) == Some(&c));
         self.at += if is { text.chars().count() } else { 0 };
         is
     }
 
-    fn either(&mut self) -> Parsed<Tree> {
+    pub(super) fn either(&mut self) -> Parsed<Tree> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             return Err(Syntax("too many groups within groups"));
@@ -110,7 +107,7 @@ impl Parser<'_> {
         Ok(if branches.len() == 1 { branches.remove(0) } else { Tree::Either(branches) })
     }
 
-    fn sequence(&mut self) -> Parsed<Tree> {
+    pub(super) fn sequence(&mut self) -> Parsed<Tree> {
         let mut parts = Vec::new();
         while let Some(c) = self.peek() {
             if c == '|' || c == ')' {
@@ -127,7 +124,7 @@ impl Parser<'_> {
         Ok(if parts.len() == 1 { parts.remove(0) } else { Tree::Sequence(parts) })
     }
 
-    fn skip_comment(&mut self) {
+    pub(super) fn skip_comment(&mut self) {
         if self.next() == Some('#') {
             while self.peek().is_some_and(|c| c != '\n') {
                 self.at += 1;
@@ -135,11 +132,11 @@ impl Parser<'_> {
         }
     }
 
-    fn one(&self, set: Set) -> Tree {
+    pub(super) fn one(&self, set: Set) -> Tree {
         Tree::One(Arc::new(if self.flags.any_case { Set::AnyCase(Box::new(set)) } else { set }))
     }
 
-    fn part(&mut self) -> Parsed<Option<Tree>> {
+    pub(super) fn part(&mut self) -> Parsed<Option<Tree>> {
         let Some(c) = self.next() else { return Ok(None) };
         Ok(Some(match c {
             '.' => Tree::One(Arc::new(Set::Any { also_line_ends: self.flags.dot_all })),
@@ -160,7 +157,7 @@ impl Parser<'_> {
         }))
     }
 
-    fn repeated(&mut self, what: Tree) -> Parsed<Tree> {
+    pub(super) fn repeated(&mut self, what: Tree) -> Parsed<Tree> {
         let (least, most) = match self.peek() {
             Some('*') => (0, None),
             Some('+') => (1, None),
@@ -172,7 +169,7 @@ impl Parser<'_> {
         self.with_greed(what, least, most)
     }
 
-    fn counted(&mut self, what: Tree) -> Parsed<Tree> {
+    pub(super) fn counted(&mut self, what: Tree) -> Parsed<Tree> {
         self.at += 1;
         let least = self.count()?;
         let most = if self.take(',') {
@@ -192,7 +189,7 @@ impl Parser<'_> {
         self.with_greed(what, least, most)
     }
 
-    fn count(&mut self) -> Parsed<usize> {
+    pub(super) fn count(&mut self) -> Parsed<usize> {
         let start = self.at;
         let mut count: usize = 0;
         while let Some(digit) = self.peek().and_then(|c| c.to_digit(10)) {
@@ -205,7 +202,7 @@ impl Parser<'_> {
         Ok(count)
     }
 
-    fn with_greed(&mut self, what: Tree, least: usize, most: Option<usize>) -> Parsed<Tree> {
+    pub(super) fn with_greed(&mut self, what: Tree, least: usize, most: Option<usize>) -> Parsed<Tree> {
         let how = if self.take('?') {
             Greed::Lazy
         } else if self.take('+') {
@@ -219,7 +216,7 @@ impl Parser<'_> {
         Ok(Tree::Repeat { what: Box::new(what), least, most, how })
     }
 
-    fn group(&mut self) -> Parsed<Option<Tree>> {
+    pub(super) fn group(&mut self) -> Parsed<Option<Tree>> {
         let before = self.flags;
         let tree = if !self.take('?') {
             self.groups += 1;
@@ -259,7 +256,7 @@ impl Parser<'_> {
         if self.take(')') { Ok(Some(tree)) } else { Err(Syntax("a `(` that is not closed")) }
     }
 
-    fn group_name(&mut self) -> Parsed<String> {
+    pub(super) fn group_name(&mut self) -> Parsed<String> {
         let mut name = String::new();
         while let Some(c) = self.next() {
             match c {
@@ -271,7 +268,7 @@ impl Parser<'_> {
         Err(Syntax("a group with a name that is none"))
     }
 
-    fn read_flags(&mut self) -> Parsed<()> {
+    pub(super) fn read_flags(&mut self) -> Parsed<()> {
         let mut on = true;
         while let Some(c) = self.peek() {
             match c {
@@ -290,7 +287,7 @@ impl Parser<'_> {
     }
 
     /// After `[`.
-    fn class(&mut self) -> Parsed<Set> {
+    pub(super) fn class(&mut self) -> Parsed<Set> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             return Err(Syntax("too many classes within classes"));
@@ -328,7 +325,7 @@ impl Parser<'_> {
         Ok(if negated { Set::Not(Box::new(set)) } else { set })
     }
 
-    fn class_member(&mut self, c: char) -> Parsed<Set> {
+    pub(super) fn class_member(&mut self, c: char) -> Parsed<Set> {
         let from = if c == '\\' { self.escaped_set()? } else { Set::Range(c, c) };
         let Set::Range(low, _) = from else { return Ok(from) };
         let goes_on = self.peek() == Some('-') && !matches!(self.chars.get(self.at + 1), Some(']' | '[') | None);

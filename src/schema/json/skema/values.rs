@@ -1,12 +1,11 @@
 //! What a keyword says that holds no schema, and which keywords are known.
 
-use crate::schema::json::error::ParseError;
+use crate::schema::json::error::{ParseError, wrong};
 use crate::schema::json::keys::key;
 use crate::schema::json::model::{ArrayNode, Default_, Kind, Notes, NumberNode, ObjectNode, StringNode, Text};
 use crate::schema::json::number::Number;
 use crate::schema::json::pieces::{array, number, object_piece, string, untyped_object};
 use crate::schema::json::value::{Object, Value};
-use crate::schema::json::wrong;
 
 pub(super) fn of_type(name: &str) -> Result<Kind, ParseError> {
     Ok(match name {

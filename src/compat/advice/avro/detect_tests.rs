@@ -1,0 +1,181 @@
+//! What is to know about a change that no verdict speaks of: one row a change.
+
+use rstest::rstest;
+
+use super::detect::{Noted, noted};
+use crate::compat::advice::code::Code;
+use crate::compat::explain::avro::notation::*;
+use crate::compat::explain::avro::renames::renamed;
+use crate::compat::model::budget::Effort;
+use crate::compat::model::finding::Facts;
+use crate::schema::avro::Kind;
+
+/// Code, path, subject, what is new, what was old.
+fn given(old: &str, new: &str) -> Vec<String> {
+    let line = |advice: Noted| {
+        let facts = advice.facts;
+        format!("{} {} {}: {} ← {}", advice.code, advice.path, facts.subject, facts.reader, facts.writer)
+    };
+    noted(&schema(new), &schema(old)).into_iter().map(line).collect()
+}
+
+fn order(fields: &[&str]) -> String {
+    record("Order", fields)
+}
+
+#[rstest]
+#[case::nothing(order(&["a: int"]), order(&["a: int", "b: int = 0"]), "")]
+#[case::alias(order(&["currency: string"]), order(&["curr: string aka currency"]),
+    "NeedsAlias /fields/0 field curr: curr ← currency")]
+#[case::type_alias(record("n.A", &[]), aka(&record("n.B", &[]), "A"),
+    "NeedsAlias / record B: n.B ← n.A, FullNameChanged / record B: n.B ← n.A")]
+#[case::another_type_in_its_place(order(&[&format!("e: {}", record("A", &["a: int"]))]), order(&[&format!("e: {}", record("B", &["b: int"]))]), "")]
+#[case::namespace(record("n.A", &[]), record("m.A", &[]), "FullNameChanged / record A: m.A ← n.A")]
+#[case::enum_grew(order(&[&format!("k: {}", symbols("K", "A"))]), order(&[&format!("k: {}", symbols("K", "A B"))]),
+    "EnumGrew /fields/0/type enum K: B ← ")]
+#[case::enum_grew_over_a_default(symbols_or("K", "A", "A"), symbols("K", "A B"), "EnumGrew / enum K: B ← A")]
+#[case::enum_shrank(symbols("K", "A B"), symbols_or("K", "A", "A"), "EnumDefaultHides / enum K: A ← B")]
+#[case::default_changed(order(&["a: int = 1"]), order(&["a: int = 2"]), "DefaultChanged /fields/0 field a: 2 ← 1")]
+#[case::default_rewritten(order(&["a: double = 1.0"]), order(&["a: double = 1e0"]), "")]
+#[case::default_with_a_point(order(&["a: double = 0", r#"b: {"type":"array","items":"float"} = [1]"#]),
+    order(&["a: double = 0.0", r#"b: {"type":"array","items":"float"} = [1.0]"#]), "")]
+#[case::default_of_a_wider_type(order(&["a: int = 1"]), order(&["a: double = 1.0"]), "")]
+#[case::text_beside_bytes_went(union(&["null", "string", "bytes"]), union(&["null", "bytes"]), "")]
+#[case::text_came_beside_bytes(union(&["null", "bytes"]), union(&["null", "string", "bytes"]), "")]
+#[case::text_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 : bytes ← string")]
+#[case::whole_numbers_went(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 : double ← long")]
+#[case::whole_numbers_came(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 : long ← double")]
+#[case::whole_numbers_for_old_readers(order(&["a: float"]), order(&["a: int"]), "PrecisionLost /fields/0/type field a: int ← float")]
+#[case::default_removed(order(&["a: int = 1"]), order(&["a: int"]), "DefaultRemoved /fields/0 field a:  ← 1")]
+#[case::scale(
+    logical("bytes", r#""decimal","precision":10,"scale":4"#),
+    logical("bytes", r#""decimal","precision":10,"scale":2"#),
+    "LogicalTypeChanged / : bytes decimal(10, 2) ← bytes decimal(10, 4)"
+)]
+#[case::micros(order(&[&format!("t: {}", logical("long", r#""timestamp-millis""#))]), order(&[&format!("t: {}", logical("long", r#""timestamp-micros""#))]),
+    "LogicalTypeChanged /fields/0/type field t: long timestamp-micros ← long timestamp-millis")]
+#[case::logical_type_in_a_union(union(&["null", &logical("int", r#""date""#)]), union(&["null", "int"]),
+    "LogicalTypeChanged /1 : int ← int date")]
+#[case::longer_decimals(
+    logical("bytes", r#""decimal","precision":10,"scale":2"#),
+    logical("bytes", r#""decimal","precision":12,"scale":2"#),
+    "LogicalTypeChanged / : bytes decimal(12, 2) ← bytes decimal(10, 2)"
+)]
+#[case::a_scale_of_none_is_zero(
+    logical("bytes", r#""decimal","precision":10,"scale":0"#),
+    logical("bytes", r#""decimal","precision":10"#),
+    ""
+)]
+#[case::a_scale_of_nothing(r#"{"type":"bytes","scale":2}"#.into(), r#"{"type":"bytes"}"#.into(), "")]
+#[case::what_is_not_even_stored_alike(order(&["a: double"]),
+    order(&[&format!("a: {}", logical("bytes", r#""decimal","precision":10"#))]), "")]
+#[case::a_renamed_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["x: int"])]),
+    "FullNameChanged /1 record B: n.B ← n.A")]
+#[case::another_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["y: int"])]), "")]
+#[case::what_old_readers_take_for_another_branch(
+    union(&["null", &logical("long", r#""timestamp-millis""#)]), union(&["null", &logical("int", r#""date""#)]),
+    "LogicalTypeChanged /1 : int date ← long timestamp-millis")]
+#[case::what_old_readers_take_for_text(union(&["null", "string"]), union(&["null", "string", "bytes"]),
+    "ValuesMayNotFit /1 : bytes ← string")]
+#[case::long_as_double(order(&["a: long"]), order(&["a: double"]), "PrecisionLost /fields/0/type field a: double ← long")]
+#[case::long_that_another_field_takes(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
+    "NeedsAlias /fields/1 field cents: cents ← amount")]
+#[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]), "NeedsAlias /fields/1 field g: g ← c")]
+#[case::old_readers_know_no_alias(order(&[&format!("k: {}", symbols_or("K", "A", "A"))]), order(&[&format!("k: {} = \"A\"", symbols("K", "A B")), "l: K aka k"]),
+    "NeedsAlias /fields/1 field l: l ← k, EnumGrew /fields/0/type enum K: B ← A")]
+#[case::types_that_changed_places(
+    order(&[&format!("u: {}", record("x.A", &[])), &format!("v: {}", record("y.A", &[])), "w: x.A"]),
+    order(&[&format!("u: {}", record("y.A", &[])), "v: y.A", &format!("w: {}", record("x.A", &[]))]), "")]
+#[case::int_as_double_is_exact(order(&["a: int"]), order(&["a: double"]), "")]
+#[case::long_as_double_in_a_union(union(&["null", "long"]), union(&["null", "double"]), "PrecisionLost /1 : double ← long")]
+#[case::bytes_as_text(order(&["a: bytes"]), order(&["a: string"]), "ValuesMayNotFit /fields/0/type field a: string ← bytes")]
+#[case::two_records_of_one_name(union(&[&record("A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
+    "AmbiguousUnion / :  ← record A, FullNameChanged /0 record n.A: n.A ← A")]
+#[case::two_records_merged(union(&[&record("A", &["a: int"]), &record("B", &["b: int"])]), union(&[&aka(&record("B", &["a: int = 1", "b: int = 1"]), "A")]),
+    "NeedsAlias /0 record B: B ← A, FullNameChanged /0 record B: B ← A")]
+#[case::two_records_become_one(union(&[&record("n.A", &[]), &record("m.A", &[])]), union(&[&record("n.A", &[])]),
+    "AmbiguousUnion / : record A ← ")]
+#[case::a_namesake_that_left(union(&[&record("n.A", &["id: int"]), &record("m.A", &["user: int"])]), union(&[&record("n.A", &["id: int"])]), "")]
+#[case::a_namesake_that_came(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
+    "AmbiguousUnion / : record m.A ← record n.A")]
+#[case::a_namesake_that_old_readers_cannot_read(union(&[&record("n.A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]), "")]
+#[case::namesakes_that_stay(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
+    union(&[&record("m.A", &["y: int"]), &record("n.A", &["x: int", "z: int = 0"])]), "")]
+#[case::one_of_two_namesakes_moved(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
+    union(&[&record("n.A", &["x: int"]), &record("o.A", &["y: int"])]), "FullNameChanged /1 record o.A: o.A ← m.A")]
+#[case::recursion(record("N", &["a: int = 1", r#"n: ["null","N"]"#]), record("N", &["a: int = 2", r#"n: ["null","N"]"#]),
+    "DefaultChanged /fields/0 field a: 2 ← 1")]
+fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
+    let expected: Vec<&str> = expected.split(", ").filter(|line| !line.is_empty()).collect();
+    // A precision has a comma, too.
+    assert_eq!(given(&old, &new).join(", "), expected.join(", "));
+}
+
+/// The fields that are taken for others under a new name: `orderId ← order_id, …`.
+fn renames(old: &[&str], new: &[&str]) -> String {
+    let all = noted(&schema(&order(new)), &schema(&order(old))).into_iter();
+    let renames = all.filter(|advice| advice.code == Code::RenameWithoutAlias);
+    let told = |Facts { subject, writer, .. }: Facts| format!("{} ← {writer}", subject.replace("field ", ""));
+    renames.map(|advice| told(advice.facts)).collect::<Vec<_>>().join(", ")
+}
+
+#[rstest]
+#[case::spelled_otherwise(&["order_id: string", "customer_id: string"], &[r#"customerId: string = """#, r#"OrderID: string = """#],
+    "customerId ← customer_id, OrderID ← order_id")]
+#[case::cut_short(&["currency: string", "note: string"], &[r#"remark: string = """#, r#"curr: string = """#], "remark ← note, curr ← currency")]
+#[case::another_word_in_the_same_place(&["id: int", "note: string"], &["id: int", r#"remark: string = """#], "remark ← note")]
+#[case::the_place_is_told_by_the_neighbours(&["id: int", "note: string", "sum: int"], &["new: int = 0", "id: int", r#"remark: string = """#, "sum: int"],
+    "remark ← note")]
+#[case::now_nullable(&["order_id: string"], &[r#"orderId: ["null","string"] = null"#], "orderId ← order_id")]
+#[case::now_wider(&["sum: int"], &["total: long = 0"], "total ← sum")]
+#[case::one_of_two_has_an_alias(&["order_id: int", "customer_id: int"], &["orderId: int = 0 aka order_id", "customerId: int = 0"],
+    "customerId ← customer_id")]
+#[case::by_the_words_that_they_share(&[r#"shipStreet: string = """#, r#"shipCity: string = """#],
+    &[r#"deliveryCity: string = """#, r#"deliveryStreet: string = """#], "deliveryCity ← shipCity, deliveryStreet ← shipStreet")]
+#[case::none_that_only_begin_alike(&["id: int", "order_note: string", "sum: int"], &["id: int", "sum: int", r#"order_channel: string = """#], "")]
+#[case::none_where_one_became_two(&["name: string"], &[r#"first_name: string = """#, r#"last_name: string = """#], "")]
+#[case::of_a_type_that_cannot_be_read(&["order_id: string"], &["orderId: int = 0"], "orderId ← order_id")]
+#[case::no_longer_nullable(&[r#"userName: ["null","string"] = null"#], &[r#"user_name: string = """#], "user_name ← userName")]
+#[case::with_its_type(&[r#"status: {"type":"enum","name":"Status","symbols":["A"]}"#], &[r#"state: ["null",{"type":"enum","name":"State","symbols":["A"]}] = null"#],
+    "state ← status")]
+#[case::none_of_another_type_and_word(&["note: string"], &["sum: int = 0"], "")]
+#[case::none_in_another_place(&["id: int", "note: string", "sum: int"], &["id: int", "sum: int", r#"channel: string = """#], "")]
+#[case::two_that_may_each_be_either(&["tel: string", "nm: string"], &[r#"phone: string = """#, r#"name: string = """#],
+    "phone ← tel or nm, name ← tel or nm")]
+#[case::two_in_places_of_their_own(&["tel: string", "id: int", "nm: string"], &[r#"phone: string = """#, "id: int", r#"name: string = """#],
+    "phone ← tel, name ← nm")]
+#[case::two_of_which_one_is_wider(&["a: int", "b: long"], &["c: int = 0", "d: long = 0"], "c ← a, d ← a or b")]
+#[case::none_where_two_may_be_meant(&["a: int = 1", "b: int = 2"], &["c: int = 2"], "")]
+#[case::none_where_two_came(&["note: string"], &[r#"remark: string = """#, r#"channel: string = """#], "")]
+#[case::none_where_nothing_went(&["id: int"], &["id: int", "Id: int = 0"], "")]
+fn a_field_under_another_name(#[case] old: &[&str], #[case] new: &[&str], #[case] expected: &str) {
+    assert_eq!(renames(old, new), expected);
+}
+
+#[test]
+fn advice_on_many_changes_is_bounded() {
+    let fields = |default: u32| -> Vec<String> { (0..3000).map(|at| format!("f{at}: int = {default}")).collect() };
+    let whole = |default: u32| {
+        let fields = fields(default);
+        order(&fields.iter().map(String::as_str).collect::<Vec<_>>())
+    };
+    assert_eq!(given(&whole(1), &whole(2)).len(), 1000);
+}
+
+/// What is held against each other is counted: each field against all others would be a hundred million.
+#[test]
+fn ten_thousand_fields_under_new_names_are_little_work() {
+    let whole = |prefix: &str| {
+        let fields: Vec<String> = (0..10_000).map(|at| format!("{prefix}{at}: int = 0")).collect();
+        order(&fields.iter().map(String::as_str).collect::<Vec<_>>())
+    };
+    let (old, new) = (schema(&whole("a_")), schema(&whole("a")));
+    let (Kind::Record(was), Kind::Record(is)) = (old.kind(old.root()), new.kind(new.root())) else {
+        panic!("both are records")
+    };
+    let mut effort = Effort::default();
+    assert_eq!(renamed((&new, is), (&old, was), &mut effort).len(), 10_000);
+    let mut little = Effort::default();
+    little.spend(1_000_000);
+    assert!(effort > little, "{effort:?}");
+}

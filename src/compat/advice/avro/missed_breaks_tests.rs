@@ -1,0 +1,153 @@
+//! What Java's library does not read, though its checker says that it does: one row a kind of it, in the words of who is
+//! told. What data became was seen with the library itself (tests/soundness/java.jsonl).
+
+use rstest::rstest;
+
+use crate::api::{Level, SchemaType};
+use crate::compat::advice::code::Code;
+use crate::compat::advice::notation::Case;
+use crate::compat::advice::of_change;
+use crate::compat::model::direction::UpgradeOrder;
+
+/// What is told after "the registry takes this schema, because its checker does not look here, but", and what to do.
+fn told(old: &str, new: &str, level: Level) -> Vec<String> {
+    let case = Case::of(SchemaType::Avro, old, new).at(level);
+    let given = case.given().into_iter().filter(|advice| advice.code == Code::AcceptedThoughUnreadable);
+    let start = "the registry takes this schema, because its checker does not look here, but ";
+    let line = |message: &str, remedy: Option<String>| {
+        format!("{}: {}", message.strip_prefix(start).unwrap_or(message), remedy.unwrap_or_default())
+    };
+    given.map(|advice| line(&advice.message, advice.remedy)).collect()
+}
+
+fn user(fields: &str) -> String {
+    format!(r#"{{"type":"record","name":"User","fields":[{fields}]}}"#)
+}
+
+fn events(account: &str) -> String {
+    let created =
+        |name: &str, fields: &str| format!(r#"{{"type":"record","name":"{name}.Created","fields":[{fields}]}}"#);
+    let order = created("order", r#"{"name":"id","type":"int","default":0}"#);
+    let account = created("account", &format!(r#"{{"name":"user","type":"int"}}{account}"#));
+    user(&format!(r#"{{"name":"event","type":[{order},{account}]}}"#))
+}
+
+const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
+
+#[rstest]
+#[case::another_type_of_the_same_short_name(
+    events(""),
+    events(r#",{"name":"mail","type":"string"}"#),
+    "field mail of account.Created is new and has no default, so data written with version 3 cannot be read: \
+     give mail of account.Created a default"
+)]
+#[case::kept_beside_its_successor(
+    user(EMAIL),
+    user(&format!(r#"{EMAIL},{{"name":"address","type":"string","default":"","aliases":["email"]}}"#)),
+    "what version 3 wrote as email is read as field address, which has the alias email, and field email has no default, \
+     so data written with version 3 cannot be read: take the alias email off field address"
+)]
+#[case::an_alias_of_two_fields(
+    user(EMAIL),
+    user(
+        r#"{"name":"mail","type":"string","default":"","aliases":["email"]},
+           {"name":"address","type":"string","aliases":["email"]}"#
+    ),
+    "what version 3 wrote as email is read as field address, which has the alias email, and field mail has only its \
+     default \"\": take the alias email off field address and give it a default"
+)]
+#[case::a_field_s_alias_in_another_namespace(
+    r#"{"type":"record","name":"a.User","fields":[{"name":"email","type":"string"}]}"#.to_owned(),
+    r#"{"type":"record","name":"b.User","fields":[{"name":"mail","type":"string","default":"","aliases":["email"]}]}"#.to_owned(),
+    "the alias email of field mail does not count while record b.User has no alias a.User, and field mail has only its \
+     default \"\": give record b.User the alias a.User"
+)]
+#[case::an_enum_in_another_namespace(
+    user(r#"{"name":"kind","type":["null",{"type":"enum","name":"a.Kind","symbols":["X"]}]}"#),
+    user(r#"{"name":"kind","type":["null",{"type":"enum","name":"b.Kind","symbols":["X","Y"]}]}"#),
+    "field kind cannot read enum Kind as version 3 has it (enum Kind has no alias a.Kind), so data written with version \
+     3 cannot be read: give enum Kind the alias a.Kind"
+)]
+#[case::an_alias_of_a_type_that_is_still_there(
+    user(r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}}"#),
+    user(
+        r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}},
+           {"name":"sort","type":{"type":"enum","name":"Sort","symbols":["X"],"aliases":["Kind"]},"default":"X"}"#
+    ),
+    "enum Kind of version 3 is read as enum Sort, which has the alias Kind, and not as enum Kind: \
+     take the alias Kind off enum Sort"
+)]
+#[case::two_branches_of_one_name(
+    r#"[{"type":"record","name":"A","fields":[]},{"type":"record","name":"B","fields":[]}]"#.to_owned(),
+    r#"[{"type":"record","name":"A","fields":[],"aliases":["B"]}]"#.to_owned(),
+    "aliases of this schema give record B of version 3 the name of another branch of its union, so data written with \
+     version 3 cannot be read: keep record B beside the other one, without the alias"
+)]
+#[case::a_default_that_holds_a_renamed_field(
+    user(
+        r#"{"name":"at","default":{"x":1},"type":
+            {"type":"record","name":"Place","fields":[{"name":"x","type":"int"}]}}"#
+    ),
+    user(
+        r#"{"name":"at","default":{"y":1},"type":
+            {"type":"record","name":"Place","fields":[{"name":"y","type":"int","aliases":["x"]}]}}"#
+    ),
+    "with aliases of this schema the default {\"x\":1} of field at in version 3 is no value of its type, so data written \
+     with version 3 cannot be read: keep field at as it is in version 3, and all names in it"
+)]
+fn what_java_does_not_read(#[case] old: String, #[case] new: String, #[case] expected: &str) {
+    assert_eq!(told(&old, &new, Level::Backward), [expected]);
+    // Whoever reads first has to know as well.
+    let order = of_change(&Case::of(SchemaType::Avro, &old, &new).change()).order;
+    assert!(matches!(order, Some(UpgradeOrder::ProducersFirst | UpgradeOrder::Coordinated)), "{order:?}");
+}
+
+#[test]
+fn aliases_of_the_old_schema_are_those_of_its_readers() {
+    let old = user(r#"{"name":"mail","type":"string","default":"","aliases":["email"]}"#);
+    let new = user(&format!(r#"{{"name":"mail","type":"string"}},{EMAIL}"#));
+    assert_eq!(told(&old, &new, Level::Forward), [""; 0], "the registry refuses that");
+    let old = user(&format!(r#"{EMAIL},{{"name":"mail","type":"string","default":"","aliases":["email"]}}"#));
+    let found = told(&old, &user(EMAIL), Level::Forward);
+    assert_eq!(
+        found,
+        [
+            "what this schema wrote as email is read as field mail, which has the alias email, and field email has no default, \
+          so readers with version 3 cannot read new data: upgrade every reader before anything is written with this schema"
+        ]
+    );
+}
+
+#[test]
+fn a_new_name_is_unknown_to_old_readers() {
+    let old = user(r#"{"name":"cur","type":"string","default":"EUR"}"#);
+    let new = user(r#"{"name":"currency","type":"string","default":"EUR","aliases":["cur"]}"#);
+    let of_rename = |level| {
+        let advised = of_change(&Case::of(SchemaType::Avro, &old, &new).at(level).change());
+        assert_eq!(advised.order, Some(UpgradeOrder::ConsumersFirst));
+        let mut all = advised.advice.into_iter().filter(|advice| advice.code == Code::RenameWithoutAlias);
+        all.next().map(|advice| advice.message)
+    };
+    assert_eq!(of_rename(Level::Backward), None, "nobody promised it");
+    let expected =
+        "field currency is cur in version 3, whose readers do not know the new name and see its default \"EUR\"";
+    assert_eq!(of_rename(Level::Full).as_deref(), Some(expected));
+}
+
+#[test]
+fn types_that_moved_together_are_told_once() {
+    let all = |space: &str| {
+        let inner = |name: &str| format!(r#"{{"type":"record","name":"{name}","fields":[]}}"#);
+        let [a, b] = ["A", "B"].map(inner);
+        user(&format!(r#"{{"name":"a","type":{a}}},{{"name":"b","type":{b}}}"#)).replacen(
+            '{',
+            &format!(r#"{{"namespace":"{space}","#),
+            1,
+        )
+    };
+    let given = Case::of(SchemaType::Avro, &all("shop"), &all("store")).given();
+    let messages: Vec<&str> = given.iter().map(|advice| &*advice.message).collect();
+    let expected = "record shop.User of version 3 is called store.User now, and 2 more types moved with it: generated \
+                    classes and subjects named after records follow the full name";
+    assert_eq!(messages, [expected]);
+}

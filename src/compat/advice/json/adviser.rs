@@ -1,0 +1,296 @@
+//! The state that all JSON Schema advice rules share, and how they record advice.
+
+use std::collections::{HashMap, HashSet};
+
+use super::{declared, vocabulary};
+use crate::compat::advice::breaks::Breaks;
+use crate::compat::advice::code::Code;
+use crate::compat::advice::collector::Given;
+use crate::compat::advice::messages::advice;
+use crate::compat::advice::model::{Advice, Change};
+use crate::compat::model::direction::Direction;
+use crate::compat::model::json_path::{as_segment, subject};
+use crate::schema::json::{Dialect, Part, Patterns, Value, Written};
+
+/// What an advice speaks of.
+pub(crate) fn told_of(advice: &Advice) -> (Code, String) {
+    (advice.code, place_in_data(&advice.path))
+}
+
+/// The way through data that an advice's path leads: without the keywords at its end, and without branches.
+pub(crate) fn place_in_data(path: &str) -> String {
+    let mut place = String::new();
+    let mut segments = path.split('/').skip(1);
+    while let Some(segment) = segments.next() {
+        match segment {
+            "properties" | "required" => {
+                place.push('/');
+                place.push_str(segments.next().unwrap_or_default());
+            }
+            "items" | "prefixItems" | "additionalItems" | "unevaluatedItems" | "contains" => place.push_str("/[]"),
+            "allOf" | "anyOf" | "oneOf" => drop(segments.next()),
+            "dependencies" | "dependentRequired" | "dependentSchemas" | "patternProperties" => break,
+            _ => {}
+        }
+    }
+    place
+}
+
+/// The parts of both sides are told apart by where their texts are held; and whether drafts count.
+pub(crate) type Ids<'v> = (*const Value<'v>, *const Value<'v>, bool);
+
+/// How many pairs of parts are looked at, and how often one is followed, held against another or searched.
+pub(super) const MAX_STEPS: usize = 100_000;
+
+/// Where paths are long, by depth or by names, a pair takes more.
+pub(super) const BYTES_OF_STEP: usize = 1_024;
+
+/// Combinations within combinations that are looked into for types.
+pub(super) const MAX_COMBINED: usize = 3;
+
+/// What counts in 2019-09 and later, and for nobody before.
+pub(super) const BESIDE_REFERENCE: &str = "what stands beside $ref";
+
+/// `$ref`s in a row that are followed.
+pub(super) const MAX_CHAIN: usize = 64;
+
+/// One of the two schemas.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Side {
+    New,
+    Old,
+}
+
+/// Two parts that stand for each other.
+#[derive(Clone, Copy)]
+pub(super) struct Pair<'v> {
+    pub(super) new: Part<'v>,
+    pub(super) old: Part<'v>,
+    /// Where, in [`Adviser::places`].
+    pub(super) place: usize,
+    /// One of them, or both, is a branch of what stands there.
+    pub(super) is_branch: bool,
+    /// Within `not`, what tightens loosens.
+    pub(super) is_negated: bool,
+}
+
+/// A step of a path.
+#[derive(Clone, Copy)]
+pub(super) enum Segment<'v> {
+    Key(&'v str),
+    Index(usize),
+}
+
+/// What is around a place, the last step to it, and how many bytes its path has, about.
+#[derive(Clone, Copy)]
+pub(super) struct Around<'v> {
+    pub(super) place: usize,
+    pub(super) segment: Segment<'v>,
+    pub(super) length: usize,
+}
+
+pub(super) struct Adviser<'a, 'v> {
+    pub(super) change: &'a Change<'a>,
+    /// `version 3`
+    pub(super) version: String,
+    pub(super) new: Written<'v>,
+    pub(super) old: Written<'v>,
+    pub(super) seen: HashSet<(*const Value<'v>, *const Value<'v>, bool)>,
+    /// Each place by the one around it.
+    pub(super) places: Vec<Around<'v>>,
+    pub(super) given: Given<Advice>,
+    pub(super) steps_left: usize,
+    /// Whether two parts demand the same, where that is known.
+    pub(super) known_same: HashMap<Ids<'v>, bool>,
+    pub(super) patterns: Patterns<'v>,
+    /// The places in data that other advice speaks of, and by which code.
+    pub(super) told_of: Vec<(Code, String)>,
+    /// The places in data where the registry itself refuses all that stands there, and says why.
+    pub(super) refused: HashSet<(Direction, String)>,
+    /// What comes of another $schema was told.
+    pub(super) is_draft_told: bool,
+    /// The registry takes the change.
+    pub(super) is_taken: bool,
+    /// Whose readers certainly take all data of the other side: nothing breaks them.
+    pub(super) shown: Breaks,
+    /// Who may fail over what the registry lets pass, also where nobody was promised anything.
+    pub(super) breaks: Breaks,
+}
+
+impl<'v> Adviser<'_, 'v> {
+    /// Where a part's `$ref` leads in the end, where nothing stands beside it that counts.
+    pub(super) fn followed(&mut self, side: Side, part: Part<'v>) -> Part<'v> {
+        let mut part = part;
+        for _ in 0..MAX_CHAIN {
+            let counts_alone = part.dialect() != Dialect::Later
+                || part
+                    .value
+                    .as_object()
+                    .is_some_and(|object| !object.iter().any(|(name, _)| vocabulary::demands(name)));
+            if !counts_alone {
+                break;
+            }
+            match self.written(side).behind(part) {
+                Some(target) => part = target,
+                None => break,
+            }
+        }
+        part
+    }
+
+    /// What a `$ref` beside other keywords leads to, where it counts.
+    pub(super) fn beside(&mut self, side: Side, part: Part<'v>) -> Option<(Side, Part<'v>)> {
+        let counts = part.dialect() == Dialect::Later;
+        counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
+    }
+
+    pub(super) fn written(&mut self, side: Side) -> &mut Written<'v> {
+        match side {
+            Side::New => &mut self.new,
+            Side::Old => &mut self.old,
+        }
+    }
+
+    pub(super) fn step(&mut self, from: usize, segment: Segment<'v>) -> usize {
+        let name = match segment {
+            Segment::Key(key) => key.len(),
+            Segment::Index(_) => 1,
+        };
+        let length = self.places[from].length + 1 + name;
+        self.places.push(Around { place: from, segment, length });
+        self.places.len() - 1
+    }
+
+    /// As the registry writes paths: `#/properties/a/format`.
+    pub(super) fn path(&self, place: usize, last: &str) -> String {
+        let mut segments = self.segments(place, str::to_owned);
+        if !last.is_empty() {
+            segments.push(last.to_owned());
+        }
+        format!("#/{}", segments.join("/"))
+    }
+
+    pub(super) fn segments(&self, place: usize, written: fn(&str) -> String) -> Vec<String> {
+        let mut segments = Vec::new();
+        let mut at = place;
+        while at != 0 {
+            let around = self.places[at];
+            segments.push(match around.segment {
+                Segment::Key(key) => written(key),
+                Segment::Index(index) => index.to_string(),
+            });
+            at = around.place;
+        }
+        segments.reverse();
+        segments
+    }
+
+    /// `property a.b`, or `the schema`.
+    pub(super) fn subject(&self, place: usize) -> String {
+        crate::compat::model::finding::named(&subject(&self.segments(place, as_segment).join("/"))).to_owned()
+    }
+
+    /// The same for a pair, which may be of branches.
+    pub(super) fn named(&self, pair: &Pair<'_>) -> String {
+        let of_place = self.subject(pair.place);
+        if pair.is_branch { format!("a branch of {of_place}") } else { of_place }
+    }
+
+    /// The direction in which somebody who was promised something fails, and the registry does not say so itself.
+    pub(super) fn broken(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Option<Direction> {
+        let mut breaks = self.failing(pair, breaks);
+        if !self.refused.is_empty() {
+            let place = place_in_data(&self.path(pair.place, ""));
+            let is_refused = |direction| self.refused.contains(&(direction, place.clone()));
+            let told = Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
+            breaks = breaks.without(told);
+        }
+        self.promised(breaks)
+    }
+
+    /// Who may fail, where not all data is shown to fit.
+    pub(super) fn failing(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Breaks {
+        let breaks = if pair.is_negated && breaks != Breaks::NOBODY { Breaks::BOTH } else { breaks };
+        let breaks = breaks.without(self.shown);
+        self.breaks.add(breaks);
+        breaks
+    }
+
+    /// The direction in which somebody fails who was promised something.
+    pub(super) fn promised(&self, breaks: Breaks) -> Option<Direction> {
+        if breaks.backward && self.change.promises(Direction::Backward) {
+            return Some(Direction::Backward);
+        }
+        (breaks.forward && self.change.promises(Direction::Forward)).then_some(Direction::Forward)
+    }
+
+    /// A15: what changed, if it breaks somebody.
+    pub(super) fn ignored(&mut self, pair: &Pair<'_>, last: &str, keyword: &str, breaks: Breaks, what: &str) {
+        let Some(direction) = self.broken(pair, breaks) else { return };
+        let so = self.refused(direction);
+        let message = format!("{what}: the registry does not look at {keyword}, and {so}");
+        let has = |part: Part<'_>, keyword: &str| part.value.as_object().is_some_and(|object| object.has(keyword));
+        let subject = if pair.is_branch { "that branch".to_owned() } else { self.subject(pair.place) };
+        let kept = match self.keyword_at(pair.place, last) {
+            Some(keyword) if has(pair.new, keyword) && !has(pair.old, keyword) => {
+                format!("leave {keyword} out of {subject}")
+            }
+            Some(keyword) => format!("keep {keyword} of {subject} as in {}", self.version),
+            None if self.is_new_property(pair) => format!("leave {} out", self.subject(pair.place)),
+            None => format!("keep {subject} as in {}", self.version),
+        };
+        let remedy = match direction {
+            Direction::Backward => format!("{kept}, unless all data of {} fits", self.version),
+            Direction::Forward => format!("{kept} until readers with {} are gone", self.version),
+        };
+        self.give(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
+    }
+
+    /// The keyword that a path leads to; none where it leads to a part itself.
+    pub(super) fn keyword_at<'p>(&self, place: usize, last: &'p str) -> Option<&'p str> {
+        match self.places[place].segment {
+            Segment::Key("patternProperties") => Some("patternProperties"),
+            _ => last.split('/').next().filter(|word| vocabulary::demands(word)),
+        }
+    }
+
+    /// Whether a place is that of a property which the old one of the two objects around it does not list.
+    pub(super) fn is_new_property(&self, around: &Pair<'_>) -> bool {
+        let Segment::Key(name) = self.places[around.place].segment else { return false };
+        around.old.value.as_object().is_some_and(|old| !declared::declares(old, name))
+    }
+
+    /// Who may fail.
+    pub(super) fn refused(&self, direction: Direction) -> String {
+        match direction {
+            Direction::Backward => format!("readers of this schema may refuse data of {}", self.version),
+            Direction::Forward => format!("readers with {} may refuse new data", self.version),
+        }
+    }
+
+    pub(super) fn give(&mut self, code: Code, path: String, message: String, remedy: String) {
+        self.given.push(advice(code, path, message, remedy));
+    }
+
+    /// $schema: the registry sees no difference in it. It is to blame for all that means something else by it, and told
+    /// once.
+    pub(super) fn of_draft(&mut self, pair: &Pair<'_>, keyword: &str, direction: Direction, what: &str) {
+        self.told_of.push((Code::IgnoredKeyword, place_in_data(&self.path(pair.place, keyword))));
+        if std::mem::replace(&mut self.is_draft_told, true) {
+            return;
+        }
+        let (is, was) = (pair.new.dialect(), pair.old.dialect());
+        let (version, so) = (&self.version, self.refused(direction));
+        let message = format!(
+            "the schema is of {is}, and of {was} in {version}, and {what} does not mean the same in both: the registry sees \
+             no difference in $schema, and {so}"
+        );
+        let otherwise = match direction {
+            Direction::Backward => format!("leave {what} out"),
+            Direction::Forward if what == BESIDE_REFERENCE => format!("move {what} into an allOf"),
+            Direction::Forward => format!("demand the same without {what}"),
+        };
+        let remedy = format!("keep $schema as in {version}, or {otherwise}");
+        self.give(Code::IgnoredKeyword, self.path(0, "$schema"), message, remedy);
+    }
+}

@@ -1,0 +1,30 @@
+//! The properties that an object lists, and what it says of all others.
+
+use super::access::members;
+use super::equivalence::is_anything;
+use crate::schema::json::{Object, Value};
+
+/// Whether an object lists a property.
+pub(super) fn declares(object: &Object<'_>, property: &str) -> bool {
+    members(object, "properties").is_some_and(|properties| properties.has(property))
+}
+
+/// What an object says of properties that nothing in it speaks of.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Rest {
+    Free,
+    Refused,
+    Covered,
+}
+
+impl Rest {
+    pub(super) fn of(object: &Object<'_>) -> Rest {
+        let rest = object.get("additionalProperties").or_else(|| object.get("unevaluatedProperties"));
+        match rest {
+            None => Rest::Free,
+            Some(Value::Bool(false)) => Rest::Refused,
+            Some(value) if is_anything(value) => Rest::Free,
+            Some(_) => Rest::Covered,
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! Whether two parts demand the same, whatever describes them, and wherever what they demand stands.
+
+use std::collections::{HashSet, VecDeque};
+
+use super::adviser::{Adviser, Ids, Side};
+use super::drafts;
+use super::vocabulary::{Holds, demands, keyword};
+use crate::schema::json::{Dialect, Number, Object, Part, Value, canonical};
+
+/// How two parts are compared.
+#[derive(Clone, Copy)]
+struct Sides {
+    one: Side,
+    other: Side,
+    /// What one draft heeds and the other does not is a difference.
+    by_draft: bool,
+}
+
+impl Sides {
+    fn ids<'v>(self, one: Part<'v>, other: Part<'v>) -> Ids<'v> {
+        (one.value, other.value, self.by_draft)
+    }
+}
+
+type Pairs<'v> = VecDeque<(Part<'v>, Part<'v>)>;
+
+impl<'v> Adviser<'_, 'v> {
+    /// Whether two parts of the two schemas say the same, whatever their drafts make of it.
+    pub(super) fn say_the_same(&mut self, new: Part<'v>, old: Part<'v>) -> bool {
+        self.are_same(Sides { one: Side::New, other: Side::Old, by_draft: false }, new, old)
+    }
+
+    /// Whether two parts demand the same.
+    pub(super) fn same_in(&mut self, one: (Side, Part<'v>), other: (Side, Part<'v>)) -> bool {
+        self.are_same(Sides { one: one.0, other: other.0, by_draft: true }, one.1, other.1)
+    }
+
+    /// Taken to be so where that takes too long to tell.
+    fn are_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>) -> bool {
+        let pair = sides.ids(one, other);
+        let mut seen = HashSet::new();
+        // What is near is looked at first: most that differs differs there.
+        let mut next: Pairs<'v> = VecDeque::from([(one, other)]);
+        while let Some((one, other)) = next.pop_front() {
+            if self.steps_left == 0 {
+                return true;
+            }
+            self.steps_left -= 1;
+            let (one, other) = (self.followed(sides.one, one), self.followed(sides.other, other));
+            let is_same = match self.known_same.get(&sides.ids(one, other)) {
+                Some(known) => *known,
+                None => !seen.insert(sides.ids(one, other)) || self.demand_the_same(sides, one, other, &mut next),
+            };
+            if !is_same {
+                self.known_same.insert(pair, false);
+                return false;
+            }
+        }
+        // What was met again while it was looked at is the same if all the rest is.
+        self.known_same.extend(seen.into_iter().map(|pair| (pair, true)));
+        true
+    }
+
+    /// Compares two parts, and leaves the parts within them to do.
+    fn demand_the_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>, next: &mut Pairs<'v>) -> bool {
+        let (object, other_object) = match (one.value, other.value) {
+            (Value::Object(object), Value::Object(other)) => (object, other),
+            (Value::Bool(one), Value::Bool(other)) => return one == other,
+            _ => return is_anything(one.value) && is_anything(other.value),
+        };
+        let (draft, other_draft) = (one.dialect(), other.dialect());
+        let mut objects = [object, other_object].into_iter();
+        if sides.by_draft && !objects.all(|object| drafts::mean_the_same(draft, other_draft, object)) {
+            return false;
+        }
+        let count = |object: &Object<'v>| object.iter().filter(|(name, _)| demands(name)).count();
+        if count(object) != count(other_object) {
+            return false;
+        }
+        for (name, value) in object.iter() {
+            let Some(keyword) = keyword(name) else { continue };
+            let Some(other_value) = other_object.get(name) else { return false };
+            self.steps_left = self.steps_left.saturating_sub(1);
+            let same = match keyword.holds {
+                Holds::Schemas => self.children_of(sides, (one, value), (other, other_value), next),
+                Holds::Named => self.named_children(sides, (one, value), (other, other_value), next),
+                Holds::Set => set(value) == set(other_value),
+                Holds::Value => key(value) == key(other_value),
+            };
+            if !same {
+                return false;
+            }
+        }
+        // Beside other keywords $ref counts in later dialects only; elsewhere it was followed.
+        let behind = |adviser: &mut Self, side, part: Part<'v>| {
+            if part.dialect() == Dialect::Later { adviser.written(side).behind(part) } else { None }
+        };
+        match (behind(self, sides.one, one), behind(self, sides.other, other)) {
+            (Some(one), Some(other)) => next.push_back((one, other)),
+            (None, None) => {}
+            _ => return false,
+        }
+        true
+    }
+
+    fn children_of(
+        &mut self,
+        sides: Sides,
+        (one, value): (Part<'v>, &'v Value<'v>),
+        (other, other_value): (Part<'v>, &'v Value<'v>),
+        next: &mut Pairs<'v>,
+    ) -> bool {
+        let pairs: Vec<(&'v Value<'v>, &'v Value<'v>)> = match (value, other_value) {
+            (Value::Array(items), Value::Array(others)) if items.len() == others.len() => {
+                items.iter().zip(others).collect()
+            }
+            (Value::Array(_), _) | (_, Value::Array(_)) => return false,
+            pair => vec![pair],
+        };
+        for (value, other_value) in pairs {
+            let one = self.written(sides.one).child(one, value);
+            let other = self.written(sides.other).child(other, other_value);
+            next.push_back((one, other));
+        }
+        true
+    }
+
+    fn named_children(
+        &mut self,
+        sides: Sides,
+        (one, value): (Part<'v>, &'v Value<'v>),
+        (other, other_value): (Part<'v>, &'v Value<'v>),
+        next: &mut Pairs<'v>,
+    ) -> bool {
+        let (Some(members), Some(others)) = (value.as_object(), other_value.as_object()) else { return false };
+        if members.len() != others.len() {
+            return false;
+        }
+        for (name, value) in members.iter() {
+            let Some(other_value) = others.get(name) else { return false };
+            if matches!(value, Value::Array(_)) || matches!(other_value, Value::Array(_)) {
+                if set(value) != set(other_value) {
+                    return false;
+                }
+                continue;
+            }
+            let one = self.written(sides.one).child(one, value);
+            let other = self.written(sides.other).child(other, other_value);
+            next.push_back((one, other));
+        }
+        true
+    }
+}
+
+/// `true` or `{}`.
+pub(super) fn is_anything(value: &Value<'_>) -> bool {
+    match value {
+        Value::Bool(is) => *is,
+        Value::Object(object) => !object.iter().any(|(name, _)| demands(name) || name == "$ref"),
+        _ => false,
+    }
+}
+
+/// A text that is equal for equal values.
+pub(super) fn key(value: &Value<'_>) -> Box<str> {
+    canonical(value, Number::plain)
+}
+
+/// The values of a list in any order; of anything else, itself.
+pub(super) fn set(value: &Value<'_>) -> Vec<Box<str>> {
+    let mut keys: Vec<Box<str>> = match value {
+        Value::Array(items) => items.iter().map(key).collect(),
+        other => vec![key(other)],
+    };
+    keys.sort_unstable();
+    keys.dedup();
+    keys
+}

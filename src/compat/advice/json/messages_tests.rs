@@ -1,0 +1,148 @@
+//! What is said of changes of JSON Schema, in full.
+
+use rstest::rstest;
+
+use crate::api::{Level, SchemaType};
+use crate::compat::advice::code::Code;
+use crate::compat::advice::notation::Case;
+use crate::compat::model::profile::Policy;
+
+/// All that is said and what to do about it, but for that which is said of every change in one direction.
+fn said(case: &Case) -> Vec<(String, String)> {
+    let given = case.given().into_iter().filter(|advice| advice.code != Code::LatestClients);
+    given.map(|advice| (advice.message, advice.remedy.unwrap_or_default())).collect()
+}
+
+fn json(old: &str, new: &str) -> Case {
+    Case::of(SchemaType::Json, old, new)
+}
+
+fn contacts(branches: &str) -> String {
+    let properties = r#""mail":{"type":"string"},"phone":{"type":"string"},"fax":{"type":"string"}"#;
+    format!(r#"{{"type":"object","properties":{{{properties}}}{branches}}}"#)
+}
+
+#[test]
+fn what_a_branch_requires_is_not_said_of_the_whole() {
+    let of = |other: &str| contacts(&format!(r#","anyOf":[{{"required":["mail"]}},{{"required":["{other}"]}}]"#));
+    let message = "a branch of the schema requires fax: the registry does not look at required properties that a branch \
+                   does not list itself, and readers of this schema may refuse data of version 3";
+    let remedy = "keep required of that branch as in version 3, unless all data of version 3 fits";
+    assert_eq!(said(&json(&of("phone"), &of("fax"))), [(message.to_owned(), remedy.to_owned())]);
+}
+
+#[test]
+fn what_the_registry_refuses_as_a_whole_it_explains_itself() {
+    let any_of = contacts(r#","anyOf":[{"required":["mail"]},{"required":["phone"]}]"#);
+    assert_eq!(said(&json(&contacts(""), &any_of)), []);
+    assert_eq!(said(&json(&any_of, &contacts("")).at(Level::Forward)), []);
+}
+
+#[rstest]
+#[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type out of property b")]
+#[case::others(r#""additionalProperties":false"#, "additionalProperties out of the schema")]
+fn nobody_is_told_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out: &str) {
+    let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));
+    let remedies: Vec<String> =
+        said(&Case { policy: Policy::Lenient, ..case }).into_iter().map(|said| said.1).collect();
+    assert_eq!(remedies, [format!("try it on data of version 3, or leave {left_out}")]);
+}
+
+#[rstest]
+#[case::beside_patterns(
+    r#""patternProperties":{"^x":{}}"#,
+    r#""patternProperties":{"^x":{}},"properties":{"b":{"type":"integer"}}"#,
+    "leave property b out"
+)]
+#[case::all_patterns(
+    r#""minProperties":0"#,
+    r#""patternProperties":{"^x":{"type":"integer"}}"#,
+    "leave patternProperties out of the schema"
+)]
+#[case::one_more_pattern(
+    r#""patternProperties":{"^y":{}}"#,
+    r#""patternProperties":{"^x":{"type":"integer"},"^y":{}}"#,
+    "keep patternProperties of the schema as in version 3"
+)]
+fn what_was_not_there_is_left_out(#[case] old: &str, #[case] new: &str, #[case] what: &str) {
+    let of = |rest: &str| format!(r#"{{"type":"object",{rest}}}"#);
+    let remedies: Vec<String> = said(&json(&of(old), &of(new))).into_iter().map(|said| said.1).collect();
+    assert_eq!(remedies, [format!("{what}, unless all data of version 3 fits")]);
+}
+
+#[rstest]
+#[case::spelled_otherwise("first_name", "firstName", true)]
+#[case::shorter("phone_number", "phone", true)]
+#[case::the_same_thing("customer_mail", "mail", true)]
+#[case::two_things("note", "total", false)]
+fn a_property_may_have_another_name(#[case] was: &str, #[case] is: &str, #[case] is_told: bool) {
+    let of = |name: &str| {
+        format!(
+            r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}},"additionalProperties":{{"type":"string"}}}}"#
+        )
+    };
+    let message = format!(
+        "property {is} is new and property {was} of version 3 is gone: if that is a rename, readers of this schema do not \
+         find what version 3 wrote as {was}"
+    );
+    let remedy = format!("keep the name {was}, or acknowledge this if they are two things");
+    let expected = if is_told { vec![(message, remedy)] } else { Vec::new() };
+    assert_eq!(said(&json(&of(was), &of(is)).at(Level::Full)), expected);
+}
+
+#[test]
+fn another_name_does_not_hide_that_data_may_not_fit() {
+    let of = |name: &str| format!(r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}}}}"#);
+    let given = Case { policy: Policy::Lenient, ..json(&of("user_id"), &of("userId")) }.given();
+    let codes: Vec<Code> = given.iter().map(|advice| advice.code).collect();
+    assert!(codes.contains(&Code::RenameWithoutAlias) && codes.contains(&Code::AcceptedThoughUnreadable), "{codes:?}");
+}
+
+#[test]
+fn a_part_that_stands_in_two_places_is_named_once() {
+    let of = |properties: &str| {
+        let both = r##""a":{"$ref":"#/definitions/A"},"b":{"$ref":"#/definitions/A"}"##;
+        format!(
+            r#"{{"properties":{{{both}}},"definitions":{{"A":{{"type":"object","properties":{{{properties}}}}}}}}}"#
+        )
+    };
+    let said = said(&json(&of(""), &of(r#""x":{"type":"string"}"#)));
+    assert!(said[0].0.contains("such as property a.x, since"), "{said:?}");
+}
+
+#[rstest]
+#[case::counts_now("07", "2020-12", Level::Backward, "leave what stands beside $ref out")]
+#[case::counts_no_more("2020-12", "07", Level::Forward, "move what stands beside $ref into an allOf")]
+fn what_only_one_draft_heeds_is_left_out_or_moved(
+    #[case] was: &str,
+    #[case] is: &str,
+    #[case] level: Level,
+    #[case] otherwise: &str,
+) {
+    let of = |draft: &str| {
+        let url = match draft {
+            "07" => "http://json-schema.org/draft-07/schema#".to_owned(),
+            later => format!("https://json-schema.org/draft/{later}/schema"),
+        };
+        let beside = r##""properties":{"a":{"$ref":"#/$defs/A","maxLength":3}},"$defs":{"A":{"type":"string"}}"##;
+        format!(r#"{{"$schema":"{url}",{beside}}}"#)
+    };
+    let remedies: Vec<String> = said(&json(&of(was), &of(is)).at(level)).into_iter().map(|said| said.1).collect();
+    assert_eq!(remedies, [format!("keep $schema as in version 3, or {otherwise}")]);
+}
+
+#[rstest]
+#[case::listed_properties("properties", r#"{"x":VALUES}"#)]
+#[case::patterns("patternProperties", r#"{"^x":VALUES}"#)]
+#[case::names("propertyNames", "VALUES")]
+fn clients_of_the_latest_version_matter_also_where_the_registry_does_not_look(
+    #[case] keyword: &str,
+    #[case] value: &str,
+) {
+    let of = |values: &str| {
+        let value = value.replace("VALUES", &format!(r#"{{"enum":{values}}}"#));
+        format!(r#"{{"type":"object","{keyword}":{value}}}"#)
+    };
+    let given = json(&of(r#"["x"]"#), &of(r#"["x","y"]"#)).given();
+    assert_eq!(given.iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::LatestClients]);
+}

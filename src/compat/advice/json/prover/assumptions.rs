@@ -1,0 +1,271 @@
+//! What is known of data by the schema that it was written with.
+
+use std::collections::HashSet;
+
+use super::{Of, Prover};
+use crate::compat::advice::json::access::{list, members};
+use crate::compat::advice::json::drafts;
+use crate::compat::advice::json::equivalence::is_anything;
+use crate::compat::advice::json::types::{listed, type_of_value};
+use crate::compat::explain::json::types::ALL;
+use crate::schema::json::{Dialect, Object, Part, Value};
+
+/// Parts that are known to fit at once. More add nothing that is looked at.
+const MAX_PARTS: usize = 50;
+/// How often data is told apart by the branches and types that it may be of.
+const MAX_SPLITS: usize = 4;
+
+/// Data that fits all of these parts.
+#[derive(Clone)]
+pub(crate) struct Known<'v> {
+    /// Objects only; `$ref`s are followed, and the branches of allOf are parts of their own.
+    pub parts: Vec<Of<'v>>,
+    /// What it does not fit: the other branches of a oneOf.
+    pub excluded: Vec<Of<'v>>,
+    /// The types that it may be of.
+    pub types: u8,
+    /// Combinations that were told apart by their branches.
+    split: Vec<usize>,
+    /// No part was left out.
+    is_whole: bool,
+}
+
+impl<'v> Known<'v> {
+    pub(crate) fn objects(&self) -> impl Iterator<Item = &'v Object<'v>> {
+        self.parts.iter().filter_map(|(_, part)| part.value.as_object())
+    }
+
+    /// The properties that are there in any case.
+    pub(crate) fn required(&self) -> HashSet<&'v str> {
+        self.objects().flat_map(|object| list(object, "required")).filter_map(Value::as_str).collect()
+    }
+
+    /// Those where a keyword, if it is there, was met as readers of a draft mean it.
+    pub(crate) fn objects_heeding(&self, keyword: &str, reader: Dialect) -> impl Iterator<Item = &'v Object<'v>> {
+        let heeding = move |(_, part): &Of<'v>| {
+            let object = part.value.as_object()?;
+            let is_met = |value| drafts::is_met_alike(part.dialect(), reader, keyword, value);
+            object.get(keyword).is_none_or(is_met).then_some(object)
+        };
+        self.parts.iter().filter_map(heeding)
+    }
+
+    /// Each list of values that it is one of.
+    pub(crate) fn listed(&self) -> impl Iterator<Item = &'v [Value<'v>]> {
+        self.parts.iter().filter_map(|(_, part)| listed(part.dialect(), part.value.as_object()?))
+    }
+
+    /// Whether a value that is listed is of a type that fits as well.
+    pub(crate) fn may_be(&self, value: &Value<'_>) -> bool {
+        self.types & type_of_value(value) != 0
+    }
+
+    /// Whether nothing but these parts may speak of properties: no branch that was not told apart, and no condition.
+    fn speaks_of_all(&self) -> bool {
+        let is_open = |object: &Object<'v>| {
+            let one_of = list(object, "oneOf");
+            let is_split = one_of.is_empty() || self.split.contains(&(one_of.as_ptr() as usize));
+            !is_split || ["anyOf", "if", "dependentSchemas"].into_iter().any(|keyword| object.has(keyword))
+        };
+        self.is_whole && !self.objects().any(is_open)
+    }
+
+    /// How many items are listed one by one.
+    pub(crate) fn listed_items(&self) -> usize {
+        let objects = self.parts.iter().filter_map(|(_, part)| Some((part.dialect(), part.value.as_object()?)));
+        objects.map(|(draft, object)| Items::of(draft, object).listed.len()).max().unwrap_or_default()
+    }
+
+    /// Whether there are so many properties in any case.
+    pub(crate) fn requires_at_least(&self, count: &Value<'_>) -> bool {
+        let required = self.required().len();
+        matches!(count, Value::Number(count) if count.parse::<usize>().is_ok_and(|count| count <= required))
+    }
+
+    /// The same data where it is of these types.
+    pub(crate) fn of_types(&self, types: u8) -> Known<'v> {
+        Known { types: self.types & types, ..self.clone() }
+    }
+
+    /// The same for equal knowledge.
+    pub(crate) fn id(&self) -> Box<[usize]> {
+        let address = |(_, part): &Of<'v>| std::ptr::from_ref(part.value) as usize;
+        let mut ids: Vec<usize> = self.parts.iter().map(address).collect();
+        ids.sort_unstable();
+        ids.push(usize::from(self.types));
+        ids.extend(self.excluded.iter().map(address));
+        ids.into()
+    }
+}
+
+impl<'v> Prover<'_, '_, 'v> {
+    /// What is known where data fits all of these; none where nothing does.
+    pub(crate) fn known(&mut self, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
+        self.with(
+            &Known { parts: Vec::new(), excluded: Vec::new(), types: ALL, split: Vec::new(), is_whole: true },
+            fitting,
+        )
+    }
+
+    /// What is known of data that fits these as well.
+    pub(crate) fn with(&mut self, known: &Known<'v>, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
+        let mut known = known.clone();
+        for (side, part) in fitting {
+            let mut next = vec![part];
+            while let Some(part) = next.pop() {
+                let part = self.adviser.followed(side, part);
+                let object = match part.value {
+                    Value::Bool(false) => return None,
+                    Value::Object(object) => object,
+                    _ => continue,
+                };
+                let is_known = known.parts.iter().any(|(_, one)| std::ptr::eq(one.value, part.value));
+                if is_known {
+                    continue;
+                }
+                if known.parts.len() == MAX_PARTS || self.adviser.spent(1) {
+                    known.is_whole = false;
+                    continue;
+                }
+                known.types &= self.adviser.room((side, part), 0);
+                known.parts.push((side, part));
+                next.extend(self.adviser.beside(side, part).map(|(_, target)| target));
+                next.extend(self.adviser.parts(side, part, list(object, "allOf")));
+            }
+        }
+        (known.types != 0).then_some(known)
+    }
+
+    /// The cases that the data may be: by the branches of an anyOf or oneOf, else by its types. None where there is but
+    /// one.
+    pub(crate) fn cases(&mut self, known: &Known<'v>) -> Option<Vec<Known<'v>>> {
+        if known.split.len() == MAX_SPLITS {
+            return None;
+        }
+        for (side, part) in known.parts.clone() {
+            let Some(object) = part.value.as_object() else { continue };
+            for keyword in ["oneOf", "anyOf"] {
+                let branches = list(object, keyword);
+                let id = branches.as_ptr() as usize;
+                if branches.is_empty() || known.split.contains(&id) {
+                    continue;
+                }
+                let branches = self.adviser.parts(side, part, branches);
+                let mut cases = Vec::new();
+                for (at, branch) in branches.iter().enumerate() {
+                    let mut case = known.clone();
+                    case.split.push(id);
+                    if keyword == "oneOf" {
+                        let others = branches.iter().enumerate().filter(|(other, _)| *other != at);
+                        case.excluded.extend(others.map(|(_, other)| (side, *other)));
+                    }
+                    cases.extend(self.with(&case, vec![(side, *branch)]));
+                }
+                return Some(cases);
+            }
+        }
+        if known.types.count_ones() < 2 {
+            return None;
+        }
+        let types = (0..u8::BITS).map(|bit| 1 << bit).filter(|bit| known.types & bit != 0);
+        Some(types.map(|types| known.of_types(types)).collect())
+    }
+
+    /// What is known of a property; none where there is no such property.
+    pub(crate) fn property(&mut self, known: &Known<'v>, name: &str) -> Option<Known<'v>> {
+        let mut fitting = Vec::new();
+        let mut is_spoken_of = !known.speaks_of_all();
+        for (side, part) in &known.parts {
+            let Some(object) = part.value.as_object() else { continue };
+            let mut values: Vec<&'v Value<'v>> = Vec::new();
+            values.extend(members(object, "properties").and_then(|listed| listed.get(name)));
+            let mut is_whole = true;
+            for (pattern, value) in members(object, "patternProperties").into_iter().flat_map(Object::iter) {
+                match self.adviser.is_found(pattern, name) {
+                    Some(true) => values.push(value),
+                    Some(false) => {}
+                    None => is_whole = false,
+                }
+            }
+            is_spoken_of |= !values.is_empty() || !is_whole || object.has("additionalProperties");
+            if values.is_empty() && is_whole {
+                values.extend(object.get("additionalProperties"));
+            }
+            fitting.extend(values.into_iter().map(|value| (*side, self.adviser.written(*side).child(*part, value))));
+        }
+        if !is_spoken_of {
+            fitting.extend(self.unevaluated(known, "unevaluatedProperties"));
+        }
+        self.known(fitting)
+    }
+
+    /// What is known of properties that no part speaks of; none where there are no such properties.
+    pub(crate) fn rest(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
+        let mut rest = self.children(known, |object| object.get("additionalProperties"));
+        if rest.is_empty() && known.speaks_of_all() {
+            rest = self.unevaluated(known, "unevaluatedProperties");
+        }
+        self.known(rest)
+    }
+
+    /// What properties or items have to fit that no part speaks of.
+    fn unevaluated(&mut self, known: &Known<'v>, keyword: &str) -> Vec<Of<'v>> {
+        let all = self.children(known, |object| object.get(keyword));
+        all.into_iter().filter(|(_, part)| part.dialect() == Dialect::Later).collect()
+    }
+
+    /// What is known of the item at a place, or of those after all that are listed; none where there is none.
+    pub(crate) fn item(&mut self, known: &Known<'v>, at: Option<usize>) -> Option<Known<'v>> {
+        let mut items = self.children_by_draft(known, |draft, object| {
+            let items = Items::of(draft, object);
+            at.and_then(|at| items.listed.get(at)).or(items.rest)
+        });
+        let is_spoken_of = known.objects().any(|object| object.has("items") || object.has("contains"));
+        if items.is_empty() && !is_spoken_of && known.speaks_of_all() {
+            items = self.unevaluated(known, "unevaluatedItems");
+        }
+        self.known(items)
+    }
+
+    /// A schema within each part that has it.
+    pub(crate) fn children(
+        &mut self,
+        known: &Known<'v>,
+        get: impl Fn(&'v Object<'v>) -> Option<&'v Value<'v>>,
+    ) -> Vec<Of<'v>> {
+        self.children_by_draft(known, |_, object| get(object))
+    }
+
+    /// The same where it depends on the draft.
+    pub(crate) fn children_by_draft(
+        &mut self,
+        known: &Known<'v>,
+        get: impl Fn(Dialect, &'v Object<'v>) -> Option<&'v Value<'v>>,
+    ) -> Vec<Of<'v>> {
+        let get = |part: &Part<'v>| get(part.dialect(), part.value.as_object()?);
+        let parts = known.parts.iter().filter_map(|(side, part)| Some((*side, *part, get(part)?)));
+        parts.map(|(side, part, value)| (side, self.adviser.written(side).child(part, value))).collect()
+    }
+
+    /// What is known of every item, where no part lists them one by one.
+    pub(crate) fn any_item(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
+        if known.listed_items() > 0 { None } else { self.item(known, None) }
+    }
+}
+
+/// The items that a part lists, and what all others fit.
+pub(crate) struct Items<'v> {
+    pub listed: &'v [Value<'v>],
+    pub rest: Option<&'v Value<'v>>,
+}
+
+impl<'v> Items<'v> {
+    pub(crate) fn of(draft: Dialect, object: &'v Object<'v>) -> Items<'v> {
+        let first = if draft == Dialect::Later { list(object, "prefixItems") } else { &[] };
+        let (listed, rest) = match object.get("items") {
+            Some(Value::Array(listed)) => (listed.as_slice(), object.get("additionalItems")),
+            items => (first, items),
+        };
+        Items { listed, rest: rest.filter(|value| !is_anything(value)) }
+    }
+}

@@ -1,0 +1,298 @@
+//! Whether one demand follows from what is known: a rule for each kind of keyword.
+
+use std::collections::HashSet;
+
+use super::assumptions::{Items, Known};
+use super::range::{is_below, lower, number, upper};
+use super::values::are_all;
+use super::{Demand, Of, Prover};
+use crate::compat::advice::json::access::{list, members};
+use crate::compat::advice::json::branches::limits;
+use crate::compat::advice::json::drafts;
+use crate::compat::advice::json::equivalence::{is_anything, key};
+use crate::compat::advice::json::types::{is_about, listed, types_in};
+use crate::compat::explain::json::types::{FRACTION, STRING};
+use crate::schema::json::{Dialect, Number, Object, Value};
+
+impl<'v> Prover<'_, '_, 'v> {
+    pub(crate) fn meets(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let Demand { part, object, keyword, value, .. } = demand;
+        if !limits(keyword, value) || !is_about(keyword, known.types) {
+            return true;
+        }
+        let mut named = members(object, keyword).into_iter().flat_map(Object::iter);
+        match keyword {
+            "type" => known.types & !types_in(part.dialect(), object) == 0,
+            "enum" | "const" => lists_no_other(known, demand),
+            "required" => {
+                let there = known.required();
+                list(object, keyword).iter().filter_map(Value::as_str).all(|name| there.contains(name))
+            }
+            "properties" => named.all(|(name, value)| {
+                is_anything(value)
+                    || self.property(known, name).is_none_or(|known| self.fits_value(&known, demand, value))
+            }),
+            "patternProperties" => {
+                named.all(|(pattern, value)| is_anything(value) || self.matching_fit(known, demand, pattern, value))
+            }
+            "additionalProperties" => is_anything(value) || self.others_fit(known, demand),
+            "propertyNames" => {
+                let names = self.children_by_draft(known, |draft, object| {
+                    object.get(keyword).filter(|_| drafts::has(draft, keyword))
+                });
+                let names = self.known(names).map(|names| names.of_types(STRING));
+                names.is_none_or(|names| self.fits_value(&names, demand, value))
+            }
+            "dependencies" | "dependentRequired" | "dependentSchemas" => {
+                named.all(|(name, value)| self.depends(known, demand, name, value))
+            }
+            "items" | "prefixItems" | "additionalItems" => self.items_fit(known, demand),
+            "unevaluatedItems" => is_anything(value) || self.other_items_fit(known, demand),
+            "contains" => self.contains_as_many(known, demand),
+            "allOf" => branches(value).iter().all(|branch| self.fits_value(known, demand, branch)),
+            "anyOf" => branches(value).iter().any(|branch| self.fits_value(known, demand, branch)),
+            "oneOf" => self.fits_only_one(known, demand),
+            "not" => {
+                let refused = self.child(demand, value);
+                self.is_excluded(known, refused)
+            }
+            "if" => {
+                let branches = [object.get("then"), object.get("else")];
+                self.is_demanded_alike(known, demand, &["if", "then", "else"])
+                    || branches.into_iter().flatten().all(|branch| self.fits_value(known, demand, branch))
+            }
+            "unevaluatedProperties" => is_anything(value) || self.left_unevaluated(known, demand).is_none(),
+            // What they belong to speaks for them.
+            "then" | "else" | "minContains" | "maxContains" => true,
+            "minProperties" if known.requires_at_least(value) => true,
+            "maxProperties" if self.lists_at_most(known, value) => true,
+            "maxItems" if whole(value).is_some_and(|count| self.item(known, Some(count)).is_none()) => true,
+            "multipleOf" if known.types & FRACTION == 0 && divides_one(value) => true,
+            _ => {
+                let is_whole = known.types & FRACTION == 0;
+                let mut heeding = known.objects_heeding(keyword, part.dialect());
+                heeding.any(|one| is_as_tight(keyword, one, object, is_whole)) || self.listed_meet(known, demand)
+            }
+        }
+    }
+
+    fn child(&mut self, of: Demand<'v>, value: &'v Value<'v>) -> Of<'v> {
+        (of.side, self.adviser.written(of.side).child(of.part, value))
+    }
+
+    pub(crate) fn fits_value(&mut self, known: &Known<'v>, of: Demand<'v>, value: &'v Value<'v>) -> bool {
+        let reader = self.child(of, value);
+        self.fits(known, reader)
+    }
+
+    /// Whether nothing but what is listed may be there, and no more of that.
+    fn lists_at_most(&mut self, known: &Known<'v>, count: &Value<'_>) -> bool {
+        let is_named = known.objects().any(|object| members(object, "patternProperties").is_some());
+        if is_named || self.rest(known).is_some() {
+            return false;
+        }
+        let listed = known.objects().filter_map(|object| members(object, "properties")).flat_map(Object::iter);
+        let names: HashSet<&str> = listed.map(|(name, _)| name).collect();
+        let possible = names.into_iter().filter(|name| self.property(known, name).is_some()).count();
+        whole(count).is_some_and(|count| possible <= count)
+    }
+
+    /// Properties whose names a pattern matches.
+    fn matching_fit(&mut self, known: &Known<'v>, demand: Demand<'v>, pattern: &'v str, value: &'v Value<'v>) -> bool {
+        let alike = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
+        if !alike.is_empty() && self.known(alike).is_none_or(|known| self.fits_value(&known, demand, value)) {
+            return true;
+        }
+        let is_spoken_of = |prover: &mut Self, name: &str| prover.adviser.is_found(pattern, name) != Some(false);
+        self.all_properties_fit(known, demand, value, is_spoken_of, |_| true)
+    }
+
+    /// Properties that the reader neither lists nor matches.
+    fn others_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let (listed, patterns) = (members(demand.object, "properties"), members(demand.object, "patternProperties"));
+        let is_spoken_of = |prover: &mut Self, name: &str| {
+            let mut patterns = patterns.into_iter().flat_map(Object::iter);
+            let is_listed = listed.is_some_and(|listed| listed.has(name));
+            !is_listed && !patterns.any(|(pattern, _)| prover.adviser.is_found(pattern, name) == Some(true))
+        };
+        let has_not = |pattern: &str| !patterns.is_some_and(|patterns| patterns.has(pattern));
+        self.all_properties_fit(known, demand, demand.value, is_spoken_of, has_not)
+    }
+
+    /// Whether all properties that are spoken of fit a value: those that are listed, that match a pattern, and the rest.
+    fn all_properties_fit(
+        &mut self,
+        known: &Known<'v>,
+        demand: Demand<'v>,
+        value: &'v Value<'v>,
+        is_listed_one: impl Fn(&mut Self, &str) -> bool,
+        is_pattern: impl Fn(&str) -> bool,
+    ) -> bool {
+        let named = |keyword| {
+            let all = known.objects().filter_map(move |object| members(object, keyword));
+            all.flat_map(|named| named.iter().map(|(name, _)| name))
+        };
+        named("properties").all(|name| {
+            !is_listed_one(self, name)
+                || self.property(known, name).is_none_or(|known| self.fits_value(&known, demand, value))
+        }) && named("patternProperties").filter(|pattern| is_pattern(pattern)).all(|pattern| {
+            let matching = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
+            self.known(matching).is_none_or(|known| self.fits_value(&known, demand, value))
+        }) && self.rest(known).is_none_or(|known| self.fits_value(&known, demand, value))
+    }
+
+    /// What has to be there, or to fit, where a property is there.
+    fn depends(&mut self, known: &Known<'v>, demand: Demand<'v>, name: &str, value: &'v Value<'v>) -> bool {
+        if self.property(known, name).is_none() {
+            return true;
+        }
+        let reader = demand.part.dialect();
+        let of_name = |draft: Dialect, object: &'v Object<'v>| {
+            let keywords = ["dependencies", "dependentRequired", "dependentSchemas"];
+            let mut heeded = keywords.into_iter().filter(|keyword| {
+                object.get(keyword).is_some_and(|value| drafts::is_met_alike(draft, reader, keyword, value))
+            });
+            heeded.find_map(|keyword| members(object, keyword)?.get(name))
+        };
+        if let Value::Array(names) = value {
+            let mut there = known.required();
+            let needed = self.children_by_draft(known, of_name);
+            there.extend(needed.iter().flat_map(|(_, by)| branches(by.value)).filter_map(Value::as_str));
+            return names.iter().filter_map(Value::as_str).all(|name| there.contains(name));
+        }
+        let fitting = self.children_by_draft(known, of_name);
+        self.with(known, fitting).is_none_or(|known| self.fits_value(&known, demand, value))
+    }
+
+    fn items_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let reader = Items::of(demand.part.dialect(), demand.object);
+        let listed = known.listed_items();
+        for at in 0..listed.max(reader.listed.len()) {
+            let Some(value) = reader.listed.get(at).or(reader.rest) else { continue };
+            match self.item(known, Some(at)) {
+                Some(known) if !self.fits_value(&known, demand, value) => return false,
+                Some(_) => {}
+                None => return true,
+            }
+        }
+        reader
+            .rest
+            .is_none_or(|value| self.item(known, None).is_none_or(|known| self.fits_value(&known, demand, value)))
+    }
+
+    /// Items that the reader says nothing of, here or in what its data has to fit as well.
+    fn other_items_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let Some(reader) = self.known(vec![(demand.side, demand.part)]) else { return false };
+        let first = reader.listed_items();
+        reader.objects().any(|object| object.has("items"))
+            || (first..=known.listed_items().max(first))
+                .all(|at| self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, demand, demand.value)))
+    }
+
+    /// One branch takes the data, and no other one does.
+    fn fits_only_one(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let parts = self.adviser.parts(demand.side, demand.part, branches(demand.value));
+        let side = demand.side;
+        (0..parts.len()).any(|at| {
+            self.fits(known, (side, parts[at]))
+                && (0..parts.len()).filter(|other| *other != at).all(|other| {
+                    self.is_excluded(known, (side, parts[other]))
+                        || self.adviser.are_disjoint(side, parts[at], parts[other])
+                })
+        })
+    }
+
+    /// Whether nothing of which this is known fits a part: by its type, or as it fits what is refused already.
+    fn is_excluded(&mut self, known: &Known<'v>, part: Of<'v>) -> bool {
+        if self.adviser.room(part, 0) & known.types == 0 {
+            return true;
+        }
+        let mut refused = self.children(known, |object| object.get("not"));
+        refused.extend(&known.excluded);
+        let Some(fitting) = self.known(vec![part]) else { return true };
+        refused.into_iter().any(|refused| self.fits(&fitting, refused))
+    }
+
+    /// Whether one part has the same in all these keywords.
+    fn is_demanded_alike(&mut self, known: &Known<'v>, demand: Demand<'v>, keywords: &[&str]) -> bool {
+        known.parts.iter().any(|of| keywords.iter().all(|keyword| self.is_alike(*of, demand, keyword)))
+    }
+
+    /// Whether one part asks for as many items that fit the same; or that fit, where more may.
+    fn contains_as_many(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+        let (least, most) = contained(demand.part.dialect(), demand.object);
+        let is_within = |(_, part): &Of<'v>| {
+            let counts = part.value.as_object().map(|object| contained(part.dialect(), object));
+            counts.is_some_and(|(is_least, is_most)| least <= is_least && is_most <= most)
+        };
+        least == 0.0 && most == f64::INFINITY
+            || known.parts.iter().any(|of| is_within(of) && self.is_alike(*of, demand, "contains"))
+            || most == f64::INFINITY && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, demand))
+    }
+
+    /// Whether items of which a part asks for some fit what is demanded of some.
+    fn contains_such(&mut self, (side, part): Of<'v>, demand: Demand<'v>) -> bool {
+        let item = part.value.as_object().and_then(|object| object.get("contains"));
+        let Some(item) = item.filter(|_| drafts::has(part.dialect(), "contains")) else { return false };
+        let item = (side, self.adviser.written(side).child(part, item));
+        self.known(vec![item]).is_none_or(|known| self.fits_value(&known, demand, demand.value))
+    }
+
+    fn is_alike(&mut self, (side, part): Of<'v>, demand: Demand<'v>, keyword: &str) -> bool {
+        let Some(object) = part.value.as_object() else { return false };
+        match (object.get(keyword).filter(|_| drafts::has(part.dialect(), keyword)), demand.object.get(keyword)) {
+            (None, None) => true,
+            (Some(one), Some(other)) => {
+                let one = (side, self.adviser.written(side).child(part, one));
+                let other = self.child(demand, other);
+                self.adviser.same_in(one, other)
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Whether every whole number is a multiple of it.
+fn divides_one(value: &Value<'_>) -> bool {
+    matches!(value, Value::Number(of) if Number::plain("1").is_multiple_of(&Number::plain(of)) == Some(true))
+}
+
+/// How many items have to fit `contains`, and how many may.
+fn contained(dialect: Dialect, object: &Object<'_>) -> (f64, f64) {
+    let count = |keyword, otherwise: f64| match number(object, keyword) {
+        Some(count) if dialect == Dialect::Later => count.parse().unwrap_or(otherwise),
+        _ => otherwise,
+    };
+    (count("minContains", 1.0), count("maxContains", f64::INFINITY))
+}
+
+fn whole(value: &Value<'_>) -> Option<usize> {
+    if let Value::Number(text) = value { text.parse().ok() } else { None }
+}
+
+fn branches<'v>(value: &'v Value<'v>) -> &'v [Value<'v>] {
+    if let Value::Array(branches) = value { branches } else { &[] }
+}
+
+/// The reader lists all values that the writer has, whether that lists them or not.
+fn lists_no_other<'v>(known: &Known<'v>, reader: Demand<'v>) -> bool {
+    let Some(taken) = listed(reader.part.dialect(), reader.object) else { return false };
+    let taken: HashSet<Box<str>> = taken.iter().map(key).collect();
+    let is_taken = |value: &Value<'_>| taken.contains(&key(value)) || !known.may_be(value);
+    known.listed().any(|values| values.iter().all(is_taken)) || are_all(&taken, known)
+}
+
+/// Whether a keyword of one object lets no more pass than it does in another. All data may be whole numbers.
+fn is_as_tight(keyword: &str, one: &Object<'_>, than: &Object<'_>, is_whole: bool) -> bool {
+    let double = |object: &Object<'_>| number(object, keyword)?.parse::<f64>().ok();
+    match (keyword, double(one), double(than)) {
+        ("maximum" | "exclusiveMaximum", ..) => is_below(upper(one), upper(than), is_whole),
+        ("minimum" | "exclusiveMinimum", ..) => is_below(lower(one), lower(than), is_whole),
+        ("maxLength" | "maxItems" | "maxProperties", Some(one), Some(than)) => one <= than,
+        ("minLength" | "minItems" | "minProperties", Some(one), Some(than)) => one >= than,
+        ("multipleOf", ..) => number(one, keyword)
+            .zip(number(than, keyword))
+            .is_some_and(|(one, than)| Number::plain(one).is_multiple_of(&Number::plain(than)) == Some(true)),
+        _ => matches!((one.get(keyword), than.get(keyword)), (Some(one), Some(than)) if key(one) == key(than)),
+    }
+}

@@ -1,0 +1,66 @@
+//! Between which numbers a schema lets data be.
+
+use crate::schema::json::{Object, Value};
+
+/// Up to 2^53 a double holds every whole number.
+pub(crate) const LARGEST_WHOLE: f64 = 9_007_199_254_740_992.0;
+
+/// A limit, and whether it is allowed itself.
+pub(crate) struct Limit {
+    pub double: f64,
+    /// Beyond 2^53, neighbours are one double.
+    whole: Option<i128>,
+    is_in: bool,
+}
+
+impl Limit {
+    /// `sign` is -1 for a lower one.
+    pub fn of(text: &str, sign: i128, is_in: bool) -> Option<Limit> {
+        let whole = text.parse::<i128>().ok().and_then(|whole| whole.checked_mul(sign));
+        Some(Limit { double: text.parse::<f64>().ok()? * sign as f64, whole, is_in })
+    }
+
+    /// The last whole number that it allows.
+    pub fn last_whole(self) -> Limit {
+        if self.double.abs() >= LARGEST_WHOLE {
+            return self;
+        }
+        let is_out = !self.is_in && self.double.fract() == 0.0;
+        let last = self.double.floor() - if is_out { 1.0 } else { 0.0 };
+        Limit { double: last, whole: Some(last as i128), is_in: true }
+    }
+}
+
+pub(crate) fn is_below(one: Option<Limit>, than: Option<Limit>, is_whole: bool) -> bool {
+    let Some(than) = than else { return true };
+    let (one, than) = if is_whole { (one.map(Limit::last_whole), than.last_whole()) } else { (one, than) };
+    one.is_some_and(|one| match one.double == than.double && one.whole == than.whole {
+        true => than.is_in || !one.is_in,
+        false if one.double == than.double => one.whole.zip(than.whole).is_some_and(|(one, than)| one < than),
+        false => one.double < than.double,
+    })
+}
+
+pub(crate) fn upper(object: &Object<'_>) -> Option<Limit> {
+    limit(object, "maximum", "exclusiveMaximum", 1)
+}
+
+/// Turned around, so that the tighter one is the lower one here too.
+pub(crate) fn lower(object: &Object<'_>) -> Option<Limit> {
+    limit(object, "minimum", "exclusiveMinimum", -1)
+}
+
+fn limit(object: &Object<'_>, inclusive: &str, exclusive: &str, sign: i128) -> Option<Limit> {
+    // Draft 4 only says whether the limit itself is out.
+    let is_in = !matches!(object.get(exclusive), Some(Value::Bool(true)));
+    let of = |keyword, is_in| Limit::of(number(object, keyword)?, sign, is_in);
+    match (of(inclusive, is_in), of(exclusive, false)) {
+        (Some(limit), Some(out)) if out.double > limit.double => Some(limit),
+        (limit, out) => out.or(limit),
+    }
+}
+
+/// What a keyword says, as it is written.
+pub(crate) fn number<'o>(object: &'o Object<'_>, keyword: &str) -> Option<&'o str> {
+    if let Some(Value::Number(text)) = object.get(keyword) { Some(text) } else { None }
+}

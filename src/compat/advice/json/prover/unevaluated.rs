@@ -1,0 +1,81 @@
+//! `unevaluatedProperties` refuses, or holds to a schema, what no part of a schema speaks of.
+
+use super::assumptions::Known;
+use super::{Demand, Of, Prover};
+use crate::compat::advice::json::access::{list, members};
+use crate::schema::json::Object;
+
+/// What data may have beside what a reader's parts speak of.
+#[derive(Clone, Copy)]
+pub(crate) enum Left<'v> {
+    /// This property.
+    Property(&'v str),
+    /// Properties that match this pattern.
+    Matching(&'v str),
+    /// Any that the writer says nothing of.
+    Others,
+}
+
+impl<'v> Prover<'_, '_, 'v> {
+    /// The first that data may have and the reader neither speaks of nor takes.
+    pub(crate) fn left_unevaluated(&mut self, known: &Known<'v>, demand: Demand<'v>) -> Option<Left<'v>> {
+        let named = |keyword| {
+            let all = known.objects().filter_map(move |object| members(object, keyword));
+            all.flat_map(|named| named.iter().map(|(name, _)| name))
+        };
+        let mut candidates: Vec<Left<'v>> = named("properties").map(Left::Property).collect();
+        candidates.extend(named("patternProperties").map(Left::Matching));
+        candidates.push(Left::Others);
+        candidates.into_iter().find(|left| {
+            let of_left = match left {
+                Left::Property(name) => self.property(known, name),
+                Left::Matching(pattern) => {
+                    let matching = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
+                    self.known(matching)
+                }
+                Left::Others => self.rest(known),
+            };
+            let reader = (demand.side, demand.part);
+            of_left.is_some_and(|of_left| {
+                !self.speaks_of(known, reader, *left, true) && !self.fits_value(&of_left, demand, demand.value)
+            })
+        })
+    }
+
+    /// Whether a part, or one within it that the data fits, certainly speaks of a property.
+    fn speaks_of(&mut self, known: &Known<'v>, (side, part): Of<'v>, left: Left<'v>, is_around: bool) -> bool {
+        let part = self.adviser.followed(side, part);
+        let Some(object) = part.value.as_object() else { return false };
+        if self.is_over() || self.adviser.spent(1) {
+            return true;
+        }
+        let has_rest = object.has("additionalProperties") || !is_around && object.has("unevaluatedProperties");
+        if has_rest || self.lists(object, left) {
+            return true;
+        }
+        self.depth += 1;
+        let mut within: Vec<Of<'v>> = self.adviser.beside(side, part).into_iter().collect();
+        for keyword in ["allOf", "anyOf", "oneOf"] {
+            for branch in self.adviser.parts(side, part, list(object, keyword)) {
+                if keyword == "allOf" || self.fits(known, (side, branch)) {
+                    within.push((side, branch));
+                }
+            }
+        }
+        let speaks = within.into_iter().any(|part| self.speaks_of(known, part, left, false));
+        self.depth -= 1;
+        speaks
+    }
+
+    fn lists(&mut self, object: &'v Object<'v>, left: Left<'v>) -> bool {
+        let mut patterns = members(object, "patternProperties").into_iter().flat_map(Object::iter);
+        match left {
+            Left::Property(name) => {
+                members(object, "properties").is_some_and(|listed| listed.has(name))
+                    || patterns.any(|(pattern, _)| self.adviser.is_found(pattern, name) == Some(true))
+            }
+            Left::Matching(pattern) => patterns.any(|(known, _)| known == pattern),
+            Left::Others => false,
+        }
+    }
+}

@@ -1,0 +1,35 @@
+//! Small parts of sentences.
+
+use super::code::Code;
+use super::model::Advice;
+use crate::compat::model::lists;
+
+/// An advice with a remedy.
+pub(super) fn advice(code: Code, path: impl Into<String>, message: String, remedy: impl Into<String>) -> Advice {
+    Advice { code, path: path.into(), message, remedy: Some(remedy.into()) }
+}
+
+/// How many names a sentence lists.
+const MOST_LISTED: usize = 5;
+
+/// `a`, `a and b`, `a, b and c`, `a, b, c, d, e and 7 more`.
+pub(super) fn listed<S: AsRef<str>>(names: &[S]) -> String {
+    // One more takes no more room than to say so.
+    let most = if names.len() > MOST_LISTED + 1 { MOST_LISTED } else { names.len() };
+    lists::listed(&lists::cut(most, names.iter().map(|name| [name.as_ref().to_owned()])))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lists_are_cut_with_a_count() {
+        let names = |count: usize| (1..=count).map(|at| format!("f{at}")).collect::<Vec<_>>();
+        assert_eq!(listed(&names(0)), "");
+        assert_eq!(listed(&names(1)), "f1");
+        assert_eq!(listed(&names(3)), "f1, f2 and f3");
+        assert_eq!(listed(&names(6)), "f1, f2, f3, f4, f5 and f6");
+        assert_eq!(listed(&names(9)), "f1, f2, f3, f4, f5 and 4 more");
+    }
+}

@@ -1,0 +1,83 @@
+//! Where the registry takes a change though data cannot be read: its checkers take shortcuts (compat.md §1.5, §2.2,
+//! §3.3), and the same rules without those find more.
+
+use std::collections::HashSet;
+
+use super::avro;
+use super::code::Code;
+use super::comparison::{BOTH, Compared};
+use super::messages::advice;
+use super::model::{Advice, Change};
+use crate::compat::explain::{json, protobuf};
+use crate::compat::formats::{self, Parsed};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Difference, named};
+use crate::compat::model::impact::Harm;
+use crate::compat::model::profile::{Oneof, ProtobufRules};
+use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::{self};
+
+/// How many places are told for each direction.
+const MAX_TOLD: usize = 5;
+
+/// What the level promises and the registry lets pass, but does not hold.
+pub(super) fn accepted(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
+    let mut given = Vec::new();
+    for direction in BOTH {
+        if compared.reads(direction) != Some(true) || !compared.took_shortcut(direction) || compared.is_exhausted {
+            continue;
+        }
+        let is_told = change.promises(direction) && compared.holds(direction) == Some(true);
+        let found = unreadable(change, direction);
+        if !found.is_empty() {
+            compared.deny(direction.into());
+        }
+        given.extend(found.into_iter().filter(|_| is_told));
+    }
+    given
+}
+
+fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
+    let broken = match change.sides(direction) {
+        (Parsed::Avro(reader), Parsed::Avro(writer)) => {
+            return avro::unreadable(change, direction, (reader, writer), MAX_TOLD);
+        }
+        (Parsed::Json(reader), Parsed::Json(writer)) => {
+            let Some(rules) = change.profile.json else { return Vec::new() };
+            json::without_shortcuts(reader, writer, &rules, change.policy)
+        }
+        (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
+            protobuf::differences(reader, writer, &PLAIN_PROTOBUF, &mut Effort::default())
+        }
+        _ => return Vec::new(),
+    };
+    let mut broken: Vec<Difference> = broken.unwrap_or_default();
+    broken.retain(|difference| difference.breaks && difference.harm != Harm::None);
+    // What recurs is found again within itself: the outermost place tells enough.
+    broken.sort_by_key(|difference| difference.path.len());
+    let mut told = HashSet::new();
+    broken.retain(|difference| told.insert(what_differs(difference)));
+    broken.truncate(MAX_TOLD);
+    broken.into_iter().map(|difference| of_difference(change, direction, difference)).collect()
+}
+
+/// The same for one part that is reached in several ways.
+fn what_differs(difference: &Difference) -> (compat::Rule, String, String, String) {
+    let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
+    (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
+}
+
+/// Members of oneofs are compared whatever became of their oneof.
+const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
+
+fn of_difference(change: &Change<'_>, direction: Direction, difference: Difference) -> Advice {
+    let told = formats::sentence_about(&difference, direction, change.old_name);
+    let message = format!("the registry takes this schema, because its checker does not look here, but {told}");
+    // No other way out was tried; and a oneof may be new.
+    let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
+        true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
+        false => format!("keep {} as it is in {}", named(&difference.facts.subject), change.old_name),
+    };
+    advice(Code::AcceptedThoughUnreadable, difference.path, message, keep)
+}

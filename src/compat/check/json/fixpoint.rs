@@ -1,0 +1,195 @@
+//! Recursion as releases after 8.3.1 compare it: in rounds, each pair of nodes once a round. A pair that is met
+//! within itself is taken to be what it was in the round before, and compatible in the first. Rounds go on until none
+//! was taken to be compatible, or until no pair's verdict changes any more (a fixpoint).
+//!
+//! The frugal way comes to the same with less: what breaks in one round breaks in all that follow, since they take less to
+//! be compatible, and rounds go on only while something was taken to be compatible that is not.
+
+use std::collections::HashMap;
+
+use super::checker::Checker;
+use super::findings::{ListId, Place};
+use super::node::{At, Stop};
+use crate::compat::model::finding::Failure;
+
+/// What is known of pairs.
+#[derive(Default)]
+pub struct Memory {
+    /// What this round found; none for pairs under way.
+    now: Pairs,
+    /// What the round before found.
+    before: Pairs,
+    /// Those that were met within themselves, and taken to be compatible, in this round.
+    hopes: Vec<Pair>,
+}
+
+/// The numbers of two nodes.
+type Pair = (u32, u32);
+type Pairs = HashMap<Pair, Option<Known>>;
+
+/// What was found below a pair.
+#[derive(Clone, Copy)]
+struct Known {
+    found: ListId,
+    is_unsettled: bool,
+}
+
+/// Verdicts change in one direction only: few rounds are enough.
+const MAX_ROUNDS: usize = 20;
+
+impl Checker<'_> {
+    /// Compares the roots in rounds.
+    pub fn compare_in_rounds(&mut self, old: At, new: At) -> Result<(), Stop> {
+        let start = self.noted.mark();
+        // The frugal way compares other pairs in each round, and may need many that take little.
+        let rounds = if self.is_frugal { usize::MAX } else { MAX_ROUNDS };
+        for _ in 0..rounds {
+            self.noted.strike_since(start);
+            self.is_unsettled = false;
+            self.compare(old, new)?;
+            if self.is_settled() {
+                return Ok(());
+            }
+            let memory = &mut self.memory;
+            memory.before = std::mem::take(&mut memory.now);
+            memory.hopes.clear();
+            if self.is_frugal {
+                let broken =
+                    memory.before.iter().filter(|(_, known)| known.is_some_and(|known| self.noted.breaks(known.found)));
+                memory.now = broken.map(|(pair, known)| (*pair, *known)).collect();
+            }
+        }
+        let why = "these schemas refer to themselves in a way that does not settle";
+        Err(Failure::Unsupported(why.to_owned()).into())
+    }
+
+    /// Whether another round would find the same.
+    fn is_settled(&self) -> bool {
+        let Memory { now, before, hopes } = &self.memory;
+        let breaks = |pairs: &Pairs, pair: &Pair| {
+            pairs.get(pair).copied().flatten().is_some_and(|known| self.noted.breaks(known.found))
+        };
+        match self.is_frugal {
+            true => !hopes.iter().any(|pair| breaks(now, pair)),
+            false => hopes.is_empty() || now.keys().all(|pair| breaks(now, pair) == breaks(before, pair)),
+        }
+    }
+
+    /// Compares a pair, or repeats what is known of it at this place.
+    pub fn compare_once(&mut self, old: At, new: At) -> Result<(), Stop> {
+        let pair = (self.number(old) as u32, self.number(new) as u32);
+        match self.memory.now.get(&pair) {
+            Some(Some(known)) => {
+                self.repeat(*known);
+                return Ok(());
+            }
+            Some(None) => {
+                match self.memory.before.get(&pair) {
+                    Some(Some(before)) if self.noted.breaks(before.found) => self.repeat(*before),
+                    _ => self.memory.hopes.push(pair),
+                }
+                return Ok(());
+            }
+            None => {}
+        }
+        self.memory.now.insert(pair, None);
+        let start = self.noted.mark();
+        let outer = std::mem::replace(&mut self.place, Place::ROOT);
+        let outer_unsettled = std::mem::take(&mut self.is_unsettled);
+        let result = self.compare_followed(old, new);
+        let is_unsettled = std::mem::replace(&mut self.is_unsettled, outer_unsettled);
+        self.place = outer;
+        result?;
+        let found = self.noted.list_since(start);
+        let known = Known { found, is_unsettled };
+        self.repeat(known);
+        self.memory.now.insert(pair, Some(known));
+        Ok(())
+    }
+
+    /// Notes at this place what was found below a pair.
+    fn repeat(&mut self, known: Known) {
+        self.is_unsettled |= known.is_unsettled;
+        self.noted.add_all(self.place, known.found);
+    }
+}
+
+impl Memory {
+    /// Bytes that it takes.
+    pub fn size(&self) -> usize {
+        let pairs = self.now.capacity() + self.before.capacity();
+        pairs * (size_of::<(Pair, Option<Known>)>() + 1) * 8 / 7 + self.hopes.capacity() * size_of::<Pair>()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::compat::check::json::checker::Checker;
+    use crate::compat::check::json::node::Side;
+    use crate::compat::model::profile::{CONFLUENT_NEXT, Policy};
+    use crate::schema::Reading;
+    use crate::schema::json::{Schema, parse};
+
+    fn read(text: &str) -> Schema {
+        parse(text, &[], Reading::New).unwrap_or_else(|error| panic!("{text}: {error}"))
+    }
+
+    /// Objects in unions, not and items, which refer to each other at random.
+    fn entangled(random: &mut fastrand::Rng) -> String {
+        let names = ["a", "b", "c"];
+        let reference = |random: &mut fastrand::Rng| format!(r##"{{"$ref":"#/definitions/D{}"}}"##, random.u8(0..4));
+        let branch = |random: &mut fastrand::Rng| {
+            let (name, next) = (random.choice(names).unwrap_or_default(), reference(random));
+            match random.u8(0..8) {
+                0 => next,
+                1 => format!(r#"{{"not":{next}}}"#),
+                2 => format!(r#"{{"type":"array","items":{next}}}"#),
+                3 => format!(r#"{{"type":"object","properties":{{"{name}":{next}}},"additionalProperties":false}}"#),
+                4 => format!(r#"{{"const":"{name}"}}"#),
+                kind => {
+                    let kind = ["string", "integer", "number"][usize::from(kind) - 5];
+                    format!(
+                        r#"{{"type":"object","properties":{{"next":{next},"{name}":{{"type":"{kind}"}}}},"required":["{name}"]}}"#
+                    )
+                }
+            }
+        };
+        let union = |random: &mut fastrand::Rng| {
+            let branches: Vec<String> = (0..random.usize(1..5)).map(|_| branch(random)).collect();
+            format!(
+                r#"{{"{}":[{}]}}"#,
+                random.choice(["oneOf", "anyOf", "allOf"]).unwrap_or_default(),
+                branches.join(",")
+            )
+        };
+        let all: Vec<String> = (0..4).map(|at| format!(r#""D{at}":{}"#, union(random))).collect();
+        format!(r##"{{"definitions":{{{}}},"$ref":"#/definitions/D0"}}"##, all.join(","))
+    }
+
+    #[test]
+    fn the_frugal_way_comes_to_the_same_verdict() {
+        let mut random = fastrand::Rng::with_seed(7);
+        let mut breaking = 0;
+        for _ in 0..1_500 {
+            let old = entangled(&mut random);
+            let new = match random.bool() {
+                true => entangled(&mut random),
+                false => old.replacen("integer", "number", 1).replacen("oneOf", "anyOf", random.usize(0..3)),
+            };
+            let (reader, writer) = (read(&new), read(&old));
+            let breaks = |is_frugal: bool| {
+                let mut checker =
+                    Checker::new(&reader, &writer, CONFLUENT_NEXT.json.as_ref().unwrap(), Policy::Strict, 100);
+                (checker.is_in_rounds, checker.is_frugal) = (true, is_frugal);
+                let start = checker.noted.mark();
+                let roots = (Side::Writer.at(writer.root()), Side::Reader.at(reader.root()));
+                checker.compare_in_rounds(roots.0, roots.1).ok()?;
+                Some(checker.noted.breaks_since(start))
+            };
+            let (plain, frugal) = (breaks(false), breaks(true));
+            assert_eq!(plain, frugal, "{old}\n{new}");
+            breaking += usize::from(plain == Some(true));
+        }
+        assert!((150..1_350).contains(&breaking), "{breaking}");
+    }
+}

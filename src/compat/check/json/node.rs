@@ -1,0 +1,65 @@
+//! Addresses a node in either schema.
+
+use crate::compat::model::finding::Failure;
+use crate::schema::json::{Kind, NodeId};
+
+/// A node of one of the two schemas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct At {
+    pub side: Side,
+    pub id: NodeId,
+}
+
+/// Whose schema it is. Within `not` the two change places.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Side {
+    Writer,
+    Reader,
+}
+
+impl Side {
+    /// A node of this side.
+    pub fn at(self, id: NodeId) -> At {
+        At { side: self, id }
+    }
+
+    /// The same, where there is one.
+    pub fn maybe(self, id: Option<NodeId>) -> Option<At> {
+        id.map(|id| self.at(id))
+    }
+}
+
+/// Why a comparison ends early.
+#[derive(Debug)]
+pub enum Stop {
+    Failure(Failure),
+    TooDeep,
+    TooLong,
+}
+
+impl From<Failure> for Stop {
+    fn from(failure: Failure) -> Stop {
+        Stop::Failure(failure)
+    }
+}
+
+/// The registry compares Java classes: integers and numbers have one.
+pub fn class(kind: &Kind) -> u8 {
+    match kind {
+        Kind::Empty => 0,
+        Kind::True => 1,
+        Kind::False => 2,
+        Kind::Null => 3,
+        Kind::Boolean => 4,
+        Kind::String(_) => 5,
+        Kind::Number(_) => 6,
+        Kind::Object(_) => 7,
+        Kind::Array(_) => 8,
+        Kind::Combined(_) => 9,
+        Kind::Not(_) => 10,
+        Kind::Enum(_) => 11,
+        Kind::Const(_) => 12,
+        Kind::Conditional(_) => 13,
+        Kind::Reference(_) => 14,
+    }
+}

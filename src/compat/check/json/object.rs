@@ -1,0 +1,234 @@
+//! Objects: required properties, properties under the content model, dependencies, what is not listed, counts.
+
+use super::checker::Checker;
+use super::node::{At, Side, Stop};
+use super::order::{self, Key};
+use crate::compat::model::finding::Failure;
+use crate::compat::model::rule::json::{Bound, Listing, Part, Rest, Rule};
+use crate::schema::json::{Kind, NodeId, ObjectNode, Property, Text};
+
+/// What an object says of a property that it does not list.
+enum Model {
+    Open,
+    /// It is not free, and no schema speaks of it.
+    Closed,
+    Covered(NodeId),
+}
+
+/// It is looked up in the other object and put in the registry's order.
+const WORK_OF_PROPERTY: usize = 4;
+
+impl<'s> Checker<'s> {
+    /// ObjectSchemaDiff.
+    pub fn objects(
+        &mut self,
+        old_side: Side,
+        old: &'s ObjectNode,
+        new_side: Side,
+        new: &'s ObjectNode,
+    ) -> Result<(), Stop> {
+        self.budget.work((old.properties.len() + new.properties.len()) * WORK_OF_PROPERTY);
+        self.within("required", |checker| checker.required(new_side, old, new));
+        self.within("properties", |checker| checker.properties(old_side, old, new_side, new))?;
+        self.within("dependencies", |checker| checker.dependencies(old_side, old, new_side, new))?;
+        let (a, b) = (old_side.maybe(old.additional), new_side.maybe(new.additional));
+        self.rest(Rest::AdditionalProperties, (old.permits_additional, a), (new.permits_additional, b))?;
+        if self.rules.compares_unevaluated {
+            let (a, b) = (old_side.maybe(old.unevaluated), new_side.maybe(new.unevaluated));
+            self.unevaluated(Rest::UnevaluatedProperties, a, b)?;
+        }
+        self.took_shortcut |= !self.rules.compares_unevaluated && old.unevaluated.or(new.unevaluated).is_some();
+        self.bound(Bound::MaxProperties, old.max_properties, new.max_properties);
+        self.bound(Bound::MinProperties, old.min_properties, new.min_properties);
+        Ok(())
+    }
+
+    /// REQUIRED_ATTRIBUTE_*: only of properties that both declare.
+    fn required(&mut self, new_side: Side, old: &'s ObjectNode, new: &'s ObjectNode) {
+        for before in &old.properties {
+            let Some(after) = new.property(&before.name, before.hash) else { continue };
+            let rule = match (before.required, after.required) {
+                (true, false) => Rule::RequiredRemoved,
+                (false, true) if self.has_default(new_side, after) => Rule::RequiredWithDefaultAdded,
+                (false, true) => Rule::RequiredAdded,
+                _ => continue,
+            };
+            self.add_at(&before.name, rule);
+        }
+    }
+
+    fn has_default(&self, side: Side, property: &Property) -> bool {
+        self.schema(side).node(property.schema).has_default()
+    }
+
+    fn properties(
+        &mut self,
+        old_side: Side,
+        old: &'s ObjectNode,
+        new_side: Side,
+        new: &'s ObjectNode,
+    ) -> Result<(), Stop> {
+        for key in order::properties(old, new) {
+            match key {
+                Key::Old(before) => self.within(&*before.name, |checker| {
+                    checker.property_removed(old_side.at(before.schema), before, new_side, new)
+                })?,
+                Key::New(after) => self.within(&*after.name, |checker| {
+                    checker.property_added(old_side, old, new_side.at(after.schema), after)
+                })?,
+                Key::Both(before, after) => self.within(&*before.name, |checker| {
+                    checker.compare(old_side.at(before.schema), new_side.at(after.schema))
+                })?,
+            }
+        }
+        Ok(())
+    }
+
+    /// PROPERTY_REMOVED_*: the new model says whether the property may still be there.
+    fn property_removed(
+        &mut self,
+        old: At,
+        before: &'s Property,
+        new_side: Side,
+        new: &'s ObjectNode,
+    ) -> Result<(), Stop> {
+        let outer = std::mem::replace(&mut self.subjects, (Some(old), None));
+        let rule = match self.model(new_side, new, &before.name)? {
+            Model::Open => Rule::Listed(Part::Property, Listing::RemovedFromOpen),
+            Model::Covered(cover) => {
+                self.subjects.1 = Some(new_side.at(cover));
+                let start = self.noted.mark();
+                self.compare(old, new_side.at(cover))?;
+                match self.is_compatible_since(start) {
+                    true => Rule::Listed(Part::Property, Listing::RemovedIsCovered),
+                    false => Rule::Listed(Part::Property, Listing::RemovedNotCovered),
+                }
+            }
+            Model::Closed if matches!(self.node(old).kind, Kind::False) => {
+                Rule::Listed(Part::Property, Listing::NothingRemovedFromClosed)
+            }
+            Model::Closed => {
+                // The object itself says why.
+                self.subjects.1 = outer.1;
+                Rule::Listed(Part::Property, Listing::RemovedFromClosed)
+            }
+        };
+        self.add(rule);
+        self.subjects = outer;
+        Ok(())
+    }
+
+    /// *_PROPERTY_*_ADDED_*: the old model says what may have stood there.
+    fn property_added(
+        &mut self,
+        old_side: Side,
+        old: &'s ObjectNode,
+        new: At,
+        after: &'s Property,
+    ) -> Result<(), Stop> {
+        let outer = std::mem::replace(&mut self.subjects, (None, Some(new)));
+        let has_default = self.node(new).has_default();
+        match self.model(old_side, old, &after.name)? {
+            Model::Open if matches!(self.node(new).kind, Kind::Empty | Kind::True) => {
+                self.add(Rule::Listed(Part::Property, Listing::AnythingAddedToOpen));
+            }
+            Model::Open if !self.rules.splits_added_properties => {
+                self.add(Rule::Listed(Part::Property, Listing::AddedToOpen))
+            }
+            Model::Open => self.add(match (after.required, has_default) {
+                (true, true) => Rule::RequiredWithDefaultAddedToOpen,
+                (true, false) => Rule::RequiredAddedToOpen,
+                (false, _) => Rule::OptionalAddedToOpen,
+            }),
+            model => {
+                if let Model::Covered(cover) = model {
+                    let start = self.noted.mark();
+                    self.compare(old_side.at(cover), new)?;
+                    self.subjects.0 = Some(old_side.at(cover));
+                    self.add(match self.is_compatible_since(start) {
+                        true => Rule::Listed(Part::Property, Listing::AddedIsCovered),
+                        false => Rule::Listed(Part::Property, Listing::AddedNotCovered),
+                    });
+                    self.subjects.0 = None;
+                }
+                self.add(match (after.required, has_default) {
+                    (true, true) => Rule::RequiredWithDefaultAddedToUnopen,
+                    (true, false) => Rule::RequiredAddedToUnopen,
+                    (false, _) => Rule::Listed(Part::Property, Listing::AddedToClosed),
+                });
+            }
+        }
+        self.subjects = outer;
+        Ok(())
+    }
+
+    /// DEPENDENCY_ARRAY_* and DEPENDENCY_SCHEMA_*.
+    fn dependencies(
+        &mut self,
+        old_side: Side,
+        old: &'s ObjectNode,
+        new_side: Side,
+        new: &'s ObjectNode,
+    ) -> Result<(), Stop> {
+        let names = |object: &ObjectNode| -> usize {
+            object.property_dependencies.iter().map(|(_, names)| names.len() + 1).sum::<usize>()
+                + object.schema_dependencies.len()
+        };
+        self.budget.work((names(old) + names(new)) * WORK_OF_PROPERTY);
+        for key in order::named(&old.property_dependencies, &new.property_dependencies) {
+            let (name, rule) = match key {
+                Key::Old((name, _)) => (name, Rule::NeededRemoved),
+                Key::New((name, _)) => (name, Rule::NeededAdded),
+                Key::Both((_, before), (_, after)) if before == after => continue,
+                Key::Both((name, before), (_, after)) if holds(after, before) => (name, Rule::NeededExtended),
+                Key::Both((name, before), (_, after)) if holds(before, after) => (name, Rule::NeededNarrowed),
+                Key::Both((name, _), _) => (name, Rule::NeededChanged),
+            };
+            self.add_at(name, rule);
+        }
+        for key in order::named(&old.schema_dependencies, &new.schema_dependencies) {
+            match key {
+                Key::Old((name, _)) => self.add_at(name, Rule::DependencyRemoved),
+                Key::New((name, _)) => self.add_at(name, Rule::DependencyAdded),
+                Key::Both((name, before), (_, after)) => {
+                    self.within(&**name, |checker| checker.compare(old_side.at(*before), new_side.at(*after)))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Open only without any pattern, be it unrelated: so the registry sees it.
+    fn model(&mut self, side: Side, object: &'s ObjectNode, name: &str) -> Result<Model, Failure> {
+        let is_open = object.patterns.is_empty() && object.additional.is_none() && object.permits_additional;
+        let unevaluated = object.unevaluated.filter(|_| self.rules.compares_unevaluated);
+        let unevaluated = unevaluated.map(|id| (id, &self.schema(side).node(id).kind));
+        if is_open && matches!(unevaluated, None | Some((_, Kind::True))) {
+            return Ok(Model::Open);
+        }
+        for (pattern, schema) in &object.patterns {
+            let (found, work) = self.patterns.look_in(pattern, name);
+            self.budget.work(work);
+            match found {
+                Some(true) => return Ok(Model::Covered(*schema)),
+                Some(false) => {}
+                None => return Err(Failure::Unsupported(format!("the pattern {pattern} cannot be matched here"))),
+            }
+            if self.budget.work == 0 {
+                return Err(Failure::Unsupported("matching these patterns takes too long".to_owned()));
+            }
+        }
+        Ok(match (object.additional, unevaluated) {
+            (Some(cover), _) => Model::Covered(cover),
+            (None, Some((cover, kind))) if object.permits_additional && !matches!(kind, Kind::False | Kind::True) => {
+                Model::Covered(cover)
+            }
+            _ => Model::Closed,
+        })
+    }
+}
+
+/// Both are sorted.
+fn holds(set: &[Text], part: &[Text]) -> bool {
+    part.iter().all(|name| set.binary_search(name).is_ok())
+}

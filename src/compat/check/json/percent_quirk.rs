@@ -1,0 +1,66 @@
+//! Names with a percent sign. The registry puts the path of what breaks into a text that it then formats, and fails
+//! where Java takes a part of the name for a format. What does not break is not written.
+
+use super::findings::Found;
+use crate::compat::model::finding::{Failure, named};
+use crate::compat::model::json_path::subject;
+use crate::compat::model::profile::Policy;
+
+/// What Java takes for a format and can fill in: a percent sign, a line break, and the two words that the registry has for
+/// it.
+const FORMATS: [&str; 4] = ["%", "n", "1$s", "2$s"];
+
+/// Fails as the registry does.
+pub fn check(all: &[Found], policy: Policy) -> Result<(), Failure> {
+    let fails = |found: &&Found| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
+    let Some(found) = all.iter().find(fails) else { return Ok(()) };
+    let subject = subject(&format!("#/{}", found.path));
+    let why = format!("it refuses the change of {}, and cannot write a name with % into its answer", named(&subject));
+    Err(Failure::RegistryError(why))
+}
+
+fn is_formatted(path: &str) -> bool {
+    let mut rest = path;
+    while let Some((_, after)) = rest.split_once('%') {
+        let Some(format) = FORMATS.into_iter().find(|format| after.starts_with(format)) else { return false };
+        rest = &after[format.len()..];
+    }
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+    use crate::api::SchemaType::Json;
+    use crate::compat::formats::{differences, read};
+    use crate::compat::model::profile::CONFLUENT_8_3;
+    use crate::schema::Reading;
+
+    #[test]
+    fn what_is_no_format_is_told_as_the_reason() {
+        let read = |kind: &str| {
+            let text = format!(r#"{{"properties":{{"100%":{{"type":"{kind}"}}}}}}"#);
+            read(Json, &text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap()
+        };
+        let failure = differences(&read("integer"), &read("string"), &CONFLUENT_8_3, Policy::Strict).unwrap_err();
+        let expected = "the registry fails over this pair: it refuses the change of property 100%, and cannot write a name \
+                        with % into its answer";
+        assert_eq!(failure.to_string(), expected);
+    }
+
+    /// As a real registry answers a change of a property's type.
+    #[rstest]
+    #[case("100%", false)]
+    #[case("50% off", false)]
+    #[case("%s", false)]
+    #[case("%d", false)]
+    #[case("a%20b", false)]
+    #[case("%n", true)]
+    #[case("%%", true)]
+    #[case("%1$s", true)]
+    fn a_name_is_a_format_to_java(#[case] name: &str, #[case] expected: bool) {
+        assert_eq!(is_formatted(&format!("properties/{name}")), expected);
+    }
+}

@@ -1,0 +1,176 @@
+//! Strings, numbers, enums, constants and negations.
+
+use std::collections::BTreeSet;
+
+use super::checker::{BYTES_AT_ONCE, Checker};
+use super::node::{At, Stop};
+use crate::compat::model::finding::Failure;
+use crate::compat::model::rule::json::{Bound, Change, Rule};
+use crate::schema::json::{ConstNode, EnumNode, Number, NumberNode, StringNode, Text};
+
+/// Values are sorted into sets.
+const WORK_OF_VALUE: usize = 2;
+
+impl Checker<'_> {
+    /// StringSchemaDiff. Formats are not looked at.
+    pub fn strings(&mut self, old: &StringNode, new: &StringNode) {
+        self.bound(Bound::MaxLength, old.max_length, new.max_length);
+        self.bound(Bound::MinLength, old.min_length, new.min_length);
+        let length = |string: &StringNode| string.pattern.as_ref().map_or(0, |pattern| pattern.len());
+        self.budget.work((length(old) + length(new)) / BYTES_AT_ONCE);
+        match (&old.pattern, &new.pattern) {
+            (None, Some(_)) => self.add_at("pattern", Rule::PatternAdded),
+            (Some(_), None) => self.add_at("pattern", Rule::PatternRemoved),
+            (old, new) if old != new => self.add_at("pattern", Rule::PatternChanged),
+            _ => {}
+        }
+    }
+
+    /// A bound that is a whole number.
+    pub fn bound(&mut self, bound: Bound, old: Option<i32>, new: Option<i32>) {
+        self.limited(bound, old, new);
+    }
+
+    /// Notes how a limit changed.
+    fn limited<T: PartialOrd>(&mut self, bound: Bound, old: Option<T>, new: Option<T>) {
+        let change = match (old, new) {
+            (None, Some(_)) => Change::Added,
+            (Some(_), None) => Change::Removed,
+            (Some(old), Some(new)) if old < new => bound.moved(true),
+            (Some(old), Some(new)) if old > new => bound.moved(false),
+            _ => return,
+        };
+        self.add_at(bound.keyword(), Rule::Bound(bound, change));
+    }
+
+    /// NumberSchemaDiff. Draft 4's exclusive limits are not looked at.
+    pub fn numbers(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
+        self.limit(Bound::Maximum, old.maximum.as_ref(), new.maximum.as_ref());
+        self.limit(Bound::Minimum, old.minimum.as_ref(), new.minimum.as_ref());
+        self.exclusive_maximum(old, new)?;
+        self.limit(Bound::ExclusiveMinimum, old.exclusive_minimum.as_ref(), new.exclusive_minimum.as_ref());
+        self.multiple_of(old.multiple_of.as_ref(), new.multiple_of.as_ref())?;
+        if old.requires_integer != new.requires_integer {
+            self.add(if old.requires_integer { Rule::TypeExtended } else { Rule::TypeNarrowed });
+        }
+        Ok(())
+    }
+
+    /// A limit, compared as a double.
+    pub fn limit(&mut self, bound: Bound, old: Option<&Number>, new: Option<&Number>) {
+        self.limited(bound, old.map(Number::double), new.map(Number::double));
+    }
+
+    /// EXCLUSIVE_MAXIMUM_DECREASED is told by the new schema's `maximum`, not its `exclusiveMaximum`: without a
+    /// maximum the registry fails, and below a greater one it sees nothing.
+    fn exclusive_maximum(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
+        let (Some(old_limit), Some(new_limit)) = (&old.exclusive_maximum, &new.exclusive_maximum) else {
+            self.limit(Bound::ExclusiveMaximum, old.exclusive_maximum.as_ref(), new.exclusive_maximum.as_ref());
+            return Ok(());
+        };
+        self.digits(Some(old_limit), Some(new_limit));
+        if old_limit.java_equals(new_limit) {
+            return Ok(());
+        }
+        if old_limit.double() < new_limit.double() {
+            self.limited(Bound::ExclusiveMaximum, Some(old_limit.double()), Some(new_limit.double()));
+            return Ok(());
+        }
+        let Some(maximum) = &new.maximum else {
+            let why = "exclusiveMaximum was changed without a maximum, which its checker then looks for";
+            return Err(Failure::RegistryError(why.to_owned()).into());
+        };
+        if old_limit.double() > maximum.double() {
+            self.add_at(Bound::ExclusiveMaximum.keyword(), Rule::Bound(Bound::ExclusiveMaximum, Change::Tightened));
+        }
+        Ok(())
+    }
+
+    /// MULTIPLE_OF_*. Final releases up to 8.3.1 compare whole parts only, and divide by zero below 1.
+    fn multiple_of(&mut self, old: Option<&Number>, new: Option<&Number>) -> Result<(), Stop> {
+        self.digits(old, new);
+        let rule = match (old, new) {
+            (None, None) => return Ok(()),
+            (None, Some(_)) => Rule::Bound(Bound::MultipleOf, Change::Added),
+            (Some(_), None) => Rule::Bound(Bound::MultipleOf, Change::Removed),
+            (Some(old), Some(new)) if old.java_equals(new) => return Ok(()),
+            (Some(old), Some(new)) => {
+                if self.is_multiple(new, old)? {
+                    Rule::Bound(Bound::MultipleOf, Change::Tightened)
+                } else if self.is_multiple(old, new)? {
+                    Rule::Bound(Bound::MultipleOf, Change::Loosened)
+                } else {
+                    Rule::MultipleOfChanged
+                }
+            }
+        };
+        self.add_at("multipleOf", rule);
+        Ok(())
+    }
+
+    /// Numbers that are reckoned with are read anew, digit by digit.
+    fn digits(&mut self, old: Option<&Number>, new: Option<&Number>) {
+        self.budget.work(old.into_iter().chain(new).map(|number| number.text().len()).sum());
+    }
+
+    fn is_multiple(&mut self, a: &Number, b: &Number) -> Result<bool, Failure> {
+        if !self.rules.multiple_of_as_integers {
+            if b.double() == 0.0 {
+                return Err(Failure::RegistryError("its checker divides by multipleOf 0".to_owned()));
+            }
+            let too_far = || Failure::Unsupported("the values of multipleOf are too far apart".to_owned());
+            return a.is_multiple_of(b).ok_or_else(too_far);
+        }
+        self.took_shortcut = true;
+        if b.int() == 0 {
+            let why = format!("its checker takes the whole part of multipleOf {} and divides by it", b.text());
+            return Err(Failure::RegistryError(why));
+        }
+        Ok(a.int().wrapping_rem(b.int()) == 0)
+    }
+
+    /// EnumSchemaDiff: sets of values.
+    pub fn enums(&mut self, old: &EnumNode, new: &EnumNode) {
+        self.budget.work((old.keys.len() + new.keys.len()) / 4);
+        if old.keys == new.keys {
+            return;
+        }
+        self.budget.work((old.keys.len() + new.keys.len()) * WORK_OF_VALUE);
+        let (old, new) = (set(old), set(new));
+        let rule = match (new.is_superset(&old), old.is_superset(&new)) {
+            (true, true) => return,
+            (true, false) => Rule::EnumExtended,
+            (false, true) => Rule::EnumNarrowed,
+            (false, false) => Rule::EnumChanged,
+        };
+        self.add_at("enum", rule);
+    }
+
+    /// Constants must be equal; the registry fails where the old one is null.
+    pub fn constants(&mut self, old: &ConstNode, new: &ConstNode) -> Result<(), Stop> {
+        if old.key.is_none() {
+            return Err(Failure::RegistryError("its checker fails over the constant null".to_owned()).into());
+        }
+        if old.key != new.key {
+            self.add_at("const", Rule::EnumChanged);
+        }
+        Ok(())
+    }
+
+    /// NotSchemaDiff: what is forbidden may shrink, so the two change places.
+    pub fn negations(&mut self, old: At, new: At) -> Result<(), Stop> {
+        self.within("not", |checker| {
+            let (before, was_unsettled) = (checker.noted.mark(), checker.is_unsettled);
+            checker.compare(new, old)?;
+            let is_compatible = checker.is_compatible_since(before);
+            checker.noted.strike_since(before);
+            checker.is_unsettled = was_unsettled;
+            checker.add(if is_compatible { Rule::NotNarrowed } else { Rule::NotExtended });
+            Ok(())
+        })
+    }
+}
+
+fn set(values: &EnumNode) -> BTreeSet<&Text> {
+    values.keys.iter().collect()
+}

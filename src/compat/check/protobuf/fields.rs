@@ -1,0 +1,172 @@
+//! Two fields of one number: name, kind, scalar kind, named type, label.
+
+use super::checker::{Checker, Stop};
+use super::node::{FieldNode, MessageNode, Node, Origin, ScalarKind, scalar_kind};
+use super::{impact, operands};
+use crate::compat::model::finding::Facts;
+use crate::compat::model::impact::Harm;
+use crate::compat::model::rule::protobuf::Rule;
+use crate::schema::protobuf::{Body, FieldType, Message, Named, Schema};
+
+/// The reader's and the writer's field.
+type Fields<'a> = (&'a FieldNode<'a>, &'a FieldNode<'a>);
+
+/// What differs, and what it does to data.
+type Found = (Rule, Harm);
+
+/// What kind of value a field holds. Enums are numbers; a message that says it is the entry of a map is one.
+enum Kind<'a> {
+    Scalar(ScalarKind),
+    Message(&'a Named, Option<MessageNode<'a>>),
+    Map(Entry<'a>),
+}
+
+/// What a map holds, and where its types are declared.
+struct Entry<'a> {
+    key: &'a FieldType,
+    value: &'a FieldType,
+    schema: &'a Schema,
+}
+
+impl Checker {
+    pub(crate) fn compare_fields(&mut self, reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Result<(), Stop> {
+        self.compare_names_and_labels(reader, writer)?;
+        self.compare_kinds(&reader.kind(), &writer.kind(), (reader, writer))
+    }
+
+    /// FIELD_NAME_CHANGED, and the rules of labels.
+    fn compare_names_and_labels(&mut self, reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Result<(), Stop> {
+        if reader.field.name != writer.field.name {
+            self.add(Rule::FieldNameChanged, operands::field_names(reader, writer))?;
+        }
+        match label_rule(reader, writer) {
+            Some(found) => self.add_of_fields(found, operands::labels(reader, writer), (reader, writer)),
+            None => Ok(()),
+        }
+    }
+
+    /// What a field holds; of maps, the key and then the value.
+    fn compare_kinds(&mut self, reader: &Kind<'_>, writer: &Kind<'_>, of: Fields<'_>) -> Result<(), Stop> {
+        if let (Kind::Map(after), Kind::Map(before)) = (reader, writer) {
+            self.compare_kinds(&after.key(), &before.key(), of)?;
+            return self.compare_kinds(&after.value(), &before.value(), of);
+        }
+        match self.type_rule(reader, writer, of)? {
+            Some(found) => self.add_of_fields(found, operands::field_types(of.0, of.1), of),
+            None => Ok(()),
+        }
+    }
+
+    /// A difference of two fields that may be two things.
+    fn add_of_fields(&mut self, (rule, harm): Found, facts: Facts, (reader, writer): Fields<'_>) -> Result<(), Stop> {
+        let (is, was) = (&reader.field.name, &writer.field.name);
+        if is == was {
+            return self.add_with(harm, rule, facts);
+        }
+        self.add_with(harm, rule, Facts { subject: operands::number(reader), ..facts })?;
+        if let Some(difference) = self.differences.last_mut() {
+            difference.names = Some(Box::new((is.to_string(), was.to_string())));
+        }
+        Ok(())
+    }
+
+    /// FIELD_KIND_CHANGED, FIELD_SCALAR_KIND_CHANGED, FIELD_NAMED_TYPE_CHANGED.
+    fn type_rule(&mut self, reader: &Kind<'_>, writer: &Kind<'_>, of: Fields<'_>) -> Result<Option<Found>, Stop> {
+        let found = match (reader, writer) {
+            (Kind::Scalar(after), Kind::Scalar(before)) if after == before => None,
+            (Kind::Scalar(_), Kind::Scalar(_)) => Some((Rule::FieldScalarKindChanged, Harm::Certain)),
+            (Kind::Message(_, Some(after)), Kind::Message(_, Some(before))) => {
+                let merging = impact::of_merging(of.0.field, of.1.field);
+                self.differs(after, before)?.map(|harm| (Rule::FieldNamedTypeChanged, harm.min(merging)))
+            }
+            (Kind::Message(after, _), Kind::Message(before, _)) => {
+                (after.written != before.written).then_some((Rule::FieldNamedTypeChanged, Harm::Possible))
+            }
+            _ => {
+                let harm = impact::of_kinds(&of.0.field.field_type, &of.1.field.field_type);
+                Some((Rule::FieldKindChanged, harm))
+            }
+        };
+        Ok(found)
+    }
+
+    /// Whether two messages that fields refer to differ: by name without the package or, where one comes from a
+    /// reference, by what breaks in them. Says what that does to data.
+    fn differs(&mut self, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<Option<Harm>, Stop> {
+        if reader.node.definition.local_name != writer.node.definition.local_name {
+            return Ok(Some(match (reader.node.origin(), writer.node.origin()) {
+                (Origin::WellKnown(_), Origin::WellKnown(_)) => impact::of_well_known(reader.message, writer.message),
+                _ if self.same.is_same(*reader, *writer) => Harm::None,
+                _ if self.same.may_be_one(*reader, *writer) => Harm::Possible,
+                _ => Harm::Certain,
+            }));
+        }
+        let same = match (reader.node.origin(), writer.node.origin()) {
+            (Origin::Own, Origin::Own) => true,
+            (Origin::Reference, Origin::Reference) => {
+                self.same_references && reader.node.definition.file == writer.node.definition.file
+            }
+            (Origin::WellKnown(id), Origin::WellKnown(other)) => id == other,
+            _ => false,
+        };
+        if same {
+            return Ok(None);
+        }
+        self.compare_referenced(reader, writer)
+    }
+}
+
+impl<'a> FieldNode<'a> {
+    fn kind(&self) -> Kind<'a> {
+        kind(&self.field.field_type, self.message.node.schema)
+    }
+}
+
+impl<'a> Entry<'a> {
+    fn key(&self) -> Kind<'a> {
+        kind(self.key, self.schema)
+    }
+
+    fn value(&self) -> Kind<'a> {
+        kind(self.value, self.schema)
+    }
+}
+
+/// FIELD_NUMERIC_LABEL_CHANGED, FIELD_STRING_OR_BYTES_LABEL_CHANGED: only labels that both sides write are compared, and
+/// only those of scalars of one kind.
+fn label_rule(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Option<Found> {
+    if reader.field.label? == writer.field.label? {
+        return None;
+    }
+    match (reader.kind(), writer.kind()) {
+        (Kind::Scalar(kind), Kind::Scalar(other)) if kind == other => Some(match kind {
+            ScalarKind::Text => (Rule::FieldStringOrBytesLabelChanged, Harm::Certain),
+            _ => (Rule::FieldNumericLabelChanged, impact::of_labels(reader.field, writer.field)),
+        }),
+        _ => None,
+    }
+}
+
+fn kind<'a>(field_type: &'a FieldType, schema: &'a Schema) -> Kind<'a> {
+    match field_type {
+        FieldType::Scalar(scalar) => Kind::Scalar(scalar_kind(*scalar)),
+        FieldType::Map(entry) => Kind::Map(Entry { key: &entry.0, value: &entry.1, schema }),
+        FieldType::Named(named) => {
+            let Some(target) = named.target else { return Kind::Message(named, None) };
+            let node = Node::new(schema, target);
+            match &node.definition.body {
+                Body::Enum(_) => Kind::Scalar(ScalarKind::Varint),
+                Body::Message(message) => match entry(message) {
+                    Some((key, value)) => Kind::Map(Entry { key, value, schema: node.schema }),
+                    None => Kind::Message(named, Some(MessageNode { node, message })),
+                },
+            }
+        }
+    }
+}
+
+/// Key and value of a message that says it is the entry of a map.
+fn entry(message: &Message) -> Option<(&FieldType, &FieldType)> {
+    let field = |name| message.fields.iter().find(|field| &*field.name == name).map(|field| &field.field_type);
+    if message.map_entry { field("key").zip(field("value")) } else { None }
+}

@@ -1,0 +1,63 @@
+//! What a difference does to data: the registry refuses some that lose nothing.
+
+use super::node::scalar_kind;
+use super::operands::type_name;
+use crate::compat::model::impact::Harm;
+use crate::schema::protobuf::{Field, FieldType, Label, Message, Scalar};
+
+/// Of two labels: one value is a list of one, and nobody needs to lack what may be lacking.
+pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Harm {
+    match (reader.label, writer.label) {
+        (Some(Label::Repeated), _) | (Some(Label::Optional), Some(Label::Required)) => Harm::None,
+        _ => Harm::Certain,
+    }
+}
+
+/// Of messages: where there may have been several, readers of one see all of them as one.
+pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Harm {
+    let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
+    if is_repeated(writer) && !is_repeated(reader) { Harm::Possible } else { Harm::None }
+}
+
+/// Of a field that left its oneof, and is outside or in another one that took in nothing else.
+pub(crate) fn of_leaving(was: &Field, is: &Field) -> Harm {
+    let is_single = matches!(is.label, None | Some(Label::Optional));
+    let is_the_same = is_single && type_name(&is.field_type) == type_name(&was.field_type);
+    if is_the_same { Harm::None } else { Harm::Possible }
+}
+
+/// Of two types that every registry knows. Those of a single value, such as `Int32Value`, are read as their values are;
+/// all others are two things: time and duration have the same fields.
+pub(crate) fn of_well_known(reader: &Message, writer: &Message) -> Harm {
+    use Scalar::{Bool, Bytes, Int32, Int64, String, Uint32, Uint64};
+    match (single_value(reader), single_value(writer)) {
+        (Some(is), Some(was)) if scalar_kind(is) == scalar_kind(was) => match (is, was) {
+            (Int64, Int32 | Uint32) | (Uint64, Uint32) | (_, Bool) | (Bytes, String) => Harm::None,
+            _ => Harm::Possible,
+        },
+        _ => Harm::Certain,
+    }
+}
+
+fn single_value(message: &Message) -> Option<Scalar> {
+    match (&message.fields[..], &message.oneofs[..]) {
+        ([Field { name, field_type: FieldType::Scalar(scalar), .. }], []) if **name == *"value" => Some(*scalar),
+        _ => None,
+    }
+}
+
+/// Of types of two kinds.
+pub(crate) fn of_kinds(reader: &FieldType, writer: &FieldType) -> Harm {
+    if may_be_alike(reader, writer) { Harm::Possible } else { Harm::Certain }
+}
+
+/// Whether they may have the same bytes. A map is written as messages with key and value, and bytes may be those of a
+/// message.
+fn may_be_alike(one: &FieldType, other: &FieldType) -> bool {
+    match (one, other) {
+        (FieldType::Map(one), FieldType::Map(other)) => may_be_alike(&one.1, &other.1),
+        (FieldType::Scalar(scalar), _) | (_, FieldType::Scalar(scalar)) if *scalar != Scalar::Bytes => false,
+        (_, FieldType::Scalar(scalar)) => *scalar == Scalar::Bytes,
+        _ => true,
+    }
+}

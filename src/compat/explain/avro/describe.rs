@@ -1,0 +1,320 @@
+//! From findings to differences: the library's paths, and the facts that sentences are made of.
+
+use std::collections::HashMap;
+
+use super::element;
+use super::renames::{Renamed, former_names, renamed};
+use crate::compat::check::avro::findings::{Breach, Finding, Findings, Listed, Outcome, Step};
+use crate::compat::check::avro::rules;
+use crate::compat::model::budget::Effort;
+use crate::compat::model::finding::{Difference, Facts, MAX_TOLD};
+use crate::compat::model::lists;
+use crate::compat::model::rule::avro::Rule;
+use crate::schema::avro::{Kind, Schema, TypeId};
+
+/// How many differences are told. The library's list can be exponentially long, since it repeats itself.
+const MOST: usize = 10_000;
+
+/// How many branches or symbols are named in one difference: thousands of differences may each have a long list.
+const MOST_LISTED: usize = 20;
+
+/// The differences of an outcome, in the library's order.
+pub(crate) fn differences(
+    reader: &Schema,
+    writer: &Schema,
+    findings: &Findings,
+    outcome: Outcome,
+    effort: &mut Effort,
+) -> Vec<Difference> {
+    let mut teller = Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort };
+    let mut told = 0;
+    let fits = |difference: &Difference| {
+        let fits = told < MAX_TOLD;
+        told += difference.bytes();
+        fits
+    };
+    let listed = findings.list(outcome, MOST);
+    let mut all: Vec<Difference> = listed.iter().map(|listed| teller.tell_listed(listed)).take_while(fits).collect();
+    count_places(&mut all, |at| {
+        let Listed { finding, whole } = listed[at];
+        (cause(findings, whole.unwrap_or(finding)), cause(findings, finding))
+    });
+    all
+}
+
+/// What differs in the end: a union's branch does because of its part.
+type Cause = (Rule, Option<u32>, TypeId, TypeId);
+
+fn cause(findings: &Findings, finding: &Finding) -> Cause {
+    let part = match finding.breach {
+        Breach::Branch { reason, .. } => findings.first(reason).unwrap_or(finding),
+        _ => finding,
+    };
+    let field = match part.breach {
+        Breach::Default { at } => Some(at),
+        _ => None,
+    };
+    let writer = match part.breach {
+        Breach::Branch { branch, .. } => branch,
+        _ => part.writer,
+    };
+    (rule(part.breach), field, part.reader, writer)
+}
+
+/// Of several differences with one cause one tells for all, best one that is no whole. What else differs between the same
+/// two types is no other place.
+fn count_places(all: &mut [Difference], causes: impl Fn(usize) -> (Cause, Cause)) {
+    let mut first = HashMap::new();
+    for at in 0..all.len() {
+        let (cause, own) = causes(at);
+        let (told, counted) = *first.entry(cause).or_insert((at, own));
+        all[at].places = 0;
+        all[told].places += u32::from(own == counted);
+        if all[told].because.is_some() && all[at].because.is_none() {
+            all[at].places = std::mem::take(&mut all[told].places);
+            first.insert(cause, (at, own));
+        }
+    }
+}
+
+fn rule(breach: Breach) -> Rule {
+    match breach {
+        Breach::Name => Rule::NameMismatch,
+        Breach::Size => Rule::SizeMismatch,
+        Breach::Symbols => Rule::MissingSymbols,
+        Breach::Type => Rule::TypeMismatch,
+        Breach::Default { .. } => Rule::MissingDefault,
+        Breach::Branch { .. } => Rule::MissingBranch,
+    }
+}
+
+/// One difference, whatever else there is.
+pub(crate) fn difference(
+    reader: &Schema,
+    writer: &Schema,
+    findings: &Findings,
+    finding: &Finding,
+    effort: &mut Effort,
+) -> Difference {
+    Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort }.tell(finding)
+}
+
+/// What is told where the library throws: that alone, without a path.
+pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Difference {
+    let mut facts = Facts::default();
+    if let (Kind::Record(record_kind), Kind::Record(writer)) = (reader.kind(record), writer.kind(found)) {
+        let field = &record_kind.fields[at];
+        let names = std::iter::once(&field.name).chain(&field.aliases);
+        let matched: Vec<&str> = names.map(|name| &**name).filter(|name| writer.position(name).is_some()).collect();
+        facts.subject = element::of_field(reader, field, record_kind);
+        facts.writer = matched.join(", ");
+    }
+    Difference::new(Rule::Exception, String::new(), true, facts)
+}
+
+struct Teller<'s> {
+    reader: &'s Schema,
+    writer: &'s Schema,
+    findings: &'s Findings,
+    /// By the records of reader and writer.
+    renamed: HashMap<(TypeId, TypeId), Vec<Renamed>>,
+    /// The symbols that the reader lacks, in words, by both enums.
+    missing: HashMap<(TypeId, TypeId), String>,
+    effort: &'s mut Effort,
+}
+
+impl Teller<'_> {
+    fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Difference {
+        match whole {
+            // What a part differs in is not told, and neither is why.
+            Some(whole) => Difference { because: None, whole: Some(Box::new(self.tell(whole))), ..self.tell(finding) },
+            None => self.tell(finding),
+        }
+    }
+
+    fn tell(&mut self, finding: &Finding) -> Difference {
+        let steps = self.findings.steps(finding.place);
+        let last = match finding.breach {
+            Breach::Name => Some("name".to_owned()),
+            Breach::Size => Some("size".to_owned()),
+            Breach::Symbols => Some("symbols".to_owned()),
+            Breach::Default { at } => Some(format!("fields/{at}")),
+            Breach::Type | Breach::Branch { .. } => None,
+        };
+        let facts = self.facts(finding, &steps);
+        let because = match finding.breach {
+            // A reason has none itself.
+            Breach::Branch { reason, .. } => self.findings.first(reason).map(|reason| Box::new(self.tell(reason))),
+            _ => None,
+        };
+        let (is_one_of_several, names) = (is_of_union(&steps), self.perhaps(finding));
+        Difference {
+            because,
+            is_one_of_several,
+            names,
+            ..Difference::new(rule(finding.breach), path(&steps, last), true, facts)
+        }
+    }
+
+    fn facts(&mut self, finding: &Finding, steps: &[Step]) -> Facts {
+        let (reader, writer) = (self.reader.kind(finding.reader), self.writer.kind(finding.writer));
+        let (reader_words, writer_words) = (words(self.reader, finding.reader), words(self.writer, finding.writer));
+        match (finding.breach, reader, writer) {
+            (Breach::Name, one, other) => {
+                Facts { subject: element::of_type(self.reader, one), reader: full_name(one), writer: full_name(other) }
+            }
+            (Breach::Size, Kind::Fixed(one), Kind::Fixed(other)) => Facts {
+                subject: element::of_type(self.reader, reader),
+                reader: one.size.to_string(),
+                writer: other.size.to_string(),
+            },
+            (Breach::Symbols, Kind::Enum(one), Kind::Enum(other)) => {
+                // Thousands of fields may have one enum of thousands of symbols.
+                let missing = self.missing.entry((finding.reader, finding.writer));
+                let missing = missing.or_insert_with(|| listed_symbols(rules::missing_symbols(one, other)));
+                Facts { subject: element::of_type(self.reader, reader), reader: String::new(), writer: missing.clone() }
+            }
+            (Breach::Default { at }, Kind::Record(record), _) => {
+                let field = &record.fields[at as usize];
+                let subject = element::of_field(self.reader, field, record);
+                let writer = self.former(finding.reader, finding.writer, at);
+                Facts { subject, reader: words(self.reader, field.kind), writer }
+            }
+            (Breach::Branch { branch, .. }, _, _) => {
+                let writer = words(self.writer, branch);
+                Facts { subject: element::at(self.reader, steps), reader: reader_words, writer }
+            }
+            _ => {
+                let writer = match self.field_of_enum(finding, steps) {
+                    Some((record, at)) => self.former(record, finding.writer, at),
+                    None => writer_words,
+                };
+                Facts { subject: element::at(self.reader, steps), reader: reader_words, writer }
+            }
+        }
+    }
+
+    /// The field for want of which the library compared an enum with a whole record ([`rules::falls_back_on_enum`]).
+    fn field_of_enum(&self, finding: &Finding, steps: &[Step]) -> Option<(TypeId, u32)> {
+        let (Kind::Enum(_), Kind::Record(writer)) =
+            (self.reader.kind(finding.reader), self.writer.kind(finding.writer))
+        else {
+            return None;
+        };
+        let Some(&Step::Field { record, at }) = steps.last() else { return None };
+        let Kind::Record(fields) = self.reader.kind(record) else { return None };
+        let source = rules::source(&fields.fields[at as usize], writer, at as usize);
+        matches!(source, rules::Source::Missing).then_some((record, at))
+    }
+
+    /// What a reader's field that the writer lacks is called there by all appearances: `field order_id`. Empty where it
+    /// is new.
+    fn former(&mut self, reader: TypeId, writer: TypeId, at: u32) -> String {
+        let found = self.renamed(reader, writer, at).filter(|(_, is_sure)| *is_sure);
+        found.map(|(name, _)| element::field(&name, None)).unwrap_or_default()
+    }
+
+    /// The same where that is a guess: the name here, and the one there.
+    fn perhaps(&mut self, finding: &Finding) -> Option<Box<(String, String)>> {
+        let (Breach::Default { at }, Kind::Record(record)) = (finding.breach, self.reader.kind(finding.reader)) else {
+            return None;
+        };
+        let (names, _) = self.renamed(finding.reader, finding.writer, at).filter(|(_, is_sure)| !is_sure)?;
+        Some(Box::new((record.fields[at as usize].name.to_string(), names)))
+    }
+
+    /// What a reader's field seems to be called in the writer, `tel or mobile` where it may be either, and whether its name
+    /// says so and an alias is all that it lacks.
+    fn renamed(&mut self, reader: TypeId, writer: TypeId, at: u32) -> Option<(String, bool)> {
+        let (Kind::Record(record), Kind::Record(written)) = (self.reader.kind(reader), self.writer.kind(writer)) else {
+            return None;
+        };
+        let all = self
+            .renamed
+            .entry((reader, writer))
+            .or_insert_with(|| renamed((self.reader, record), (self.writer, written), self.effort));
+        let found = &all[all.partition_point(|renamed| renamed.at < at as usize)..];
+        let found = found.chunk_by(|one, next| one.at == next.at).next().filter(|found| found[0].at == at as usize)?;
+        Some((former_names(found, written), found[0].by_name && found[0].is_readable))
+    }
+}
+
+/// Whether a place is in one branch of the writer's, where others are as good.
+fn is_of_union(steps: &[Step]) -> bool {
+    let of_field = steps.iter().rev().take_while(|step| !matches!(step, Step::Field { .. }));
+    of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Anew))
+}
+
+/// As the library writes it: a pointer into the reader's schema, `/` for its root.
+pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
+    let mut path = String::new();
+    for step in steps {
+        match step {
+            Step::Start => {}
+            Step::Anew => path.clear(),
+            Step::Items => path.push_str("/items"),
+            Step::Values => path.push_str("/values"),
+            Step::Field { at, .. } => {
+                path.push_str("/fields/");
+                path.push_str(&at.to_string());
+                path.push_str("/type");
+            }
+            Step::Branch(index) => {
+                path.push('/');
+                path.push_str(&index.to_string());
+            }
+        }
+    }
+    if let Some(last) = last {
+        path.push('/');
+        path.push_str(&last);
+    }
+    if path.is_empty() { "/".to_owned() } else { path }
+}
+
+fn full_name(kind: &Kind) -> String {
+    kind.names().map(|(name, _)| name.to_string()).unwrap_or_default()
+}
+
+/// A type as a person would say it: `int`, `array of string`, `record Address`, `null or string`.
+pub(crate) fn words(schema: &Schema, id: TypeId) -> String {
+    let mut id = id;
+    let mut words = String::new();
+    loop {
+        match schema.kind(id) {
+            kind @ (Kind::Array(part) | Kind::Map(part)) => {
+                words.push_str(kind.word());
+                words.push_str(" of ");
+                id = *part;
+            }
+            Kind::Union(branches) if branches.is_empty() => return words + "an empty union",
+            Kind::Union(branches) => {
+                let union =
+                    lists::first(MOST_LISTED, branches.iter().map(|&branch| branch_words(schema, branch)), " or ");
+                return if words.is_empty() { union } else { format!("{words}({union})") };
+            }
+            kind => return words + &simple(schema, kind),
+        }
+    }
+}
+
+/// The first symbols in alphabetical order, as the library lists them.
+pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> String {
+    let mut symbols: Vec<&str> = symbols.collect();
+    symbols.sort_unstable();
+    lists::first(MOST_LISTED, symbols.into_iter(), ", ")
+}
+
+/// A branch in few words: what its parts are made of is left out.
+fn branch_words(schema: &Schema, id: TypeId) -> String {
+    match schema.kind(id) {
+        kind @ (Kind::Array(part) | Kind::Map(part)) => {
+            format!("{} of {}", kind.word(), simple(schema, schema.kind(*part)))
+        }
+        kind => simple(schema, kind),
+    }
+}
+
+fn simple(schema: &Schema, kind: &Kind) -> String {
+    if kind.names().is_some() { element::of_type(schema, kind) } else { kind.word().to_owned() }
+}

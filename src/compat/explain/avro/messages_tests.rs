@@ -1,0 +1,329 @@
+//! Every rule, one example: what is said to the person who made the change, and what would mend it. Each hint is tried:
+//! with the change made, the engine no longer finds the difference.
+
+use rstest::rstest;
+
+use super::messages::sentence;
+use super::notation::*;
+use crate::compat::hint::avro::fix::mended;
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction::{self, Backward, Forward};
+use crate::compat::model::finding::Difference;
+use crate::schema::Reading;
+use crate::schema::avro::parse;
+
+/// The only difference of a change.
+fn difference(old: &str, new: &str, direction: Direction) -> Difference {
+    let mut found = match direction {
+        Backward => compare(new, old),
+        Forward => compare(old, new),
+    };
+    assert_eq!(found.len(), 1, "{found:?}");
+    found.remove(0)
+}
+
+/// The first change that mends it.
+fn hint(old: &str, new: &str, direction: Direction) -> Option<String> {
+    let Mended { hint, text } = mended(new, old, &difference(old, new, direction), direction).into_iter().next()?;
+    let candidate = parse(&text, &[], Reading::New, &rules().parsing).unwrap();
+    let (reader, writer) = match direction {
+        Backward => (candidate, schema(old)),
+        Forward => (schema(old), candidate),
+    };
+    assert_eq!(differences(&reader, &writer, &rules()).unwrap(), [], "{text}");
+    Some(hint)
+}
+
+fn order(fields: &[&str]) -> String {
+    record("shop.Order", fields)
+}
+
+fn two_addresses(fields: &[&str]) -> String {
+    order(&[&format!("x: {}", record("a.Address", &[])), &format!("y: {}", record("b.Address", fields))])
+}
+
+fn in_union(fields: &[&str]) -> String {
+    order(&[&format!("s: {}", union(&["null", &record("S", fields)]))])
+}
+
+#[rstest]
+#[case::field_added(order(&[]), order(&["currency: string"]),
+    "field currency is new and has no default, so data written with version 3 cannot be read",
+    "give currency a default")]
+#[case::field_added_within(order(&[&format!("a: {}", record("Address", &[]))]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
+    "field zip of Address is new and has no default, so data written with version 3 cannot be read",
+    "give zip of Address a default")]
+#[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
+    "field orderId is new and has no default, so data written with version 3 cannot be read",
+    "give field orderId the alias order_id")]
+#[case::enum_field_renamed(order(&[&format!("kind_: {}", symbols("Kind", "A"))]), order(&[&format!("kind: {}", symbols_or("Kind", "A", "A"))]),
+    "field kind is new and has no default of its own; that of enum Kind does not count, so data written with version 3 cannot be read",
+    "give field kind the alias kind_")]
+#[case::enum_field_added(order(&[]), order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]),
+    "field k is new and has no default of its own; that of enum Kind does not count, so data written with version 3 cannot be read",
+    "give k a default")]
+#[case::field_of_a_similar_name_is_another_one(order(&["charge: double"]), order(&["chargeback: double"]),
+    "field chargeback is new and has no default, so data written with version 3 cannot be read",
+    "give chargeback a default, unless it is charge under a new name")]
+#[case::record_added(order(&[]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
+    "field a is new and has no default, so data written with version 3 cannot be read",
+    "make a nullable, with the default null")]
+#[case::fixed_or_null_added(order(&[]), order(&[&format!("h: {}", union(&[&fixed("Hash", 4), "null"]))]),
+    "field h is new and has no default, so data written with version 3 cannot be read",
+    "put null first in the type of h and give h the default null")]
+#[case::field_added_within_one_of_two(two_addresses(&[]), two_addresses(&["zip: int"]),
+    "field zip of b.Address is new and has no default, so data written with version 3 cannot be read",
+    "give zip of b.Address a default")]
+#[case::type_changed(order(&["amount: double"]), order(&["amount: int = 1"]),
+    "field amount is now int, which cannot be read from double, so data written with version 3 cannot be read",
+    "keep field amount double")]
+#[case::no_longer_nullable(order(&[r#"note: ["null","string"]"#]), order(&["note: string"]),
+    "field note may be null in version 3, and is only string now, so data written with version 3 cannot be read",
+    "keep null in field note")]
+#[case::one_wider_type_left(order(&[r#"sum: ["int","string"]"#]), order(&["sum: long"]),
+    "field sum may be string in version 3, and is only long now, so data written with version 3 cannot be read",
+    "keep string in field sum")]
+#[case::items_changed(order(&[&format!("tags: {}", array("string"))]), order(&[&format!("tags: {}", array("int"))]),
+    "items of field tags are now int, which cannot be read from string, so data written with version 3 cannot be read",
+    "keep items of field tags string")]
+#[case::whole_type_changed("\"int\"".into(), "\"string\"".into(),
+    "the schema is now string, which cannot be read from int, so data written with version 3 cannot be read",
+    "keep the schema int")]
+#[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
+    "record Two is shop.One in version 3 and has no alias for that, so data written with version 3 cannot be read",
+    "give record Two the alias shop.One, unless it is another record")]
+#[case::renamed_again(record("shop.One", &[]), aka(&record("shop.Two", &[]), "Zero"),
+    "record Two is shop.One in version 3 and has no alias for that, so data written with version 3 cannot be read",
+    "give record Two the alias shop.One, unless it is another record")]
+#[case::size(
+    fixed("Hash", 16),
+    fixed("Hash", 32),
+    "fixed Hash has 32 bytes, and 16 in version 3, so data written with version 3 cannot be read",
+    "keep the size 16 of fixed Hash"
+)]
+#[case::symbols_gone(
+    symbols("Kind", "A C B"),
+    symbols("Kind", "A"),
+    "enum Kind lacks B, C and has no default, so data written with version 3 cannot be read",
+    "keep B, C in enum Kind"
+)]
+#[case::branch_gone(order(&[&format!("s: {}", union(&["null", "int", "string"]))]), order(&[&format!("s: {}", union(&["null", "int"]))]),
+    "field s is null or int, which lacks string, so data written with version 3 cannot be read",
+    "keep string in field s")]
+#[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
+    "field s cannot read record One as version 3 has it (record Two has no alias shop.One), so data written with version 3 cannot be read",
+    "give record Two the alias shop.One, unless it is another record")]
+#[case::branch_gone_beside_another_one(union(&[&record("One", &[]), &record("Two", &[])]), union(&[&record("One", &[]), "null"]),
+    "the schema is record One or null, which lacks record Two, so data written with version 3 cannot be read",
+    "keep record Two in the schema")]
+#[case::branch_changed_inside(in_union(&["n: int"]), in_union(&["n: int", "z: int"]),
+    "field s cannot read record S as version 3 has it (field z of S has no default, and the writer lacks it), so data written with version 3 cannot be read",
+    "give z of S a default")]
+#[case::type_changed_inside_a_branch(in_union(&["n: int"]), in_union(&["n: string"]),
+    "field s cannot read record S as version 3 has it (field n of S is string for the reader and int for the writer), so data written with version 3 cannot be read",
+    "keep field n of S int")]
+#[case::changed_inside_a_branch_of_the_schema(union(&["null", &record("S", &["n: int"])]), union(&["null", &record("S", &["n: string"])]),
+    "the schema cannot read record S as version 3 has it (field n of S is string for the reader and int for the writer), so data written with version 3 cannot be read",
+    "keep field n of S int")]
+#[case::ambiguous(order(&["x: int", "y: int"]), order(&["y: int aka x"]),
+    "field y matches more than one field of version 3 by name and alias (y, x), so the registry cannot compare them",
+    "take the alias x off field y")]
+fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: &str) {
+    assert_eq!(sentence(&difference(&old, &new, Backward), Backward, "version 3"), said);
+    assert_eq!(hint(&old, &new, Backward).unwrap_or_default(), hinted);
+}
+
+#[rstest]
+#[case::field_gone(order(&["id: int", "status: string"]), order(&["id: int"]),
+    "field status is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    Some("keep status"))]
+#[case::last_field_gone(order(&["tags: {\"type\":\"array\",\"items\":[\"null\",\"int\"]}"]), order(&[]),
+    "field tags is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    Some("keep tags"))]
+#[case::enum_field_gone(order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]), order(&[]),
+    "field k is gone and has no default of its own in version 3; that of enum Kind does not count, so readers with version 3 cannot read new data",
+    None)]
+#[case::type_changed(order(&["amount: int"]), order(&["amount: long = 1"]),
+    "field amount is now long, which cannot be read as int, so readers with version 3 cannot read new data",
+    Some("keep field amount int"))]
+#[case::made_nullable(order(&["amount: int"]), order(&["amount: [\"null\",\"int\"]"]),
+    "field amount may now be null, and is only int in version 3, so readers with version 3 cannot read new data",
+    Some("keep field amount int"))]
+#[case::made_nullable_with_a_default(order(&["amount: int = 0"]), order(&["amount: [\"null\",\"int\"] = null"]),
+    "field amount may now be null, and is only int in version 3, so readers with version 3 cannot read new data",
+    Some("keep field amount int"))]
+#[case::values_changed(order(&[&format!("m: {}", map("int"))]), order(&[&format!("m: {}", map("long"))]),
+    "values of field m are now long, which cannot be read as int, so readers with version 3 cannot read new data",
+    Some("keep values of field m int"))]
+#[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
+    "field s may hold the new record Two, which version 3 cannot read (record One has no alias shop.Two), so readers with version 3 cannot read new data",
+    Some("keep the name shop.One, unless it is another record"))]
+#[case::nothing_but_null_would_be_left(order(&["s: [\"null\",\"int\"]"]), order(&["s: [\"null\",\"string\"]"]),
+    "field s may now be string, and is only null or int in version 3, so readers with version 3 cannot read new data",
+    None)]
+#[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
+    "record One is now shop.Two, and version 3 has no alias for that, so readers with version 3 cannot read new data",
+    Some("keep the name shop.One, unless it is another record"))]
+#[case::size(
+    fixed("Hash", 16),
+    fixed("Hash", 32),
+    "fixed Hash has now 32 bytes, and 16 in version 3, so readers with version 3 cannot read new data",
+    Some("keep the size 16 of fixed Hash")
+)]
+#[case::symbols_added(
+    symbols("Kind", "A"),
+    symbols("Kind", "A B"),
+    "enum Kind has now B, which version 3 lacks without a default, so readers with version 3 cannot read new data",
+    Some("leave B out of enum Kind until its readers have a default")
+)]
+#[case::branch_added(order(&[&format!("s: {}", union(&["null", "int"]))]), order(&[&format!("s: {}", union(&["null", "int", "string"]))]),
+    "field s may now be string, and is only null or int in version 3, so readers with version 3 cannot read new data",
+    Some("leave string out of field s"))]
+#[case::branch_changed_inside(in_union(&["n: int", "z: int"]), in_union(&["n: int"]),
+    "field s may hold the new record S, which version 3 cannot read (field z of S has no default, and the writer lacks it), so readers with version 3 cannot read new data",
+    Some("keep z of S"))]
+#[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
+    "field order_id is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    Some("keep the name order_id"))]
+#[case::ambiguous(order(&["y: int aka x"]), order(&["x: int", "y: int"]),
+    "field y of version 3 matches more than one field by name and alias (y, x), so the registry cannot compare them",
+    None)]
+fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: Option<&str>) {
+    assert_eq!(sentence(&difference(&old, &new, Forward), Forward, "version 3"), said);
+    assert_eq!(hint(&old, &new, Forward).as_deref(), hinted);
+}
+
+/// The registry names what a type and another branch differ in; a person is told that the branch is gone.
+#[rstest]
+#[case::all_of_it(kind("Payment"), "the schema", "is")]
+#[case::a_field(order(&["p: Payment"]), "field p", "is")]
+#[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field p", "are")]
+fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &str, #[case] is: &str) {
+    let (card, cash) = (record("Card", &["pan: string"]), record("Cash", &["amount: double"]));
+    let of = |payment: &str| schema.replace("\"Payment\"", payment);
+    let (both, one) = (of(&union(&[&card, &cash])), of(&card));
+    let told = |old: &str, new: &str, direction| {
+        let (reader, writer) = if direction == Backward { (new, old) } else { (old, new) };
+        let found = compare(reader, writer);
+        let rules: Vec<(&str, u32)> = found.iter().map(|one| (one.rule.name(), one.places)).collect();
+        assert_eq!(rules, [("NAME_MISMATCH", 1), ("READER_FIELD_MISSING_DEFAULT_VALUE", 0)]);
+        let told = |one: &Difference| {
+            let Mended { hint, text } = mended(new, old, one, direction).remove(0);
+            let (reader, writer) = if direction == Backward { (&*text, old) } else { (old, &*text) };
+            assert_eq!(compare(reader, writer), [], "{text}");
+            format!("{}: {hint}", sentence(one, direction, "version 3"))
+        };
+        let told: Vec<String> = found.iter().map(told).collect();
+        assert_eq!(told[0], told[1]);
+        told[0].clone()
+    };
+    assert_eq!(
+        told(&both, &one, Backward),
+        format!(
+            "{place} may be record Cash in version 3, and {is} only record Card now, so data written with version 3 cannot be \
+             read: keep record Cash in {place}"
+        )
+    );
+    assert_eq!(
+        told(&one, &both, Forward),
+        format!(
+            "{place} may now be record Cash, and {is} only record Card in version 3, so readers with version 3 cannot \
+             read new data: leave record Cash out of {place}"
+        )
+    );
+}
+
+/// Branches are told apart by their full names, though the registry takes one for its namesake.
+#[test]
+fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
+    let (first, second) = (record("v1.Card", &["pan: string"]), record("v2.Card", &["token: string"]));
+    let [both, left, before] = [union(&[&first, &second]), second, first].map(|kind| order(&[&format!("c: {kind}")]));
+    let found = difference(&both, &left, Backward);
+    assert_eq!(
+        sentence(&found, Backward, "version 3"),
+        "field c may be record v1.Card in version 3, and is only record Card now, so data written with version 3 \
+         cannot be read"
+    );
+    assert_eq!(hint(&both, &left, Backward).as_deref(), Some("keep record v1.Card in field c"));
+    let found = difference(&before, &both, Forward);
+    assert_eq!(
+        sentence(&found, Forward, "version 3"),
+        "field c may now be record v2.Card, and is only record Card in version 3, so readers with version 3 cannot \
+         read new data"
+    );
+    assert_eq!(hint(&before, &both, Forward).as_deref(), Some("leave record v2.Card out of field c"));
+}
+
+/// Old readers cannot read it all the same: they know no alias of the new schema.
+#[test]
+fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
+    let new = aka(&record("b.Y", &["d: int aka c"]), "a.X");
+    let found = compare(&record("a.X", &["c: int"]), &new);
+    let told: Vec<String> = found.iter().map(|one| sentence(one, Forward, "version 3")).collect();
+    assert_eq!(
+        told,
+        [
+            "record X is now b.Y, and version 3 has no alias for that, so readers with version 3 cannot read new data",
+            "field c is gone and has no default in version 3, so readers with version 3 cannot read new data"
+        ]
+    );
+}
+
+/// With an alias every old address would be read as the defaults of a point, and nobody would know.
+#[rstest]
+#[case::records(record("Address", &["street: string"]), record("GeoPoint", &["lat: double", "lon: double"]),
+    "field e is now record GeoPoint, which cannot be read from record Address")]
+#[case::enums(
+    symbols("Kind", "A B"),
+    symbols_or("Colour", "RED", "RED"),
+    "field e is now enum Colour, which cannot be read from enum Kind"
+)]
+#[case::branches(union(&["null", &record("Deleted", &["reason: string"])]), union(&["null", &record("Created", &[r#"mail: string = """#])]),
+    "field e is null or record Created, which lacks record Deleted")]
+fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] new: String, #[case] said: &str) {
+    let [old, new] = [old, new].map(|kind| order(&[&format!("e: {kind}")]));
+    let found = compare(&new, &old);
+    assert_eq!(found.iter().map(|one| one.places).sum::<u32>(), 1, "one tells all");
+    for one in &found {
+        let expected = format!("{said}, so data written with version 3 cannot be read");
+        assert_eq!(sentence(one, Backward, "version 3"), expected);
+        let hints: Vec<String> = mended(&new, &old, one, Backward).into_iter().map(|mended| mended.hint).collect();
+        assert!(!hints.iter().any(|hint| hint.contains("alias")), "{hints:?}");
+    }
+}
+
+#[test]
+fn each_branch_that_is_gone_is_told() {
+    let found = compare(&union(&["null"]), &union(&["null", "int", "string"]));
+    let told: Vec<(&str, u32)> = found.iter().map(|one| (&*one.facts.writer, one.places)).collect();
+    assert_eq!(told, [("int", 1), ("string", 1)]);
+}
+
+/// Such are the `before` and `after` of a change that Debezium tells.
+#[test]
+fn what_breaks_in_one_type_is_told_once() {
+    let change = |kind: &str| {
+        let value = record("Value", &[&format!("id: {kind}")]);
+        record("R", &[&format!("before: {}", union(&["null", &value])), r#"after: ["null","Value"]"#, "now: Value"])
+    };
+    let found = compare(&change("string"), &change("int"));
+    let told: Vec<(&str, u32)> = found.iter().map(|one| (&*one.facts.subject, one.places)).collect();
+    assert_eq!(told, [("field before", 0), ("field after", 0), ("field id of Value", 3)]);
+}
+
+#[test]
+fn a_mended_text_keeps_all_else_as_it_was() {
+    let old = record("R", &[]);
+    let new = "{ \"type\": \"record\", // a comment\n  \"name\": \"R\",\n  \"fields\": [\n    { \"name\": \"a\", \"type\": \"int\" } ] }";
+    let found = difference(&old, new, Backward);
+    assert_eq!(mended(new, &old, &found, Backward)[0].text, new.replace("\"int\"", "\"int\", \"default\": 0"));
+}
+
+#[test]
+fn long_lists_are_cut() {
+    let names: Vec<String> = (10..60).map(|number| format!("S{number}")).collect();
+    let old = symbols("Kind", &names.join(" "));
+    let found = difference(&old, &symbols("Kind", "S10"), Backward);
+    assert!(found.facts.writer.ends_with("S30, 29 more"), "{}", found.facts.writer);
+    assert_eq!(mended(&symbols("Kind", "S10"), &old, &found, Backward)[0].text.matches("\"S").count(), 50);
+}

@@ -1,0 +1,311 @@
+//! What a part of a schema is, as the person who wrote it would say: `string or null`, `one of red, green`, `object`.
+
+use std::collections::{BTreeSet, HashSet};
+
+use serde::de::IgnoredAny;
+
+use crate::compat::model::lists;
+use crate::schema::json::{
+    CombinedNode, Criterion, Kind, NodeId, Number, NumberNode, ObjectNode, Property, Schema, StringNode, Text, shown,
+};
+
+/// So many branches or values are named one by one.
+const MOST_LISTED: usize = 10;
+
+/// So many properties tell an object without a name from others.
+const MOST_PROPERTIES: usize = 3;
+
+/// They are chosen among so many.
+const MOST_LOOKED_AT: usize = 50;
+
+/// Combinations within combinations that are told in full.
+const MOST_LEVELS: usize = 2;
+
+/// Begins what is said of limits that no type stands beside.
+const ANYTHING_WITH: &str = "anything with ";
+
+/// Begins what is said of a single value.
+pub const ONLY: &str = "only ";
+
+/// Between branches of which one is enough.
+const OR: &str = " or ";
+
+/// What stands at a place.
+pub fn words(schema: &Schema, id: NodeId) -> String {
+    words_to(schema, id, MOST_LEVELS)
+}
+
+/// What a branch is called, by its `$ref` or its title.
+pub fn name(schema: &Schema, branch: NodeId) -> Option<&str> {
+    let node = schema.node(branch);
+    let of_reference = match &node.kind {
+        Kind::Reference(reference) => reference.reference.rsplit(['/', '#']).find(|part| !part.is_empty()),
+        _ => None,
+    };
+    of_reference.or_else(|| node.notes.as_ref()?.title.as_deref())
+}
+
+/// The property by whose one value the objects among some branches are told apart.
+pub fn tag<'s>(schema: &'s Schema, branches: &[NodeId]) -> Option<&'s str> {
+    let objects = branches.iter().filter_map(|id| object(schema, *id));
+    let value = |object: &'s ObjectNode, of: &Property| only_value(schema, object.property(&of.name, of.hash)?.schema);
+    let first = objects.clone().next()?.properties.iter().take(MOST_LOOKED_AT);
+    let tells_apart = |property: &&Property| {
+        let mut seen = HashSet::new();
+        objects.clone().all(|object| value(object, property).is_some_and(|value| seen.insert(value)))
+    };
+    first.filter(tells_apart).map(|property| &*property.name).min()
+}
+
+/// `object whose type is card`
+pub fn tagged(schema: &Schema, branch: NodeId, tag: &str) -> Option<String> {
+    let property = object(schema, branch)?.properties.iter().find(|property| *property.name == *tag)?;
+    Some(format!("object whose {tag} is {}", value(only_value(schema, property.schema)?)))
+}
+
+fn object(schema: &Schema, id: NodeId) -> Option<&ObjectNode> {
+    match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Object(object) => Some(object),
+        _ => None,
+    }
+}
+
+/// The one value that is allowed, where there is only one, as the loader keeps it.
+pub fn only_value(schema: &Schema, id: NodeId) -> Option<&str> {
+    let of = |id: NodeId| match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Const(value) => Some(value.key.as_deref().unwrap_or("n")),
+        Kind::Enum(values) if values.keys.len() == 1 => Some(&*values.keys[0]),
+        _ => None,
+    };
+    match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Combined(all) if all.criterion == Criterion::All => all.branches.iter().copied().find_map(of),
+        _ => of(id),
+    }
+}
+
+/// A value as a person would write it, by how the loader keeps it: a text in quotes where it could be something else.
+pub fn value(key: &str) -> String {
+    let value = shown(key);
+    let is_one_word = !value.is_empty() && !value.contains([' ', ',', '"']) && !value.contains(char::is_control);
+    let is_plain = is_one_word && serde_json::from_str::<IgnoredAny>(&value).is_err();
+    if key.starts_with('s') && !is_plain { serde_json::Value::from(value).to_string() } else { value }
+}
+
+/// The branches of one part that another one has no like of, by what they are called. What is no combination is one.
+pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
+    fn branches((schema, id): (&Schema, NodeId)) -> Vec<NodeId> {
+        match &schema.node(id).kind {
+            Kind::Combined(combined) => combined.branches.clone(),
+            _ => vec![id],
+        }
+    }
+    let (only, others) = (branches(of), branches(other));
+    let tag = if only.len() < others.len() { tag(other.0, &others) } else { tag(of.0, &only) };
+    let words = |schema, ids: Vec<NodeId>| ids.into_iter().map(move |id| branch(schema, id, MOST_LEVELS, tag));
+    let others: HashSet<String> = words(other.0, others).collect();
+    let mut only: Vec<String> = words(of.0, only).collect();
+    only.retain(|words| !others.contains(words));
+    lists::first(MOST_LISTED, only.into_iter(), OR)
+}
+
+/// Whether two parts are called alike, in whatever order they name their branches.
+pub fn say_the_same(one: &str, other: &str) -> bool {
+    fn branches(words: &str) -> BTreeSet<&str> {
+        words.split(OR).collect()
+    }
+    branches(one) == branches(other)
+}
+
+/// The keywords that a part was written with: `anyOf`, `type and enum`.
+pub fn keywords(schema: &Schema, id: NodeId) -> String {
+    let keyword = |id: &NodeId| match &schema.node(schema.end_of_chain(*id)).kind {
+        Kind::Combined(combined) if !combined.is_synthetic => combined.criterion.keyword(),
+        Kind::Enum(_) => "enum",
+        Kind::Const(_) => "const",
+        Kind::Not(_) => "not",
+        Kind::Conditional(_) => "if",
+        _ => "type",
+    };
+    match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Combined(all) if all.is_synthetic && all.criterion == Criterion::All => {
+            let keywords: BTreeSet<&str> = all.branches.iter().map(keyword).collect();
+            keywords.into_iter().collect::<Vec<_>>().join(" and ")
+        }
+        _ => keyword(&id).to_owned(),
+    }
+}
+
+fn words_to(schema: &Schema, id: NodeId, levels: usize) -> String {
+    let word = match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Empty | Kind::True | Kind::Reference(_) => "anything",
+        Kind::False => "nothing",
+        Kind::Null => "null",
+        Kind::Boolean => "boolean",
+        Kind::String(string) if string.requires_string => "string",
+        Kind::String(string) => return format!("{ANYTHING_WITH}{}", limits_of_string(string)),
+        Kind::Number(number) if number.requires_integer => "integer",
+        Kind::Number(number) if number.requires_number => "number",
+        Kind::Number(number) => return format!("{ANYTHING_WITH}{}", limits_of_number(number)),
+        Kind::Object(object) if object.requires_object => "object",
+        Kind::Object(object) if object.properties.is_empty() => "anything with limits for objects",
+        Kind::Object(_) => "anything with properties",
+        Kind::Array(array) if array.requires_array => "array",
+        Kind::Array(array) if array.all_items.is_none() && array.items.is_none() => "anything with limits for arrays",
+        Kind::Array(_) => "anything with items",
+        Kind::Conditional(_) => "anything with if",
+        Kind::Combined(combined) if levels == 0 => combined.criterion.keyword(),
+        Kind::Not(_) if levels == 0 => "anything with not",
+        Kind::Not(inner) => {
+            let words = branch(schema, *inner, levels - 1, None);
+            let is_value = name(schema, *inner).is_none() && only_value(schema, *inner).is_some();
+            let words = words.strip_prefix(ONLY).filter(|_| is_value).unwrap_or(&words);
+            return format!("anything but {words}");
+        }
+        Kind::Combined(combined) if combined.is_synthetic && combined.criterion == Criterion::All => {
+            return side_by_side(schema, combined, levels - 1);
+        }
+        Kind::Combined(combined) => {
+            let tag = tag(schema, &combined.branches);
+            if combined.criterion != Criterion::All {
+                let branches = combined.branches.iter().map(|id| choices(schema, *id, levels - 1, tag));
+                return lists::cut(MOST_LISTED, branches).join(OR);
+            }
+            let branches = combined.branches.iter().map(|id| match branch(schema, *id, levels - 1, tag) {
+                choice if combined.branches.len() > 1 && choice.contains(OR) => format!("({choice})"),
+                words => words,
+            });
+            return lists::first(MOST_LISTED, branches, " and ");
+        }
+        Kind::Enum(values) => match values.keys.as_slice() {
+            [only] => return format!("{ONLY}{}", value(only)),
+            keys => return format!("one of {}", lists::first(MOST_LISTED, keys.iter().map(|key| value(key)), ", ")),
+        },
+        Kind::Const(only) => return format!("{ONLY}{}", value(only.key.as_deref().unwrap_or("n"))),
+    };
+    word.to_owned()
+}
+
+/// Several keywords of one schema: its values or its type, and what else there is, by the keyword.
+fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> String {
+    let rank = |id: &NodeId| match &schema.node(*id).kind {
+        Kind::Const(_) => 0,
+        Kind::Enum(_) => 1,
+        Kind::Combined(types) if types.is_synthetic => 2,
+        Kind::Combined(_) | Kind::Not(_) | Kind::Conditional(_) => 3,
+        kind if no_type(kind).is_some() => 4,
+        _ => 2,
+    };
+    let Some(first) = combined.branches.iter().min_by_key(|id| rank(id)) else { return "anything".to_owned() };
+    let others = combined.branches.iter().filter(|id| *id != first).filter_map(|id| match &schema.node(*id).kind {
+        Kind::Combined(combined) if !combined.is_synthetic => Some(combined.criterion.keyword()),
+        // Beside a const.
+        Kind::Enum(_) => Some("enum"),
+        Kind::Not(_) => Some("not"),
+        Kind::Conditional(_) => Some("if"),
+        kind => no_type(kind),
+    });
+    let others: Vec<&str> = others.collect();
+    let first = match &schema.node(*first).kind {
+        Kind::Reference(_) => branch(schema, *first, levels, None),
+        Kind::Object(_) => "object".to_owned(),
+        Kind::Array(_) => "array".to_owned(),
+        _ => words_to(schema, *first, levels),
+    };
+    let between = if first.starts_with(ANYTHING_WITH) { "and" } else { "with" };
+    if others.is_empty() { first } else { format!("{first} {between} {}", others.join(" and ")) }
+}
+
+/// What is said of limits for a type that stand beside others.
+fn no_type(kind: &Kind) -> Option<&'static str> {
+    match kind {
+        Kind::String(string) if !string.requires_string => Some("limits for strings"),
+        Kind::Number(number) if !number.requires_number => Some("limits for numbers"),
+        Kind::Object(object) if !object.requires_object && object.properties.is_empty() => Some("limits for objects"),
+        Kind::Array(array) if !array.requires_array && array.all_items.is_none() && array.items.is_none() => {
+            Some("limits for arrays")
+        }
+        _ => None,
+    }
+}
+
+/// What stands at a place, told apart from others beside it.
+pub fn branch_words(schema: &Schema, id: NodeId) -> String {
+    branch(schema, id, MOST_LEVELS, None)
+}
+
+/// What a branch is called, or each of those that it consists of itself.
+fn choices(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Vec<String> {
+    match &schema.node(id).kind {
+        Kind::Combined(inner)
+            if levels > 0
+                && name(schema, id).is_none()
+                && inner.criterion != Criterion::All
+                && inner.branches.len() <= MOST_LISTED =>
+        {
+            let tag = self::tag(schema, &inner.branches);
+            inner.branches.iter().flat_map(|id| choices(schema, *id, levels - 1, tag)).collect()
+        }
+        _ => vec![branch(schema, id, levels, tag)],
+    }
+}
+
+fn branch(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> String {
+    match (name(schema, id), &schema.node(id).kind) {
+        (Some(name), _) => name.to_owned(),
+        (None, Kind::Reference(_)) => "the whole schema".to_owned(),
+        (None, Kind::Object(object)) => {
+            let tagged = tag.and_then(|tag| tagged(schema, id, tag));
+            tagged.unwrap_or_else(|| format!("object{}", with_properties(object)))
+        }
+        _ => {
+            let words = words_to(schema, id, levels);
+            words.strip_prefix(ANYTHING_WITH).map(str::to_owned).unwrap_or(words)
+        }
+    }
+}
+
+/// Whether a part says more than of which type data is.
+pub fn has_limits(kind: &Kind) -> bool {
+    match kind {
+        Kind::Empty | Kind::True | Kind::Null | Kind::Boolean => false,
+        Kind::String(string) => !limits_of_string(string).is_empty(),
+        Kind::Number(number) => !limits_of_number(number).is_empty(),
+        _ => true,
+    }
+}
+
+fn limits_of_string(string: &StringNode) -> String {
+    let whole = |limit: Option<i32>| limit.map(|limit| limit.to_string());
+    let text = |text: &Option<Text>| text.as_deref().map(str::to_owned);
+    let (pattern, format) = (text(&string.pattern), text(&string.format));
+    limits([
+        ("minLength", whole(string.min_length)),
+        ("maxLength", whole(string.max_length)),
+        ("pattern", pattern),
+        ("format", format),
+    ])
+}
+
+fn limits_of_number(number: &NumberNode) -> String {
+    let text = |limit: &Option<Number>| limit.as_ref().map(|limit| limit.text().to_owned());
+    limits([
+        ("minimum", text(&number.minimum)),
+        ("maximum", text(&number.maximum)),
+        ("exclusiveMinimum", text(&number.exclusive_minimum)),
+        ("exclusiveMaximum", text(&number.exclusive_maximum)),
+        ("multipleOf", text(&number.multiple_of)),
+    ])
+}
+
+fn limits<const N: usize>(all: [(&str, Option<String>); N]) -> String {
+    let given = all.into_iter().filter_map(|(keyword, limit)| Some(format!("{keyword} {}", limit?)));
+    given.collect::<Vec<_>>().join(" and ")
+}
+
+/// In alphabetical order: that of the text is not known.
+fn with_properties(object: &ObjectNode) -> String {
+    let mut names: Vec<&str> = object.properties.iter().take(MOST_LOOKED_AT).map(|property| &*property.name).collect();
+    names.sort_unstable();
+    names.truncate(MOST_PROPERTIES);
+    if names.is_empty() { String::new() } else { format!(" with {}", names.join(", ")) }
+}

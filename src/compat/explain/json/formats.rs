@@ -1,0 +1,55 @@
+//! Formats of 2019-09 and later: the registry's loader leaves them out, so that only the text tells whether a part may
+//! refuse data by one.
+
+use super::subsumption::Taking;
+use super::types::STRING;
+use crate::compat::check::json::findings::Found;
+use crate::compat::model::json_path::name;
+use crate::compat::model::rule::json::Rule;
+use crate::schema::json::{Dialect, Part, Value, Written};
+
+/// How many `$ref`s are followed to one part.
+const MAX_REFERENCES: usize = 100;
+
+/// Whether a difference is of all that stands at a place, and so of its format too.
+pub fn is_of_whole(found: &Found) -> bool {
+    matches!(found.rule, Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged)
+}
+
+/// Whether the reader has a format for texts that the writer has not, where a difference is of a whole.
+pub fn may_refuse(
+    found: &Found,
+    (reader, writer): (&mut Written<'_>, &mut Written<'_>),
+    taking: &mut Taking<'_>,
+) -> bool {
+    let may_be_text = |taking: &mut Taking<'_>| found.old.is_some_and(|old| taking.types(old) & STRING != 0);
+    let format = format_at(reader, &found.path);
+    format.is_some() && format != format_at(writer, &found.path) && may_be_text(taking)
+}
+
+/// The format of the part that a path leads to.
+fn format_at<'v>(written: &mut Written<'v>, path: &str) -> Option<&'v str> {
+    let mut part = written.root();
+    for segment in path.split('/').filter(|segment| !segment.is_empty()) {
+        let (of, value) = held(written, part, &name(segment))?;
+        part = written.child(of, value);
+    }
+    let (of, format) = held(written, part, "format")?;
+    format.as_str().filter(|_| of.dialect() == Dialect::Later)
+}
+
+/// What a part has by a key, or what its `$ref` leads to, and which of them has it.
+fn held<'v>(written: &mut Written<'v>, part: Part<'v>, key: &str) -> Option<(Part<'v>, &'v Value<'v>)> {
+    let mut part = part;
+    for _ in 0..MAX_REFERENCES {
+        let value = match part.value {
+            Value::Array(items) => items.get(key.parse::<usize>().ok()?),
+            value => value.as_object()?.get(key),
+        };
+        match value {
+            Some(value) => return Some((part, value)),
+            None => part = written.behind(part)?,
+        }
+    }
+    None
+}

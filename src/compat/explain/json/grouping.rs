@@ -1,0 +1,136 @@
+//! Which differences have one cause: the registry names one for each way that leads to a part, and two for a property
+//! that does not fit what the other side says of all that it does not list.
+
+use std::collections::HashMap;
+
+use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::node::{At, Side};
+use crate::compat::model::finding::{Others, Unlisted, Whose};
+use crate::compat::model::profile::Policy;
+use crate::compat::model::rule::json::{Listing, Part, Rule};
+use crate::schema::json::Schema;
+
+/// How a difference stands to the others.
+#[derive(Clone, Copy)]
+pub struct Cause {
+    /// In how many places it is found; none where another one says as much.
+    pub places: u32,
+    /// Whether one side does not list the part.
+    pub unlisted: Option<Unlisted>,
+}
+
+/// Tells what is compared apart as a person does.
+type Place = (Side, usize, bool);
+
+fn place(at: At, reader: &Schema, writer: &Schema) -> Place {
+    let schema = if at.side == Side::Reader { reader } else { writer };
+    let written = schema.node(at.id).written;
+    (at.side, written.unwrap_or(at.id.index()), written.is_some())
+}
+
+/// For each of the differences. Of equal ones the nearest to the root tells for all.
+pub fn causes(all: &[Found], reader: &Schema, writer: &Schema, policy: Policy) -> Vec<Cause> {
+    let mut causes = vec![Cause { places: 0, unlisted: None }; all.len()];
+    let is_told_within = listed_nowhere(all, policy, &mut causes);
+    let place = |at: Option<At>| at.map(|at| place(at, reader, writer));
+    let mut first = HashMap::new();
+    for (at, found) in all.iter().enumerate().filter(|(at, _)| !is_told_within[*at]) {
+        let last = found.path.rsplit('/').next().unwrap_or_default();
+        let told = first.entry((found.rule, place(found.old), place(found.new), last)).or_insert(at);
+        if found.path.len() < all[*told].path.len() {
+            causes[at].places = std::mem::take(&mut causes[*told].places);
+            *told = at;
+        }
+        causes[*told].places += 1;
+    }
+    causes
+}
+
+/// Notes which side does not list a part. Says for which differences those within it tell why.
+fn listed_nowhere(all: &[Found], policy: Policy, causes: &mut [Cause]) -> Vec<bool> {
+    let mut is_told_within = vec![false; all.len()];
+    let mut rest = all.len();
+    while let Some(at) = rest.checked_sub(1) {
+        rest = at;
+        let Some(unlisted) = unlisted(&all[at]) else { continue };
+        // What was compared there was noted just before.
+        while rest > 0 && is_within(&all[rest - 1].path, &all[at].path) {
+            rest -= 1;
+            causes[rest].unlisted = Some(unlisted);
+            is_told_within[at] |= all[rest].rule.breaks(policy);
+        }
+    }
+    is_told_within
+}
+
+/// What was compared with a part that only one side lists.
+fn unlisted(found: &Found) -> Option<Unlisted> {
+    let Rule::Listed(part, listing) = found.rule else { return None };
+    let rest = match listing {
+        Listing::AddedIsCovered | Listing::AddedNotCovered => found.old,
+        Listing::RemovedIsCovered | Listing::RemovedNotCovered => found.new,
+        _ => None,
+    };
+    let others = if part == Part::Item { Others::Items } else { Others::Properties };
+    let by = match rest?.side {
+        Side::Reader => Whose::Reader,
+        Side::Writer => Whose::Writer,
+    };
+    Some(Unlisted { by, others })
+}
+
+fn is_within(path: &str, whole: &str) -> bool {
+    path.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use crate::api::SchemaType;
+    use crate::compat::formats::{differences, read};
+    use crate::compat::model::finding::Difference;
+    use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
+    use crate::schema::Reading;
+
+    const LATER: &str = r#""$schema":"https://json-schema.org/draft/2020-12/schema","#;
+
+    /// What a person is told of where `integer` became `string` in the text, with the number of its places.
+    fn told(text: &str) -> Vec<String> {
+        let read = |text: &str| read(SchemaType::Json, text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
+        let (old, new) = (read(text), read(&text.replace("integer", "string")));
+        let all = differences(&new, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
+        let told = all.iter().filter(|one| !one.is_told_elsewhere());
+        told.map(|Difference { facts, places, .. }| format!("{} ({places})", facts.subject)).collect()
+    }
+
+    #[rstest]
+    #[case::shared(
+        r##""properties":{"a":{"$ref":"#/definitions/D"},"b":{"$ref":"#/definitions/D"}},"definitions":{"D":{"properties":{"x":{"type":"integer"}}}}"##,
+        &["property a.x (2)"]
+    )]
+    #[case::recursive(
+        r##""properties":{"next":{"$ref":"#"},"x":{"type":"integer"}}"##,
+        &["property x (2)"]
+    )]
+    #[case::written_twice(
+        r#""properties":{"a":{"properties":{"x":{"type":"integer"}}},"b":{"properties":{"x":{"type":"integer"}}}}"#,
+        &["property a.x (1)", "property b.x (1)"]
+    )]
+    fn what_is_one_part_is_told_once(#[case] body: &str, #[case] expected: &[&str]) {
+        assert_eq!(told(&format!("{{{body}}}")), expected);
+        assert_eq!(told(&format!("{{{LATER}{body}}}")), expected, "in later drafts");
+    }
+
+    #[test]
+    fn why_a_property_does_not_fit_the_rest_is_told_and_not_that() {
+        let read = |text: &str| read(SchemaType::Json, text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
+        let old = read(r#"{"additionalProperties":{"type":"string"}}"#);
+        let new = read(r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#);
+        for (reader, writer) in [(&new, &old), (&old, &new)] {
+            let all = differences(reader, writer, &CONFLUENT_8_3, Policy::Strict).unwrap();
+            let told: Vec<_> = all.iter().filter(|one| one.breaks && !one.is_told_elsewhere()).collect();
+            assert!(matches!(told[..], [only] if only.rule.name() == "TYPE_CHANGED"), "{told:?}");
+        }
+    }
+}

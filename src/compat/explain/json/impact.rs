@@ -1,0 +1,224 @@
+//! Whether a difference that the registry refuses harms any data: some are false alarms (compat.md §3.4).
+
+use super::subsumption::{Taking, takes_limits, takes_multiples};
+use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::node::{At, Side};
+use crate::compat::model::impact::Harm;
+use crate::compat::model::rule::json::{Bound, Listing, Opening, Part, Rest, Rule};
+use crate::schema::json::{ArrayNode, Kind, NodeId, Number, NumberNode, Property, Schema};
+
+/// What a difference that breaks does to data.
+pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking<'_>) -> Harm {
+    let kind = |at: At| match at.side {
+        Side::Reader => &reader.node(at.id).kind,
+        Side::Writer => &writer.node(at.id).kind,
+    };
+    let (new, old) = (found.new.map(kind), found.old.map(kind));
+    let is_harmless = match found.rule {
+        Rule::Bound(bound, _) => new.zip(old).is_some_and(|(new, old)| !limits(bound, new, old)),
+        Rule::MultipleOfChanged => new.zip(old).is_some_and(|(new, old)| !limits(Bound::MultipleOf, new, old)),
+        Rule::Listed(Part::Property, Listing::RemovedFromClosed) => new.is_some_and(is_closed_by_patterns),
+        Rule::Rest(of, opening) => match new.zip(old) {
+            Some((new, old)) if is_closed(old, writer) => return harm_of_closing(new, old),
+            Some((new, old)) if opening == Opening::Narrowed => {
+                let at = |side: Side, id: Option<NodeId>| id.map(|id| side.at(id));
+                let (new, old) = (at(Side::Reader, rest(of, new)), at(Side::Writer, rest_or_all(of, old)));
+                return harm_of_whole(new, old, taking, reader, writer);
+            }
+            _ => false,
+        },
+        Rule::SchemaAdded => match (found.new, old) {
+            (Some(all), Some(Kind::Array(listed))) => return harm_to_listed(all, listed, taking),
+            (all, _) => return harm_of_whole(all, None, taking, reader, writer),
+        },
+        Rule::SchemaRemoved
+        | Rule::TypeExtended
+        | Rule::TypeNarrowed
+        | Rule::TypeChanged
+        | Rule::Listed(_, Listing::AnythingAddedToOpen | Listing::AddedToOpen)
+        | Rule::Listed(_, Listing::AddedNotCovered | Listing::RemovedNotCovered)
+        | Rule::OptionalAddedToOpen
+        | Rule::RequiredAddedToOpen
+        | Rule::RequiredWithDefaultAddedToOpen
+        | Rule::EnumExtended
+        | Rule::EnumNarrowed
+        | Rule::EnumChanged
+        | Rule::CombinationExtended
+        | Rule::CombinationChanged
+        | Rule::BranchesChanged
+        | Rule::ProductExtended
+        | Rule::ProductNarrowed
+        | Rule::SumExtended
+        | Rule::SumNarrowed
+        | Rule::NotExtended
+        | Rule::NotNarrowed => return harm_of_whole(found.new, found.old, taking, reader, writer),
+        Rule::IdChanged
+        | Rule::TitleChanged
+        | Rule::DescriptionChanged
+        | Rule::DefaultChanged
+        | Rule::PatternAdded
+        | Rule::PatternRemoved
+        | Rule::PatternChanged
+        | Rule::RequiredAdded
+        | Rule::RequiredWithDefaultAdded
+        | Rule::RequiredRemoved
+        | Rule::NeededAdded
+        | Rule::NeededRemoved
+        | Rule::NeededExtended
+        | Rule::NeededNarrowed
+        | Rule::NeededChanged
+        | Rule::DependencyAdded
+        | Rule::DependencyRemoved
+        | Rule::Listed(..)
+        | Rule::RequiredAddedToUnopen
+        | Rule::RequiredWithDefaultAddedToUnopen
+        | Rule::UniqueItemsAdded
+        | Rule::UniqueItemsRemoved => false,
+    };
+    match () {
+        () if is_harmless => Harm::None,
+        () if old.is_some_and(|old| may_say_as_much(found.rule, old)) => Harm::Possible,
+        () => Harm::Certain,
+    }
+}
+
+/// Whether a limit that is new may follow from another keyword of the part.
+fn may_say_as_much(rule: Rule, old: &Kind) -> bool {
+    match (rule, old) {
+        (Rule::Bound(Bound::MinLength | Bound::MaxLength, _), Kind::String(old)) => {
+            old.pattern.is_some() || old.format.is_some()
+        }
+        (Rule::PatternAdded, Kind::String(old)) => old.max_length.is_some() || old.format.is_some(),
+        (Rule::Bound(Bound::MinItems, _), Kind::Array(old)) => old.contains.is_some(),
+        (Rule::Bound(Bound::MaxItems, _), Kind::Array(old)) => old.unique_items,
+        (Rule::UniqueItemsAdded, Kind::Array(old)) => old.max_items.is_some_and(|most| most < 2),
+        (Rule::Bound(Bound::MinProperties, _), Kind::Object(old)) => !old.property_dependencies.is_empty(),
+        (Rule::Bound(Bound::MaxProperties, _), Kind::Object(old)) => old.property_names.is_some(),
+        _ => false,
+    }
+}
+
+/// Any pattern makes a model closed to the registry.
+fn is_closed_by_patterns(kind: &Kind) -> bool {
+    let Kind::Object(object) = kind else { return false };
+    object.permits_additional && object.additional.is_none() && object.unevaluated.is_none()
+}
+
+/// Whether nothing but what is listed was allowed, by whichever keyword.
+fn is_closed(old: &Kind, writer: &Schema) -> bool {
+    let refuses = |rest: Option<NodeId>| rest.is_some_and(|rest| matches!(writer.node(rest).kind, Kind::False));
+    match old {
+        Kind::Object(old) => !old.permits_additional || refuses(old.unevaluated),
+        Kind::Array(old) => most_listed(old).is_some() || refuses(old.unevaluated),
+        _ => false,
+    }
+}
+
+/// How many items there may be, where none but listed ones are allowed: beside no list, `additionalItems` says nothing.
+fn most_listed(array: &ArrayNode) -> Option<usize> {
+    array.items.as_ref().filter(|_| !array.permits_additional).map(Vec::len)
+}
+
+/// What was closed before loses nothing where all that was listed still is. What was unevaluated may have been looked
+/// at elsewhere.
+fn harm_of_closing(new: &Kind, old: &Kind) -> Harm {
+    let is_harmless = match (new, old) {
+        (Kind::Object(new), Kind::Object(old)) => {
+            let is_listed = |one: &Property| new.property(&one.name, one.hash).is_some();
+            !old.permits_additional && old.patterns.is_empty() && old.properties.iter().all(is_listed)
+        }
+        (Kind::Array(new), Kind::Array(old)) => {
+            most_listed(old).is_some_and(|most| most <= new.items.as_ref().map_or(0, Vec::len))
+        }
+        _ => false,
+    };
+    if is_harmless { Harm::None } else { Harm::Possible }
+}
+
+/// Of a schema for all items where some had one each.
+fn harm_to_listed(all: At, old: &ArrayNode, taking: &mut Taking<'_>) -> Harm {
+    let (listed, rest) = (old.items.as_deref().unwrap_or_default(), old.additional.or(old.unevaluated));
+    let has_room = old.max_items.is_none_or(|most| usize::try_from(most).is_ok_and(|most| most > listed.len()));
+    if taking.takes_anything(all) {
+        return Harm::None;
+    }
+    if old.permits_additional && rest.is_none() && has_room {
+        return Harm::Certain;
+    }
+    let mut items = listed.iter().chain(&rest).map(|id| Side::Writer.at(*id));
+    match items.find(|item| !taking.takes(all, *item)) {
+        None => Harm::None,
+        Some(item) if taking.loses(all, item) => Harm::Certain,
+        Some(_) => Harm::Possible,
+    }
+}
+
+fn harm_of_whole(new: Option<At>, old: Option<At>, taking: &mut Taking<'_>, reader: &Schema, writer: &Schema) -> Harm {
+    let Some(new) = new else { return Harm::Certain };
+    // What is new stands where anything could stand.
+    let Some(old) = old else {
+        return if taking.takes_anything(new) { Harm::None } else { Harm::Certain };
+    };
+    // The pieces of a branch are not what was written.
+    let is_whole = !reader.has_split_branches() && !writer.has_split_branches();
+    match () {
+        () if is_whole && taking.takes(new, old) => Harm::None,
+        () if taking.loses(new, old) => Harm::Certain,
+        () => Harm::Possible,
+    }
+}
+
+/// Whether a limit rules out anything that the old part allows.
+fn limits(bound: Bound, new: &Kind, old: &Kind) -> bool {
+    match (bound, new, old) {
+        (Bound::MinLength, Kind::String(new), _) => new.min_length > Some(0),
+        (Bound::MinItems, Kind::Array(new), _) => new.min_items > Some(0),
+        (Bound::MinProperties, Kind::Object(new), Kind::Object(old)) => {
+            new.min_properties > i32::try_from(old.required.len()).ok()
+        }
+        (Bound::MaxProperties, Kind::Object(new), Kind::Object(old)) => {
+            let is_open = old.permits_additional || !old.patterns.is_empty();
+            is_open || new.max_properties < i32::try_from(old.properties.len()).ok()
+        }
+        (Bound::MaxItems, Kind::Array(new), Kind::Array(old)) => {
+            most_listed(old).is_none_or(|most| new.max_items < i32::try_from(most).ok())
+        }
+        (Bound::MultipleOf, Kind::Number(new), Kind::Number(old)) => !takes_multiples(new, old),
+        (
+            Bound::Minimum | Bound::Maximum | Bound::ExclusiveMinimum | Bound::ExclusiveMaximum,
+            Kind::Number(new),
+            Kind::Number(old),
+        ) => {
+            let only = |of: Bound, limit: &Option<Number>| limit.clone().filter(|_| bound == of);
+            let limited = NumberNode {
+                minimum: only(Bound::Minimum, &new.minimum),
+                maximum: only(Bound::Maximum, &new.maximum),
+                exclusive_minimum: only(Bound::ExclusiveMinimum, &new.exclusive_minimum),
+                exclusive_maximum: only(Bound::ExclusiveMaximum, &new.exclusive_maximum),
+                ..NumberNode::default()
+            };
+            !takes_limits(&limited, old)
+        }
+        _ => true,
+    }
+}
+
+/// The schema for what is not listed.
+pub fn rest(rest: Rest, of: &Kind) -> Option<NodeId> {
+    match (rest, of) {
+        (Rest::AdditionalProperties, Kind::Object(object)) => object.additional,
+        (Rest::UnevaluatedProperties, Kind::Object(object)) => object.unevaluated,
+        (Rest::AdditionalItems, Kind::Array(array)) => array.additional,
+        (Rest::UnevaluatedItems, Kind::Array(array)) => array.unevaluated,
+        (_, _) => None,
+    }
+}
+
+/// The same, or the schema for all items where none are listed.
+pub fn rest_or_all(of: Rest, kind: &Kind) -> Option<NodeId> {
+    let all = match (of, kind) {
+        (Rest::AdditionalItems, Kind::Array(array)) => array.all_items,
+        _ => None,
+    };
+    rest(of, kind).or(all)
+}

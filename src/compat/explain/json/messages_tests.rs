@@ -1,0 +1,732 @@
+//! What a person reads: every rule, one example, as the command line and the status tell it to whoever made the change.
+
+use std::collections::HashSet;
+
+use rstest::rstest;
+
+use crate::api::Level;
+use crate::api::SchemaType::Json;
+use crate::compat::advice::{Change, Code, of_change};
+use crate::compat::formats::{self, differences};
+use crate::compat::hint;
+use crate::compat::hint::model::{Candidate, Older, Terms};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::impact::Taken;
+use crate::compat::model::levels::Violation;
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Policy, Profile};
+use crate::schema::{Reading, Version};
+
+const FIRST_DRAFT: &str = "http://json-schema.org/draft-07/schema#";
+const LATER: &str = "https://json-schema.org/draft/2020-12/schema";
+
+/// A schema with this one for its property `a`.
+fn of_a(schema: &str, draft: &str) -> String {
+    format!(r#"{{"$schema":"{draft}","properties":{{"a":{schema}}}}}"#)
+}
+
+/// The sentence and the hint at a difference of this rule between two schemas of property `a`, by the first draft and
+/// release that tell one.
+fn told(rule: &str, old: &str, new: &str) -> (String, String) {
+    for (draft, profile) in
+        [FIRST_DRAFT, LATER].into_iter().flat_map(|draft| [(draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
+    {
+        if let Some(told) = told_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
+            return told;
+        }
+    }
+    panic!("nobody tells {rule} between {old} and {new}");
+}
+
+fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(String, String)> {
+    let read = |text, reading| formats::read(Json, text, &[], reading, profile).ok();
+    let (old_schema, new_schema) = (read(old, Reading::Stored)?, read(new, Reading::New)?);
+    let all = differences(&new_schema, &old_schema, profile, Policy::Strict).ok()?;
+    let version = Version::new(3)?;
+    let violation = |difference| Violation { version, direction: Direction::Backward, difference };
+    let difference = all.iter().find(|one| one.rule.name() == rule)?.clone();
+    let mut violations: Vec<Violation> = all.into_iter().filter(|one| one.breaks).map(violation).collect();
+    violations.sort_by_key(|one| one.difference.rule.name() != rule);
+    let sentence = formats::sentence(&difference, Direction::Backward, version);
+    let hint = difference.breaks.then(|| {
+        let candidate = Candidate { schema_type: Json, text: new, references: &[] };
+        let older = Older { version, schema: &old_schema, text: old, name: "version 3" };
+        let terms = Terms { level: Level::Backward, profile, policy: Policy::Strict };
+        hint::hints(&candidate, &[older], &violations, 1, &terms, &mut Effort::default()).remove(0)
+    });
+    Some((sentence, hint.flatten().unwrap_or_default()))
+}
+
+/// What breaks: the rule, the schema of property `a` before and after, the sentence, the hint.
+#[rustfmt::skip]
+const BREAKING: &[[&str; 5]] = &[
+    ["TYPE_CHANGED",
+        r#"{"type":"string"}"#, r#"{"type":"number"}"#,
+        "property a is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
+        "keep type string of property a"],
+    ["TYPE_CHANGED",
+        r#"{"type":["string","null"]}"#, r#"{"type":"string"}"#,
+        "property a is string in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
+        "keep type of property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"type":"string"}"#, r#"{"type":"string","enum":["x","y"]}"#,
+        "property a is one of x, y in this schema and string in version 3, so this schema refuses data that version 3 allows",
+        "leave enum out of property a"],
+    ["TYPE_CHANGED",
+        r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"string"}}}]}"#, r#"{"properties":{"x":{"type":"number"}}}"#,
+        "property a.x is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
+        "keep property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"enum":["x","y"]}"#, r#"{"type":"string"}"#,
+        "property a is string in this schema and one of x, y in version 3, a change that the registry refuses though it rules out no data",
+        "keep enum of property a as in version 3, without type"],
+    ["TYPE_CHANGED",
+        r#"{"type":"integer","minimum":1,"maximum":3}"#, r#"{"enum":[1,2,3]}"#,
+        "property a is one of 1, 2, 3 in this schema and integer in version 3, a change that the registry refuses though it rules out no data",
+        "keep type, minimum and maximum of property a as in version 3, without enum"],
+    ["TYPE_CHANGED",
+        r#"{"enum":[1,2,3]}"#, r#"{"type":"integer","minimum":1,"maximum":3}"#,
+        "property a is integer in this schema and one of 1, 2, 3 in version 3, a change that the registry refuses though it rules out no data",
+        "keep enum of property a as in version 3, without type, minimum and maximum"],
+    ["TYPE_CHANGED",
+        r#"{"anyOf":[{"type":"integer"},{"type":"number"}]}"#, r#"{"type":"number"}"#,
+        "property a is number in this schema and integer or number in version 3, a change that the registry refuses though it rules out no data",
+        "keep anyOf of property a as in version 3, without type"],
+    ["TYPE_NARROWED",
+        r#"{"type":"number"}"#, r#"{"type":"integer"}"#,
+        "property a is integer in this schema and number in version 3, so this schema refuses data that version 3 allows",
+        "keep type number of property a"],
+    ["SCHEMA_ADDED",
+        r#"{"type":"array"}"#, r#"{"type":"array","items":{"type":"string"}}"#,
+        "items of property a must be string in this schema and may be anything in version 3, so this schema refuses data that version 3 allows",
+        "leave items out of property a"],
+    ["SCHEMA_ADDED",
+        r#"{"type":"array"}"#, r#"{"type":"array","items":{}}"#,
+        "items of property a have a schema that takes anything in this schema and none in version 3, a change that the registry refuses though it rules out no data",
+        "leave items out of property a"],
+    ["MIN_LENGTH_ADDED",
+        r#"{"type":"string"}"#, r#"{"type":"string","minLength":0}"#,
+        "property a has minLength 0 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
+        "leave minLength out of property a"],
+    ["MIN_CONTAINS_ADDED",
+        r#"{"type":"array"}"#, r#"{"type":"array","contains":{"type":"string"}}"#,
+        "property a must hold an item that fits contains in this schema and need not in version 3, so this schema refuses data that version 3 allows",
+        "leave contains out of property a"],
+    ["MIN_CONTAINS_INCREASED",
+        r#"{"type":"array","contains":{}}"#, r#"{"type":"array","contains":{},"minContains":2}"#,
+        "minContains of property a is 2 in this schema and 1 in version 3, so this schema refuses data that version 3 allows",
+        "keep minContains 1 of property a"],
+    ["MULTIPLE_OF_ADDED",
+        r#"{"type":"integer"}"#, r#"{"type":"integer","multipleOf":2}"#,
+        "property a has multipleOf 2 in this schema and none in version 3, so this schema refuses data that version 3 allows",
+        "leave multipleOf out of property a"],
+    ["MULTIPLE_OF_EXPANDED",
+        r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer","multipleOf":4}"#,
+        "multipleOf of property a is 4 in this schema and 2 in version 3, so this schema refuses data that version 3 allows",
+        "keep multipleOf 2 of property a"],
+    ["MULTIPLE_OF_CHANGED",
+        r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer","multipleOf":3}"#,
+        "multipleOf of property a is 3 in this schema and 2 in version 3, so this schema refuses data that version 3 allows",
+        "keep multipleOf 2 of property a"],
+    ["EXCLUSIVE_MAXIMUM_ADDED",
+        r#"{"type":"number"}"#, r#"{"type":"number","exclusiveMaximum":3}"#,
+        "property a has exclusiveMaximum 3 in this schema and none in version 3, so this schema refuses data that version 3 allows",
+        "leave exclusiveMaximum out of property a"],
+    ["EXCLUSIVE_MAXIMUM_DECREASED",
+        r#"{"type":"number","exclusiveMaximum":9,"maximum":5}"#, r#"{"type":"number","exclusiveMaximum":3,"maximum":5}"#,
+        "exclusiveMaximum of property a is 3 in this schema and 9 in version 3, so this schema refuses data that version 3 allows",
+        "keep exclusiveMaximum 9 of property a"],
+    ["PATTERN_ADDED",
+        r#"{"type":"string"}"#, r#"{"type":"string","pattern":"^a"}"#,
+        "property a must match ^a in this schema and no pattern in version 3, so this schema refuses data that version 3 allows",
+        "leave pattern out of property a"],
+    ["PATTERN_CHANGED",
+        r#"{"type":"string","pattern":"^a"}"#, r#"{"type":"string","pattern":"^b"}"#,
+        "property a must match ^b in this schema and ^a in version 3, and the registry takes no other pattern, not even one that allows more",
+        "keep pattern ^a of property a"],
+    ["ENUM_ARRAY_NARROWED",
+        r#"{"enum":["x","y"]}"#, r#"{"enum":["x"]}"#,
+        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep y in property a"],
+    ["ENUM_ARRAY_CHANGED",
+        r#"{"enum":["x","y"]}"#, r#"{"enum":["x","z"]}"#,
+        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep y in property a"],
+    ["ENUM_ARRAY_CHANGED",
+        r#"{"enum":["x",1]}"#, r#"{"enum":["x",1.0]}"#,
+        "property a writes 1 of version 3 as another number in this schema, a change that the registry refuses though it rules out no data",
+        "keep 1 in property a"],
+    ["ENUM_ARRAY_CHANGED",
+        r#"{"const":"x"}"#, r#"{"const":"y"}"#,
+        "property a allows x in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep const of property a as in version 3"],
+    ["UNIQUE_ITEMS_ADDED",
+        r#"{"type":"array"}"#, r#"{"type":"array","uniqueItems":true}"#,
+        "property a may hold an item twice in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "leave uniqueItems out of property a"],
+    ["COMBINED_TYPE_CHANGED",
+        r#"{"type":["string","null"]}"#, r#"{"allOf":[{"type":["string","null"]}]}"#,
+        "property a is string or null (allOf) in this schema and string or null (type) in version 3, a change that the registry refuses though it rules out no data",
+        "keep property a in one piece, without allOf"],
+    ["NOT_TYPE_EXTENDED",
+        r#"{"not":{"type":"string"}}"#, r#"{"not":{"type":["string","null"]}}"#,
+        "property a is anything but string or null in this schema and anything but string in version 3, so this schema refuses data that version 3 allows",
+        "keep not of property a as in version 3"],
+    ["REQUIRED_ATTRIBUTE_ADDED",
+        r#"{"properties":{"b":{}}}"#, r#"{"properties":{"b":{}},"required":["b"]}"#,
+        "property a.b is required in this schema and optional in version 3, so data written with version 3 may lack it",
+        "leave property a.b optional"],
+    ["DEPENDENCY_ARRAY_ADDED",
+        r#"{"type":"object"}"#, r#"{"type":"object","dependencies":{"b":["c"]}}"#,
+        "property a.b needs c beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
+        "leave dependencies out of property a"],
+    ["DEPENDENCY_ARRAY_EXTENDED",
+        r#"{"dependencies":{"b":["c"]}}"#, r#"{"dependencies":{"b":["c","d"]}}"#,
+        "property a.b needs d beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
+        "keep dependencies of property a as in version 3"],
+    ["DEPENDENCY_ARRAY_CHANGED",
+        r#"{"dependencies":{"b":["c"]}}"#, r#"{"dependencies":{"b":["d"]}}"#,
+        "property a.b needs d beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
+        "keep dependencies of property a as in version 3"],
+    ["DEPENDENCY_SCHEMA_ADDED",
+        r#"{"type":"object"}"#, r#"{"type":"object","dependencies":{"b":{"required":["c"]}}}"#,
+        "where property a.b is set, this schema asks for more than version 3, so this schema refuses data that version 3 allows",
+        "leave dependencies out of property a"],
+    ["OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#,
+        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
+        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type"],
+    ["REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}},"required":["b"]}"#,
+        "property a.b is required in this schema and not declared in version 3, so data written with version 3 may hold anything there, or lack it",
+        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type, and leave it optional"],
+    ["REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string","default":""}},"required":["b"]}"#,
+        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
+        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type, and leave it optional"],
+    ["PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#,
+        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
+        "declare property a.b as {}, without a type"],
+    ["REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL",
+        r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{}},"required":["b"],"additionalProperties":false}"#,
+        "property a.b is required in this schema and not declared in version 3, so data written with version 3 may lack it",
+        "leave property a.b optional"],
+    ["PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"number"}},"additionalProperties":{"type":"string"}}"#,
+        "property a.b is declared in this schema and does not take all that version 3 allows there, so this schema refuses data that version 3 allows",
+        "leave property a.b out"],
+    ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+        r#"{"properties":{"b":{}},"additionalProperties":false}"#, r#"{"additionalProperties":false}"#,
+        "property a.b of version 3 is missing in this schema, which takes no undeclared properties, so this schema refuses data that version 3 allows",
+        "keep property a.b"],
+    ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+        r#"{"properties":{"b":{}},"patternProperties":{"^x":{}}}"#, r#"{"patternProperties":{"^x":{}}}"#,
+        "property a.b is declared in version 3 and not in this schema, a change that the registry refuses though it rules out no data",
+        "keep property a.b"],
+    ["PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"properties":{"b":{"type":"number"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
+        "property a.b of version 3 is missing in this schema, which does not take all of it as an undeclared property, so this schema refuses data that version 3 allows",
+        "keep property a.b"],
+    ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"items":[{}]}"#, r#"{"items":[{},{"type":"string"}]}"#,
+        "item 2 of property a is declared in this schema and not in version 3, which leaves further items free, so data written with version 3 may hold anything there",
+        "keep items of property a as in version 3"],
+    ["ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"items":[{}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{},{"type":"number"}],"additionalItems":{"type":"string"}}"#,
+        "item 2 of property a is declared in this schema and does not take all that version 3 allows there, so this schema refuses data that version 3 allows",
+        "keep items of property a as in version 3"],
+    ["ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+        r#"{"items":[{},{}],"additionalItems":false}"#, r#"{"items":[{}],"additionalItems":false}"#,
+        "item 2 of property a is declared in version 3 and missing in this schema, which takes no further items, so this schema refuses data that version 3 allows",
+        "keep items of property a as in version 3"],
+    ["ITEM_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"items":[{},{"type":"number"}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{}],"additionalItems":{"type":"string"}}"#,
+        "item 2 of property a is declared in version 3 and missing in this schema, which does not take all of it as a further item, so this schema refuses data that version 3 allows",
+        "keep items of property a as in version 3"],
+    ["COMBINED_TYPE_CHANGED",
+        r#"{"oneOf":[{"type":"string"},{"type":"number"}]}"#, r#"{"allOf":[{"type":"string"},{"type":"number"}]}"#,
+        "property a is string and number in this schema and string or number in version 3, so this schema refuses data that version 3 allows",
+        "keep oneOf of property a as in version 3, without allOf"],
+    ["COMBINED_TYPE_CHANGED",
+        r#"{"anyOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#,
+        "property a is string or null (oneOf) in this schema and string or null (anyOf) in version 3, a change that the registry refuses though it rules out no data",
+        "keep anyOf of property a as in version 3, without oneOf"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"string"}}}]}"#, r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"number"}}}]}"#,
+        "property a.x is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
+        "keep type string of property a.x"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"type":["string","null"],"maxLength":5}"#, r#"{"type":["string","null"],"maxLength":3}"#,
+        "maxLength of property a is 3 in this schema and 5 in version 3, so this schema refuses data that version 3 allows",
+        "keep maxLength 5 of property a"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"type":"string","enum":["x","y"]}"#, r#"{"type":"string","enum":["x"]}"#,
+        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep y in property a"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"boolean"}]}"#,
+        "property a is string or boolean in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
+        "keep oneOf of property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"oneOf":[{"properties":{"t":{"const":"card"},"x":{}},"required":["t","x"]},{"properties":{"t":{"const":"iban"}},"required":["t"]}]}"#,
+        r#"{"properties":{"t":{"const":"card"},"x":{}},"required":["t","x"]}"#,
+        "property a may be object whose t is iban in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"anyOf":[{"title":"Card","properties":{"x":{"type":"null"}}},{"title":"Iban","properties":{"y":{}}}]}"#,
+        r#"{"title":"Card","properties":{"x":{"type":"null"}}}"#,
+        "property a lists Iban in version 3 and not in this schema, so this schema may refuse data that version 3 allows",
+        "keep property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"type":"object"}"#, r#"{"type":"object","if":{"required":["x"]},"then":{"required":["y"]}}"#,
+        "property a is object with if in this schema and object in version 3, so this schema may refuse data that version 3 allows",
+        "leave if and then out of property a"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"oneOf":[{"properties":{"t":{"const":"e1"},"x":{"type":"string"}}},{"properties":{"t":{"const":"e2"},"x":{"type":"string"}}}]}"#,
+        r#"{"oneOf":[{"properties":{"t":{"const":"e1"},"x":{"type":"string"}}},{"properties":{"t":{"const":"e2"},"x":{"type":"null"}}}]}"#,
+        "property a.x of the object whose t is e2 is null in this schema and string in version 3, so this schema may refuse data that version 3 allows",
+        "keep type string of property a.x of the object whose t is e2"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"oneOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"y":{"type":"string"}}}]}"#,
+        r#"{"oneOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"y":{"type":"null"}}}]}"#,
+        "property a.y of branch 2 is null in this schema and string in version 3, so this schema may refuse data that version 3 allows",
+        "keep type string of property a.y of branch 2"],
+    ["ENUM_ARRAY_CHANGED",
+        r#"{"enum":["1.0","x, y",""]}"#, r#"{"enum":[1.0,""]}"#,
+        "property a allows \"1.0\", \"x, y\" in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep \"1.0\", \"x, y\" in property a"],
+    ["ENUM_ARRAY_NARROWED",
+        r#"{"items":{"enum":["x","y"]}}"#, r#"{"items":{"enum":["x"]}}"#,
+        "items of property a allow y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep y in items of property a"],
+    ["MAX_LENGTH_ADDED",
+        r#"{"properties":{"x/y~1":{"type":"string"}}}"#, r#"{"properties":{"x/y~1":{"type":"string","maxLength":5}}}"#,
+        "property a.x/y~1 has maxLength 5 in this schema and none in version 3, so this schema refuses data that version 3 allows",
+        "leave maxLength out of property a.x/y~1"],
+    ["REQUIRED_ATTRIBUTE_ADDED",
+        r#"{"additionalProperties":{"properties":{"x":{}}}}"#, r#"{"additionalProperties":{"properties":{"x":{}},"required":["x"]}}"#,
+        "property a.*.x is required in this schema and optional in version 3, so data written with version 3 may lack it",
+        "leave property a.*.x optional"],
+    ["UNEVALUATED_PROPERTIES_REMOVED",
+        r#"{"type":"object","additionalProperties":false}"#, r#"{"type":"object","unevaluatedProperties":false}"#,
+        "unevaluatedProperties limits other properties of property a in this schema and not in version 3, a change that the registry refuses though it rules out no data",
+        "keep additionalProperties of property a as in version 3, without unevaluatedProperties"],
+    ["PRODUCT_TYPE_EXTENDED",
+        r#"{"allOf":[{"type":"string"}]}"#, r#"{"allOf":[{"type":"string"},{"maxLength":9}]}"#,
+        "property a must fit maxLength 9 in this schema and not in version 3, so this schema may refuse data that version 3 allows",
+        "keep allOf of property a as in version 3"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"type":"string","enum":["x","y",1]}"#, r#"{"type":"string","enum":["x","y"]}"#,
+        "property a is one of x, y in this schema and one of x, y, 1 in version 3, a change that the registry refuses though it rules out no data",
+        "keep enum of property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"const":"x"}"#, r#"{"const":"x","enum":["y"]}"#,
+        "property a is only x with enum in this schema and only x in version 3, so this schema refuses data that version 3 allows",
+        "leave enum out of property a"],
+    ["MAX_ITEMS_ADDED",
+        r#"{"type":"array","items":[{}],"additionalItems":false}"#, r#"{"type":"array","items":[{}],"additionalItems":false,"maxItems":1}"#,
+        "property a has maxItems 1 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
+        "leave maxItems out of property a"],
+    ["TYPE_CHANGED",
+        r#"{"anyOf":[{"type":"string"},{"type":"string","minLength":3}]}"#, r#"{"type":"string"}"#,
+        "property a is string (type) in this schema and string (anyOf) in version 3, a change that the registry refuses though it rules out no data",
+        "keep anyOf of property a as in version 3, without type"],
+    ["TYPE_CHANGED",
+        r#"{"oneOf":[{"type":"string","maxLength":3},{"type":"string","minLength":5}]}"#, r#"{"type":"string","maxLength":3}"#,
+        "property a lists string (branch 2) in version 3 and not in this schema, so this schema may refuse data that version 3 allows",
+        "keep property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"enum":["x","y"]}"#, r#"{"type":"string","enum":["x","y"]}"#,
+        "property a is one of x, y (enum and type) in this schema and one of x, y (enum) in version 3, a change that the registry refuses though it rules out no data",
+        "leave type out of property a"],
+    ["COMBINED_TYPE_CHANGED",
+        r#"{"oneOf":[{"type":["string","null"]},{"type":"string","minLength":3}]}"#, r#"{"allOf":[{"type":["string","null"]},{"type":"string"}]}"#,
+        "property a is (string or null) and string in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
+        "keep oneOf of property a as in version 3, without allOf"],
+    ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"integer"}]}"#,
+        "item 1 of property a is integer in this schema, and every item is string in version 3, so this schema refuses data that version 3 allows",
+        "keep items of property a as in version 3"],
+    ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"string"}]}"#,
+        "item 1 of property a is string in this schema, and every item is string in version 3, a change that the registry refuses though it rules out no data",
+        "keep items of property a as in version 3"],
+    ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"items":{}}"#, r#"{"items":[{"type":"string"}]}"#,
+        "item 1 of property a is declared in this schema and not in version 3, which leaves further items free, so data written with version 3 may hold anything there",
+        "keep items of property a as in version 3"],
+    ["SCHEMA_ADDED",
+        r#"{"items":[{"type":"integer"}]}"#, r#"{"items":{"type":"string"}}"#,
+        "items of property a must be string in this schema and are listed one by one in version 3, so this schema refuses data that version 3 allows",
+        "keep items of property a as in version 3"],
+    ["SCHEMA_ADDED",
+        r#"{"items":[{"type":"string"}],"additionalItems":false}"#, r#"{"items":{"type":"string"}}"#,
+        "items of property a must be string in this schema and are listed one by one in version 3, a change that the registry refuses though it rules out no data",
+        "keep items of property a as in version 3"],
+    ["ADDITIONAL_ITEMS_NARROWED",
+        r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"integer"}],"additionalItems":{"type":"string"}}"#,
+        "other items of property a are string in this schema, and every item is string in version 3, a change that the registry refuses though it rules out no data",
+        "keep items of property a as in version 3, without additionalItems"],
+    ["MAX_ITEMS_ADDED",
+        r#"{"type":"array","additionalItems":false}"#, r#"{"type":"array","additionalItems":false,"maxItems":3}"#,
+        "property a has maxItems 3 in this schema and none in version 3, so this schema refuses data that version 3 allows",
+        "leave maxItems out of property a"],
+    ["MAX_LENGTH_ADDED",
+        r#"{"type":"string","pattern":"^[A-Z]{3}$"}"#, r#"{"type":"string","pattern":"^[A-Z]{3}$","maxLength":3}"#,
+        "property a has maxLength 3 in this schema and none in version 3, so this schema may refuse data that version 3 allows",
+        "leave maxLength out of property a"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"type":"string","enum":["EUR","USD"]}"#, r#"{"type":"string","enum":["EUR","USD"],"pattern":"^[A-Z]{3}$"}"#,
+        "property a must match ^[A-Z]{3}$ in this schema and no pattern in version 3, so this schema may refuse data that version 3 allows",
+        "leave pattern out of property a"],
+    ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
+        r#"{"type":"string","enum":["x","y"]}"#, r#"{"type":"string","enum":["x","y"],"maxLength":3}"#,
+        "property a has maxLength 3 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
+        "leave maxLength out of property a"],
+    ["COMBINED_TYPE_CHANGED",
+        r#"{"type":["string","null"]}"#, r#"{"oneOf":[{"type":"null"},{"type":"string"}]}"#,
+        "property a is null or string (oneOf) in this schema and string or null (type) in version 3, a change that the registry refuses though it rules out no data",
+        "keep type of property a as in version 3, without oneOf"],
+    ["NOT_TYPE_EXTENDED",
+        r#"{"not":{"const":"x"}}"#, r#"{"not":{"enum":["x","y"]}}"#,
+        "property a is anything but one of x, y in this schema and anything but x in version 3, so this schema refuses data that version 3 allows",
+        "keep not of property a as in version 3"],
+    ["TYPE_CHANGED",
+        r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#,
+        "property a.b is integer in this schema, and version 3 takes only string for properties that it does not declare, so this schema refuses data that version 3 allows",
+        "give property a.b type string"],
+    ["TYPE_CHANGED",
+        r#"{"properties":{"b":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
+        "property a.b is integer in version 3, and this schema takes only string for properties that it does not declare, so this schema refuses data that version 3 allows",
+        "keep property a.b"],
+    ["TYPE_CHANGED",
+        r#"{"type":"string"}"#, r#"{"oneOf":[{"title":"Yes or no","type":"boolean"},{"title":"no","type":"null"}]}"#,
+        "property a is Yes or no or no in this schema and string in version 3, so this schema refuses data that version 3 allows",
+        "keep type of property a as in version 3, without oneOf"],
+    ["NOT_TYPE_EXTENDED",
+        r#"{"not":{"type":"string","minLength":3}}"#, r#"{"not":{"type":"string"}}"#,
+        "not of property a is another one in this schema than in version 3, so this schema may refuse data that version 3 allows",
+        "keep not of property a as in version 3"],
+    ["SUM_TYPE_NARROWED",
+        r#"{"type":["string","null","integer"]}"#, r#"{"type":["string","null"]}"#,
+        "property a may be integer in version 3 and not in this schema, so this schema refuses data that version 3 allows",
+        "keep type of property a as in version 3"],
+    ["SUM_TYPE_NARROWED",
+        r#"{"anyOf":[{"type":"integer"},{"type":"number"}]}"#, r#"{"anyOf":[{"type":"number"}]}"#,
+        "property a lists integer in version 3 and not in this schema, a change that the registry refuses though it rules out no data",
+        "keep anyOf of property a as in version 3"],
+];
+
+/// What breaks nothing, without a hint.
+#[rustfmt::skip]
+const HARMLESS: &[[&str; 4]] = &[
+    ["ID_CHANGED",
+        r#"{"$id":"http://x/a"}"#, r#"{"$id":"http://x/b"}"#,
+        "property a has another $id in this schema than in version 3"],
+    ["TITLE_CHANGED",
+        r#"{"title":"x"}"#, r#"{"title":"y"}"#,
+        "property a has another title in this schema than in version 3"],
+    ["DESCRIPTION_CHANGED",
+        r#"{"description":"x"}"#, r#"{"description":"y"}"#,
+        "property a has another description in this schema than in version 3"],
+    ["DEFAULT_CHANGED",
+        r#"{"default":1}"#, r#"{"default":2}"#,
+        "property a has another default in this schema than in version 3"],
+    ["TYPE_EXTENDED",
+        r#"{"type":"integer"}"#, r#"{"type":"number"}"#,
+        "property a is number in this schema and integer in version 3"],
+    ["SCHEMA_REMOVED",
+        r#"{"type":"array","items":{"type":"string"}}"#, r#"{"type":"array"}"#,
+        "items of property a must be string in version 3 and may be anything in this schema"],
+    ["MIN_CONTAINS_REMOVED",
+        r#"{"type":"array","contains":{"type":"string"}}"#, r#"{"type":"array"}"#,
+        "property a must hold an item that fits contains in version 3 and need not in this schema"],
+    ["MIN_CONTAINS_DECREASED",
+        r#"{"type":"array","contains":{},"minContains":2}"#, r#"{"type":"array","contains":{}}"#,
+        "minContains of property a is 1 in this schema and 2 in version 3"],
+    ["MULTIPLE_OF_REMOVED",
+        r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer"}"#,
+        "property a has multipleOf 2 in version 3 and none in this schema"],
+    ["MULTIPLE_OF_REDUCED",
+        r#"{"type":"integer","multipleOf":4}"#, r#"{"type":"integer","multipleOf":2}"#,
+        "multipleOf of property a is 2 in this schema and 4 in version 3"],
+    ["EXCLUSIVE_MAXIMUM_REMOVED",
+        r#"{"type":"number","exclusiveMaximum":3}"#, r#"{"type":"number"}"#,
+        "property a has exclusiveMaximum 3 in version 3 and none in this schema"],
+    ["EXCLUSIVE_MAXIMUM_INCREASED",
+        r#"{"type":"number","exclusiveMaximum":3}"#, r#"{"type":"number","exclusiveMaximum":9}"#,
+        "exclusiveMaximum of property a is 9 in this schema and 3 in version 3"],
+    ["PATTERN_REMOVED",
+        r#"{"type":"string","pattern":"^a"}"#, r#"{"type":"string"}"#,
+        "property a must match ^a in version 3 and no pattern in this schema"],
+    ["ENUM_ARRAY_EXTENDED",
+        r#"{"enum":["x"]}"#, r#"{"enum":["x","y"]}"#,
+        "property a allows y in this schema and not in version 3"],
+    ["UNIQUE_ITEMS_REMOVED",
+        r#"{"type":"array","uniqueItems":true}"#, r#"{"type":"array"}"#,
+        "property a may hold an item twice in this schema and not in version 3"],
+    ["NOT_TYPE_NARROWED",
+        r#"{"not":{"type":["string","null"]}}"#, r#"{"not":{"type":"string"}}"#,
+        "property a is anything but string in this schema and anything but string or null in version 3"],
+    ["REQUIRED_ATTRIBUTE_WITH_DEFAULT_ADDED",
+        r#"{"properties":{"b":{"default":1}}}"#, r#"{"properties":{"b":{"default":1}},"required":["b"]}"#,
+        "property a.b is required in this schema and optional in version 3; it has a default"],
+    ["REQUIRED_ATTRIBUTE_REMOVED",
+        r#"{"properties":{"b":{}},"required":["b"]}"#, r#"{"properties":{"b":{}}}"#,
+        "property a.b is optional in this schema and required in version 3"],
+    ["DEPENDENCY_ARRAY_REMOVED",
+        r#"{"type":"object","dependencies":{"b":["c"]}}"#, r#"{"type":"object"}"#,
+        "property a.b needs c beside it in version 3 and not in this schema"],
+    ["DEPENDENCY_ARRAY_NARROWED",
+        r#"{"dependencies":{"b":["c","d"]}}"#, r#"{"dependencies":{"b":["c"]}}"#,
+        "property a.b needs d beside it in version 3 and not in this schema"],
+    ["DEPENDENCY_SCHEMA_REMOVED",
+        r#"{"type":"object","dependencies":{"b":{"required":["c"]}}}"#, r#"{"type":"object"}"#,
+        "where property a.b is set, version 3 asks for more than this schema"],
+    ["PROPERTY_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{}}}"#,
+        "property a.b is declared in this schema and not in version 3"],
+    ["REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_UNOPEN_CONTENT_MODEL",
+        r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{"default":1}},"required":["b"],"additionalProperties":false}"#,
+        "property a.b is required in this schema and not declared in version 3; it has a default"],
+    ["OPTIONAL_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL",
+        r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{}},"additionalProperties":false}"#,
+        "property a.b is declared in this schema and not in version 3"],
+    ["PROPERTY_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#,
+        "property a.b is declared in this schema and not in version 3"],
+    ["PROPERTY_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+        r#"{"properties":{"b":false},"additionalProperties":false}"#, r#"{"additionalProperties":false}"#,
+        "property a.b is declared in version 3 and not in this schema"],
+    ["PROPERTY_REMOVED_FROM_OPEN_CONTENT_MODEL",
+        r#"{"type":"object","properties":{"b":{}}}"#, r#"{"type":"object"}"#,
+        "property a.b is declared in version 3 and not in this schema"],
+    ["PROPERTY_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"properties":{"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
+        "property a.b is declared in version 3 and not in this schema"],
+    ["ITEM_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL",
+        r#"{"items":[{}]}"#, r#"{"items":[{},{}]}"#,
+        "item 2 of property a is declared in this schema and not in version 3"],
+    ["ITEM_ADDED_TO_CLOSED_CONTENT_MODEL",
+        r#"{"items":[{}],"additionalItems":false}"#, r#"{"items":[{},{}],"additionalItems":false}"#,
+        "item 2 of property a is declared in this schema and not in version 3"],
+    ["ITEM_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"items":[{}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{},{"type":"string"}],"additionalItems":{"type":"string"}}"#,
+        "item 2 of property a is declared in this schema and not in version 3"],
+    ["ITEM_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL",
+        r#"{"items":[{},false],"additionalItems":false}"#, r#"{"items":[{}],"additionalItems":false}"#,
+        "item 2 of property a is declared in version 3 and not in this schema"],
+    ["ITEM_REMOVED_FROM_OPEN_CONTENT_MODEL",
+        r#"{"items":[{},{}]}"#, r#"{"items":[{}]}"#,
+        "item 2 of property a is declared in version 3 and not in this schema"],
+    ["ITEM_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
+        r#"{"items":[{},{"type":"string"}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{}],"additionalItems":{"type":"string"}}"#,
+        "item 2 of property a is declared in version 3 and not in this schema"],
+    ["COMBINED_TYPE_EXTENDED",
+        r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"anyOf":[{"type":"string"},{"type":"null"}]}"#,
+        "property a is string or null (anyOf) in this schema and string or null (oneOf) in version 3"],
+    ["PRODUCT_TYPE_NARROWED",
+        r#"{"allOf":[{"type":"string"},{"maxLength":9}]}"#, r#"{"allOf":[{"type":"string"}]}"#,
+        "property a must fit maxLength 9 in version 3 and not in this schema"],
+    ["SUM_TYPE_EXTENDED",
+        r#"{"type":"string"}"#, r#"{"type":["string","null"]}"#,
+        "property a lists null in this schema and not in version 3"],
+];
+/// Bounds, which are all told alike: the keyword, its rules, what it stands beside, a loose and a tight one.
+const BOUNDS: [[&str; 5]; 10] = [
+    ["maxLength", "MAX_LENGTH", r#""type":"string""#, "5", "3"],
+    ["minLength", "MIN_LENGTH", r#""type":"string""#, "3", "5"],
+    ["maximum", "MAXIMUM", r#""type":"number""#, "5", "3"],
+    ["minimum", "MINIMUM", r#""type":"number""#, "3", "5"],
+    ["exclusiveMinimum", "EXCLUSIVE_MINIMUM", r#""type":"number""#, "3", "5"],
+    ["maxProperties", "MAX_PROPERTIES", r#""type":"object""#, "5", "3"],
+    ["minProperties", "MIN_PROPERTIES", r#""type":"object""#, "3", "5"],
+    ["maxItems", "MAX_ITEMS", r#""type":"array""#, "5", "3"],
+    ["minItems", "MIN_ITEMS", r#""type":"array""#, "3", "5"],
+    ["maxContains", "MAX_CONTAINS", r#""type":"array","contains":{}"#, "5", "3"],
+];
+
+/// What is said of the rest of an object or an array, which is told alike as well: the keyword, its rules, what it
+/// stands beside, and what is left.
+const RESTS: [[&str; 4]; 4] = [
+    ["additionalProperties", "ADDITIONAL_PROPERTIES", r#""type":"object""#, "properties"],
+    ["unevaluatedProperties", "UNEVALUATED_PROPERTIES", r#""type":"object""#, "properties"],
+    ["additionalItems", "ADDITIONAL_ITEMS", r#""items":[{}]"#, "items"],
+    ["unevaluatedItems", "UNEVALUATED_ITEMS", r#""type":"array""#, "items"],
+];
+
+const REFUSED: &str = "so this schema refuses data that version 3 allows";
+
+fn check(rule: &str, old: &str, new: &str, sentence: &str, hint: &str) {
+    assert_eq!(told(rule, old, new), (sentence.to_owned(), hint.to_owned()), "{rule} {old} {new}");
+}
+
+#[test]
+fn every_rule_is_told() {
+    for [rule, old, new, sentence, hint] in BREAKING {
+        check(rule, old, new, sentence, hint);
+    }
+    for [rule, old, new, sentence] in HARMLESS {
+        check(rule, old, new, sentence, "");
+    }
+}
+
+#[test]
+fn every_bound_is_told() {
+    for [keyword, rule, beside, loose, tight] in BOUNDS {
+        let (tighter, looser) =
+            if keyword.starts_with("max") { ("DECREASED", "INCREASED") } else { ("INCREASED", "DECREASED") };
+        let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
+        let added = format!("property a has {keyword} {tight} in this schema and none in version 3, {REFUSED}");
+        check(&format!("{rule}_ADDED"), &without, &with(tight), &added, &format!("leave {keyword} out of property a"));
+        let removed = format!("property a has {keyword} {tight} in version 3 and none in this schema");
+        check(&format!("{rule}_REMOVED"), &with(tight), &without, &removed, "");
+        let tightened =
+            format!("{keyword} of property a is {tight} in this schema and {loose} in version 3, {REFUSED}");
+        let hint = format!("keep {keyword} {loose} of property a");
+        check(&format!("{rule}_{tighter}"), &with(loose), &with(tight), &tightened, &hint);
+        let loosened = format!("{keyword} of property a is {loose} in this schema and {tight} in version 3");
+        check(&format!("{rule}_{looser}"), &with(tight), &with(loose), &loosened, "");
+    }
+}
+
+#[test]
+fn what_is_said_of_the_rest_is_told() {
+    for [keyword, rule, beside, rest] in RESTS {
+        let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
+        let (nothing, texts) = (with("false"), with(r#"{"type":"string"}"#));
+        let (others, hint) = (format!("other {rest} of property a"), format!("leave {keyword} out of property a"));
+        let removed = format!("{others} are forbidden in this schema and allowed in version 3, {REFUSED}");
+        check(&format!("{rule}_REMOVED"), &without, &nothing, &removed, &hint);
+        let added = format!("{others} are allowed in this schema and forbidden in version 3");
+        check(&format!("{rule}_ADDED"), &nothing, &without, &added, "");
+        let narrowed = format!("{others} must be string in this schema and may be anything in version 3, {REFUSED}");
+        check(&format!("{rule}_NARROWED"), &without, &texts, &narrowed, &hint);
+        let extended = format!("{others} must be string in version 3 and may be anything in this schema");
+        check(&format!("{rule}_EXTENDED"), &texts, &without, &extended, "");
+    }
+}
+
+#[test]
+fn no_rule_is_missing() {
+    let of_tables = BREAKING.iter().map(|row| row[0].to_owned()).chain(HARMLESS.iter().map(|row| row[0].to_owned()));
+    let of_bounds = BOUNDS
+        .iter()
+        .flat_map(|row| ["ADDED", "REMOVED", "INCREASED", "DECREASED"].map(|change| format!("{}_{change}", row[1])));
+    let of_rests = RESTS
+        .iter()
+        .flat_map(|row| ["ADDED", "REMOVED", "EXTENDED", "NARROWED"].map(|change| format!("{}_{change}", row[1])));
+    let told: HashSet<String> = of_tables.chain(of_bounds).chain(of_rests).collect();
+    let quoted = include_str!("../../model/rule/json/mod.rs").split('"').skip(1).step_by(2);
+    let missing: Vec<&str> = quoted.filter(|name| *name == name.to_uppercase() && !told.contains(*name)).collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}
+
+#[test]
+fn what_has_no_type_is_anything_with_its_keywords() {
+    for (keywords, told) in [
+        (r#""required":["x"]"#, "limits for objects"),
+        (r#""properties":{"x":{"type":"string"}}"#, "properties"),
+        (r#""minItems":1"#, "limits for arrays"),
+        (r#""items":{"type":"string"}"#, "items"),
+    ] {
+        let sentence = told_by(
+            &CONFLUENT_8_3,
+            "TYPE_CHANGED",
+            &of_a(r#"{"type":"null"}"#, FIRST_DRAFT),
+            &of_a(&format!("{{{keywords}}}"), FIRST_DRAFT),
+        );
+        let expected = format!(
+            "property a is anything with {told} in this schema and null in version 3, a change that the registry refuses \
+             though it rules out no data"
+        );
+        assert_eq!(sentence.unwrap().0, expected);
+    }
+}
+
+#[test]
+fn a_format_may_refuse_texts_in_every_draft() {
+    let so = |draft, old, new| {
+        let told = told_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
+        told.unwrap().0.rsplit_once(", ").unwrap().1.to_owned()
+    };
+    let may_refuse = "so this schema may refuse data that version 3 allows";
+    let harmless = "a change that the registry refuses though it rules out no data";
+    for draft in [FIRST_DRAFT, LATER] {
+        let values = r#"{"enum":["n/a","none"]}"#;
+        assert_eq!(so(draft, values, r#"{"type":"string","format":"date"}"#), may_refuse);
+        assert_eq!(so(draft, values, r#"{"type":"string"}"#), harmless);
+    }
+    assert_eq!(so(LATER, r#"{"enum":[1,2]}"#, r#"{"type":"integer","format":"int32"}"#), harmless);
+}
+
+/// That one branch says less than the whole did is no reason where all of them say as much.
+#[test]
+fn what_only_moved_is_told_as_a_whole() {
+    let whole = r#"{"properties":{"b":{"type":"string"}},"required":["b"]}"#;
+    let in_parts = r#"{"properties":{"b":{"type":"string"}},"allOf":[{"required":["b"]}]}"#;
+    let read =
+        |text: &str| formats::read(Json, &of_a(text, FIRST_DRAFT), &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
+    let found = differences(&read(whole), &read(in_parts), &CONFLUENT_8_3, Policy::Strict).unwrap();
+    let difference = found.into_iter().find(|one| one.breaks).unwrap().without_harm();
+    let told = formats::sentence(&difference, Direction::Forward, Version::new(3).unwrap());
+    let expected = "property a is object with b in version 3 and object with allOf in this schema, a change that the \
+                    registry refuses though it rules out no data";
+    assert_eq!(told, expected);
+}
+
+/// What a hint asks for is not what is advised against afterwards.
+#[test]
+fn a_hint_leads_into_no_advice() {
+    for [rule, old, new, _, hint] in BREAKING {
+        let (old, new) = (of_a(old, FIRST_DRAFT), of_a(new, FIRST_DRAFT));
+        let read = |text: &str| formats::read(Json, text, &[], Reading::New, &CONFLUENT_8_3);
+        let (Ok(old), Ok(parsed)) = (read(&old), read(&new)) else { continue };
+        let all = differences(&parsed, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
+        let Some(difference) = all.iter().find(|one| one.rule.name() == *rule) else { continue };
+        let Some(mended) =
+            crate::compat::hint::json::fix::mended(&new, difference, Direction::Backward, Policy::Strict)
+        else {
+            continue;
+        };
+        let change = Change {
+            old: &old,
+            new: &read(&mended.text).unwrap(),
+            old_name: "version 3",
+            level: Level::Backward,
+            profile: &CONFLUENT_8_3,
+            policy: Policy::Strict,
+            is_key: false,
+        };
+        let mut given = of_change(&change).advice;
+        given.retain(|advice| advice.code != Code::LatestClients);
+        assert_eq!(given, [], "{hint}: {}", mended.text);
+    }
+}
+
+/// Whether all data is read in spite of a difference takes more than a look at what differs.
+#[rstest]
+#[case::needed_beside_what_is_always_there(
+    r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#,
+    r#"{"properties":{"b":{},"c":{}},"required":["c"],"dependencies":{"b":["c"]}}"#
+)]
+#[case::required_without_being_declared(
+    r#"{"required":["b"],"additionalProperties":false,"patternProperties":{"^b":{}}}"#,
+    r#"{"required":["b"],"additionalProperties":false,"patternProperties":{"^b":{}},"properties":{"b":{}}}"#
+)]
+#[case::another_branch_requires_it(
+    r#"{"allOf":[{"properties":{"b":{"type":"string"}}},{"required":["b"]}]}"#,
+    r#"{"allOf":[{"properties":{"b":{"type":"string"}},"required":["b"]},{"required":["b"]}]}"#
+)]
+fn what_nobody_looked_into_is_not_told_for_certain(#[case] old: &str, #[case] new: &str) {
+    let read = |text: &str| formats::read(Json, &of_a(text, FIRST_DRAFT), &[], Reading::New, &CONFLUENT_8_3).unwrap();
+    let all = differences(&read(new), &read(old), &CONFLUENT_8_3, Policy::Strict).unwrap();
+    let breaking = all.into_iter().find(|one| one.breaks).unwrap();
+    let so = |taken| {
+        let told = breaking.clone().knowing(taken);
+        formats::sentence(&told, Direction::Backward, Version::FIRST).rsplit_once(", ").unwrap().1.to_owned()
+    };
+    assert_eq!(so(Taken::Unknown), "so this schema may refuse data that version 1 allows");
+    assert_eq!(so(Taken::All), "a change that the registry refuses though it rules out no data");
+}

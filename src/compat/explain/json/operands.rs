@@ -1,0 +1,190 @@
+//! What a sentence about a difference is made of: which part of the schema it is about, and what stands there on
+//! either side.
+
+use std::collections::HashSet;
+
+use super::describe;
+use super::impact::rest_or_all;
+use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::node::{At, Side};
+use crate::compat::model::finding::Facts;
+use crate::compat::model::json_path::{is_in_branch, name, subject};
+use crate::compat::model::profile::Policy;
+use crate::compat::model::rule::json::{Bound, Rule};
+use crate::schema::json::{Kind, NodeId, Number, Schema};
+
+/// Of items that have a schema each, where the other side has one for all.
+const ONE_BY_ONE: &str = "listed one by one";
+
+/// How much work it is to bring them together, beyond the text that comes of it.
+pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
+    let values = |at: At| match &if at.side == Side::Reader { reader } else { writer }.node(at.id).kind {
+        Kind::Enum(values) => values.keys.len() * 8,
+        Kind::Combined(combined) => combined.branches.len() * 64,
+        _ => 0,
+    };
+    found.old.map_or(0, values) + found.new.map_or(0, values)
+}
+
+/// The facts of a difference. `old` is the writer's side, `new` the reader's.
+pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Facts {
+    let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
+    let (reader, writer) = match (found.new.map(part), found.old.map(part)) {
+        (Some(new), Some(old)) => both(found, new, old),
+        (new, old) => (new.map_or_else(String::new, Part::words), old.map_or_else(String::new, Part::words)),
+    };
+    let subject = match is_about_one_branch(found) {
+        true => format!("{} of a branch", subject(&found.path)),
+        false => subject(&found.path),
+    };
+    Facts { subject, reader, writer }
+}
+
+/// Whether it says that one side does not declare something, which another branch of it may declare.
+fn is_about_one_branch(found: &Found) -> bool {
+    let is_about_listing = matches!(found.rule, Rule::Listed(..) | Rule::RequiredWithDefaultAddedToUnopen);
+    is_about_listing && is_in_branch(&found.path) && !found.rule.breaks(Policy::Strict)
+}
+
+/// A part of one of the two schemas.
+#[derive(Clone, Copy)]
+struct Part<'s> {
+    schema: &'s Schema,
+    id: NodeId,
+}
+
+impl<'s> Part<'s> {
+    fn kind(self) -> &'s Kind {
+        &self.schema.node(self.id).kind
+    }
+
+    fn words(self) -> String {
+        describe::words(self.schema, self.id)
+    }
+}
+
+/// What a rule is about, where both sides have something there.
+fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (String, String) {
+    match found.rule {
+        Rule::Bound(bound, _) => (limit(bound, new.kind()), limit(bound, old.kind())),
+        Rule::MultipleOfChanged => (limit(Bound::MultipleOf, new.kind()), limit(Bound::MultipleOf, old.kind())),
+        Rule::PatternAdded | Rule::PatternRemoved | Rule::PatternChanged => (pattern(new.kind()), pattern(old.kind())),
+        Rule::EnumExtended | Rule::EnumNarrowed | Rule::EnumChanged => {
+            let (new, old) = (values(new.kind()), values(old.kind()));
+            let shown = |keys: Vec<&str>| keys.into_iter().map(describe::value).collect::<Vec<_>>().join(", ");
+            (shown(only_in(&new, &old)), shown(only_in(&old, &new)))
+        }
+        Rule::SumExtended | Rule::SumNarrowed | Rule::ProductExtended | Rule::ProductNarrowed => {
+            let (new, old) = ((new.schema, new.id), (old.schema, old.id));
+            (describe::only_in(new, old), describe::only_in(old, new))
+        }
+        Rule::NeededAdded | Rule::NeededRemoved | Rule::NeededExtended | Rule::NeededNarrowed | Rule::NeededChanged => {
+            let (new, old) = (needed(new.kind(), &found.path), needed(old.kind(), &found.path));
+            (only_in(&new, &old).join(", "), only_in(&old, &new).join(", "))
+        }
+        Rule::Rest(of, _) => {
+            let words = |part: Part<'_>| {
+                rest_or_all(of, part.kind()).map_or_else(String::new, |id| describe::words(part.schema, id))
+            };
+            (words(new), words(old))
+        }
+        Rule::SchemaAdded => (new.words(), ONE_BY_ONE.to_owned()),
+        Rule::SchemaRemoved => (ONE_BY_ONE.to_owned(), old.words()),
+        Rule::IdChanged
+        | Rule::TitleChanged
+        | Rule::DescriptionChanged
+        | Rule::DefaultChanged
+        | Rule::TypeExtended
+        | Rule::TypeNarrowed
+        | Rule::TypeChanged
+        | Rule::RequiredAdded
+        | Rule::RequiredWithDefaultAdded
+        | Rule::RequiredRemoved
+        | Rule::DependencyAdded
+        | Rule::DependencyRemoved
+        | Rule::Listed(..)
+        | Rule::OptionalAddedToOpen
+        | Rule::RequiredAddedToOpen
+        | Rule::RequiredWithDefaultAddedToOpen
+        | Rule::RequiredAddedToUnopen
+        | Rule::RequiredWithDefaultAddedToUnopen
+        | Rule::UniqueItemsAdded
+        | Rule::UniqueItemsRemoved
+        | Rule::CombinationExtended
+        | Rule::CombinationChanged
+        | Rule::BranchesChanged
+        | Rule::NotExtended
+        | Rule::NotNarrowed => wholes(new, old),
+    }
+}
+
+/// What stands there on either side, with the keywords that it was written with where nothing else tells them apart.
+fn wholes(new: Part<'_>, old: Part<'_>) -> (String, String) {
+    let words = match (new.kind(), old.kind()) {
+        (Kind::Combined(_), Kind::Object(_)) | (Kind::Object(_), Kind::Combined(_)) => {
+            (describe::branch_words(new.schema, new.id), describe::branch_words(old.schema, old.id))
+        }
+        _ => (new.words(), old.words()),
+    };
+    let keywords = |part: Part<'_>| describe::keywords(part.schema, part.id);
+    match (keywords(new), keywords(old)) {
+        (here, there) if describe::say_the_same(&words.0, &words.1) && here != there => {
+            (format!("{} ({here})", words.0), format!("{} ({there})", words.1))
+        }
+        _ => words,
+    }
+}
+
+fn values(kind: &Kind) -> Vec<&str> {
+    match kind {
+        Kind::Enum(values) => values.keys.iter().map(|key| &**key).collect(),
+        Kind::Const(value) => vec![value.key.as_deref().unwrap_or("n")],
+        _ => Vec::new(),
+    }
+}
+
+/// The properties that must stand beside the one that a path ends with.
+fn needed<'k>(kind: &'k Kind, path: &str) -> Vec<&'k str> {
+    let Kind::Object(object) = kind else { return Vec::new() };
+    let property = path.rsplit('/').next().map(name).unwrap_or_default();
+    let found = object.property_dependencies.iter().find(|(name, _)| **name == *property);
+    found.map_or_else(Vec::new, |(_, names)| names.iter().map(|name| &**name).collect())
+}
+
+fn only_in<'s>(here: &[&'s str], there: &[&str]) -> Vec<&'s str> {
+    let there: HashSet<&str> = there.iter().copied().collect();
+    here.iter().copied().filter(|one| !there.contains(one)).collect()
+}
+
+/// What the keyword of a limit says, empty where it is missing.
+fn limit(bound: Bound, kind: &Kind) -> String {
+    let string = if let Kind::String(string) = kind { Some(string) } else { None };
+    let of = if let Kind::Number(number) = kind { Some(number) } else { None };
+    let object = if let Kind::Object(object) = kind { Some(object) } else { None };
+    let array = if let Kind::Array(array) = kind { Some(array) } else { None };
+    let whole = |value: Option<i32>| value.map(|value| value.to_string());
+    let number = |value: Option<&Number>| value.map(|value| value.text().to_owned());
+    let found = match bound {
+        Bound::MaxLength => whole(string.and_then(|string| string.max_length)),
+        Bound::MinLength => whole(string.and_then(|string| string.min_length)),
+        Bound::Maximum => number(of.and_then(|of| of.maximum.as_ref())),
+        Bound::Minimum => number(of.and_then(|of| of.minimum.as_ref())),
+        Bound::ExclusiveMaximum => number(of.and_then(|of| of.exclusive_maximum.as_ref())),
+        Bound::ExclusiveMinimum => number(of.and_then(|of| of.exclusive_minimum.as_ref())),
+        Bound::MultipleOf => number(of.and_then(|of| of.multiple_of.as_ref())),
+        Bound::MaxProperties => whole(object.and_then(|object| object.max_properties)),
+        Bound::MinProperties => whole(object.and_then(|object| object.min_properties)),
+        Bound::MaxItems => whole(array.and_then(|array| array.max_items)),
+        Bound::MinItems => whole(array.and_then(|array| array.min_items)),
+        Bound::MaxContains => number(array.and_then(|array| array.max_contains.as_ref())),
+        Bound::MinContains => number(array.and_then(|array| array.min_contains.as_ref())),
+    };
+    found.unwrap_or_default()
+}
+
+fn pattern(kind: &Kind) -> String {
+    match kind {
+        Kind::String(string) => string.pattern.as_deref().unwrap_or_default().to_owned(),
+        _ => String::new(),
+    }
+}

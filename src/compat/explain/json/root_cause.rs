@@ -1,0 +1,380 @@
+//! Why a combination does not fit: the registry only says that some branch does not. What is told instead is what
+//! breaks between that branch and the one of the other side that is most like it.
+//!
+//! Such pairs are compared once more, since the checker forgets what it tried in vain; for one difference that is one
+//! pair after another until one breaks, not each branch with each.
+
+use super::subsumption::{MOST_PROPERTIES, Taking};
+use super::{describe, impact};
+use crate::compat::check::json::budget::Budget;
+use crate::compat::check::json::checker::{Checker, MAX_DEPTH};
+use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::node::{At, Side, class};
+use crate::compat::model::impact::Harm;
+use crate::compat::model::json_path::name;
+use crate::compat::model::profile::{JsonRules, Policy};
+use crate::compat::model::rule::json::Rule;
+use crate::schema::json::{CombinedNode, Criterion, Kind, Schema};
+
+/// What breaks within a difference between wholes.
+pub struct Reason {
+    /// Its path is that in the reader's text.
+    pub found: Found,
+    pub writer_path: String,
+    /// What the branch is called, where others could be meant.
+    pub branch: Option<String>,
+    /// The reader has no like of that branch of the writer's, which is all there is to say.
+    pub is_lost: bool,
+    /// Another branch may take the data, or refuse it on the writer's side as well.
+    pub is_uncertain: bool,
+    /// The writer may say the same in another branch.
+    pub may_have_moved: bool,
+}
+
+/// Looks for reasons.
+pub struct Explainer<'s> {
+    reader: &'s Schema,
+    writer: &'s Schema,
+    rules: &'s JsonRules,
+    policy: Policy,
+    /// Most schemas need none.
+    checker: Option<Checker<'s>>,
+}
+
+/// A branch, or what is no combination.
+#[derive(Clone, Copy)]
+struct Branch {
+    at: At,
+    /// Its place among the others.
+    place: usize,
+}
+
+/// The branch that is most like another one.
+struct Like {
+    branch: Branch,
+    /// What breaks between them.
+    breach: Found,
+    /// No other one is more like it.
+    is_mutual: bool,
+}
+
+/// The two combinations; none where a side is none.
+struct Sides<'s> {
+    old: Option<&'s CombinedNode>,
+    new: Option<&'s CombinedNode>,
+}
+
+impl Sides<'_> {
+    /// Else each new one has to. Of allOf those have to, and where branches were added or left out, those of the shorter
+    /// list.
+    fn each_old_has_to_fit(&self) -> bool {
+        let is_all = |one: &CombinedNode| one.criterion == Criterion::All;
+        match (self.old, self.new) {
+            (Some(old), Some(new)) if old.branches.len() != new.branches.len() => {
+                old.branches.len() < new.branches.len()
+            }
+            (Some(one), _) | (None, Some(one)) => !is_all(one),
+            (None, None) => true,
+        }
+    }
+
+    /// Whether one branch is enough on both sides.
+    fn is_choice(&self) -> bool {
+        self.old.into_iter().chain(self.new).all(|combined| combined.criterion != Criterion::All)
+    }
+}
+
+/// Combinations within combinations that are looked into.
+const MAX_LEVELS: usize = 20;
+
+/// A property with one value only says which branch it is.
+const WORTH_OF_VALUE: i32 = 100;
+
+impl<'s> Explainer<'s> {
+    pub fn new(reader: &'s Schema, writer: &'s Schema, rules: &'s JsonRules, policy: Policy) -> Explainer<'s> {
+        Explainer { reader, writer, rules, policy, checker: None }
+    }
+
+    /// How much work it was until now.
+    pub fn spent(&self) -> usize {
+        self.checker.as_ref().map_or(0, |checker| checker.budget.spent_of(Budget::PARTS))
+    }
+
+    /// The innermost reason for a difference that breaks, where there is one.
+    pub fn reason(&mut self, found: &Found, taking: &mut Taking<'s>) -> Option<Reason> {
+        let mut reason = self.step(found, &found.path, taking)?;
+        for _ in 1..MAX_LEVELS {
+            let Some(inner) = self.step(&reason.found, &reason.writer_path, taking) else { break };
+            reason = Reason {
+                branch: inner.branch.or(reason.branch),
+                is_uncertain: reason.is_uncertain || inner.is_uncertain,
+                may_have_moved: reason.may_have_moved || inner.may_have_moved,
+                ..inner
+            };
+        }
+        Some(reason)
+    }
+
+    fn step(&mut self, found: &Found, writer_path: &str, taking: &mut Taking<'s>) -> Option<Reason> {
+        let is_whole = [Rule::TypeChanged, Rule::BranchesChanged].contains(&found.rule);
+        let (old, new) = found.old.zip(found.new).filter(|_| is_whole)?;
+        let sides = Sides { old: self.combined(old), new: self.combined(new) };
+        // A type that is gone says more than what else differs.
+        if sides.old.or(sides.new).is_none() || taking.loses_type(new, old) || self.checker().budget.is_spent() {
+            return None;
+        }
+        let (old_branches, new_branches) = (branches(old, sides.old), branches(new, sides.new));
+        self.checker().budget.work(old_branches.len() + new_branches.len());
+        let each_old = sides.each_old_has_to_fit();
+        let (one, like) = match each_old {
+            true => self.unmatched(&sides, &old_branches, &new_branches, taking),
+            false => self.unmatched(&sides, &new_branches, &old_branches, taking),
+        }?;
+        let (old_branch, new_branch) = in_order(one, like.branch);
+        let are_apart = taking.are_apart(old_branch.at, new_branch.at);
+        let is_of_value = [Rule::EnumChanged, Rule::EnumNarrowed].contains(&like.breach.rule);
+        if sides.is_choice() && (!like.is_mutual || are_apart && !is_of_value) {
+            return each_old.then(|| Reason {
+                found: Found { rule: Rule::SumNarrowed, old: Some(old_branch.at), ..found.clone() },
+                writer_path: writer_path.to_owned(),
+                branch: Some(self.lost_name(sides.old, old_branch, &new_branches)),
+                is_lost: true,
+                is_uncertain: false,
+                may_have_moved: true,
+            });
+        }
+        let is_other =
+            |other: &&Branch, branch: Branch| other.at != branch.at && self.class(other.at) == self.class(branch.at);
+        let others: Vec<&Branch> = new_branches.iter().filter(|other| is_other(other, new_branch)).collect();
+        let is_one_of_many = !others.is_empty() || old_branches.iter().any(|other| is_other(&other, old_branch));
+        let one_is_enough = sides.new.is_some_and(|combined| combined.criterion != Criterion::All);
+        let branch = match are_apart {
+            // What they are told apart by is what differs.
+            true => self.name(new_branch.at).map(str::to_owned),
+            false => self.name_among(&sides, old_branch, new_branch),
+        };
+        let is_all = sides.old.is_some_and(|combined| combined.criterion == Criterion::All);
+        let mut beside = old_branches.iter().filter(|other| is_all && other.at != old_branch.at);
+        // Of what is deeper it is known that the others do not speak.
+        let is_of_part = !like.breach.path.contains('/');
+        Some(Reason {
+            may_have_moved: beside.clone().any(|other| self.has_limits(other.at) && !self.lists_values(other.at)),
+            writer_path: joined(writer_path, sides.old, old_branch, &like.breach.path),
+            branch: branch.filter(|_| is_one_of_many),
+            is_lost: false,
+            is_uncertain: one_is_enough && others.iter().any(|other| !taking.are_apart(old_branch.at, other.at))
+                || is_of_part && beside.any(|other| self.has_limits(other.at)),
+            found: Found { path: joined(&found.path, sides.new, new_branch, &like.breach.path), ..like.breach },
+        })
+    }
+
+    /// What tells a branch from those beside it: its name, a value that only it has, or its place in the list.
+    fn name_among(&self, sides: &Sides<'_>, old: Branch, new: Branch) -> Option<String> {
+        let (combined, branch) = sides.new.map(|it| (it, new)).or(sides.old.map(|it| (it, old)))?;
+        if let Some(name) = self.name(branch.at) {
+            return Some(name.to_owned());
+        }
+        let schema = self.schema(branch.at);
+        let tagged =
+            describe::tag(schema, &combined.branches).and_then(|tag| describe::tagged(schema, branch.at.id, tag));
+        let place = |combined: Option<&CombinedNode>, branch: Branch| combined.map(|it| it.written_at(branch.place));
+        let place = match (place(sides.old, old), place(sides.new, new)) {
+            (Some(old), Some(new)) => old.filter(|_| old == new),
+            (old, new) => old.or(new).flatten(),
+        };
+        let by_place = place.filter(|_| sides.is_choice()).map(|place| format!("branch {}", place + 1));
+        tagged.map(|words| format!("the {words}")).or(by_place)
+    }
+
+    /// What a branch is called that none of the others is like; by its place too, where one sounds the same.
+    fn lost_name(&self, combined: Option<&CombinedNode>, branch: Branch, others: &[Branch]) -> String {
+        let schema = self.schema(branch.at);
+        let tag = combined.and_then(|combined| describe::tag(schema, &combined.branches));
+        let tagged =
+            tag.filter(|_| self.name(branch.at).is_none()).and_then(|tag| describe::tagged(schema, branch.at.id, tag));
+        let words = tagged.unwrap_or_else(|| describe::branch_words(schema, branch.at.id));
+        let sounds_the_same = |other: &Branch| describe::branch_words(self.schema(other.at), other.at.id) == words;
+        match combined.and_then(|combined| combined.written_at(branch.place)) {
+            Some(place) if others.iter().any(sounds_the_same) => format!("{words} (branch {})", place + 1),
+            _ => words,
+        }
+    }
+
+    /// The first branch that fits none of the others, and the one that is most like it. Best one that rules out data:
+    /// what is refused for nothing is not why the whole does harm.
+    fn unmatched(
+        &mut self,
+        sides: &Sides<'_>,
+        each: &[Branch],
+        others: &[Branch],
+        taking: &mut Taking<'s>,
+    ) -> Option<(Branch, Like)> {
+        let mut harmless = None;
+        for &branch in each {
+            if self.checker().budget.is_spent() {
+                break;
+            }
+            let Some(like) = self.likest(branch, others) else { continue };
+            let (old, new) = in_order(branch, like);
+            let Some(inner) = self.nearest_breach(old.at, new.at) else { continue };
+            let is_taken = others.iter().any(|&other| {
+                let (old, new) = in_order(branch, other);
+                self.nearest_breach(old.at, new.at).is_none()
+            });
+            if is_taken || self.is_told_elsewhere(sides, old, &inner) {
+                continue;
+            }
+            let is_mutual = self.likest(like, each).is_none_or(|back| back.at == branch.at);
+            match self.harmful_breach(old.at, new.at, &inner, taking) {
+                Some(breach) => return Some((branch, Like { branch: like, breach, is_mutual })),
+                None => harmless = harmless.or(Some((branch, Like { branch: like, breach: inner, is_mutual }))),
+            }
+        }
+        harmless
+    }
+
+    /// What breaks between two parts and rules out data: the nearest, if that does.
+    fn harmful_breach(&mut self, old: At, new: At, nearest: &Found, taking: &mut Taking<'s>) -> Option<Found> {
+        let (reader, writer, policy) = (self.reader, self.writer, self.policy);
+        let mut does_harm = |found: &Found| impact::harm(found, reader, writer, taking) != Harm::None;
+        if does_harm(nearest) {
+            return Some(nearest.clone());
+        }
+        let checker = self.checker();
+        let before = checker.noted.mark();
+        checker.compare(old, new).ok()?;
+        let all = checker.noted.all_since(before);
+        all.into_iter().find(|found| found.rule.breaks(policy) && does_harm(found))
+    }
+
+    /// Whether another branch that holds as well says something of the same property.
+    fn is_told_elsewhere(&mut self, sides: &Sides<'_>, old: Branch, inner: &Found) -> bool {
+        let Some(all) = sides.old.filter(|combined| combined.criterion == Criterion::All) else { return false };
+        self.checker().budget.work(all.branches.len());
+        let mut others = all.branches.iter().map(|id| At { id: *id, ..old.at }).filter(|other| *other != old.at);
+        others.any(|other| self.declares(other, &inner.path, 0))
+    }
+
+    /// What breaks between two parts, the nearest to them; none where nothing does, or it takes too long.
+    fn nearest_breach(&mut self, old: At, new: At) -> Option<Found> {
+        let checker = self.checker();
+        let before = checker.noted.mark();
+        if checker.compare(old, new).is_err() {
+            // It stopped in the middle of something, so there is nothing more to be had from it.
+            checker.budget.steps = 0;
+            return None;
+        }
+        checker.noted.nearest_since(before)
+    }
+
+    fn checker(&mut self) -> &mut Checker<'s> {
+        self.checker.get_or_insert_with(|| {
+            let mut checker = Checker::new(self.reader, self.writer, self.rules, self.policy, MAX_DEPTH);
+            (checker.budget, checker.is_in_rounds) = (Budget::PARTS, true);
+            checker
+        })
+    }
+
+    /// The branch of the same name; else of the same kind the one with most in common, or else in the same place.
+    fn likest(&mut self, of: Branch, among: &[Branch]) -> Option<Branch> {
+        self.checker().budget.work(among.len());
+        let name = self.name(of.at);
+        if let Some(same) = among.iter().find(|other| name.is_some() && self.name(other.at) == name) {
+            return Some(*same);
+        }
+        let alike = among.iter().filter(|other| self.class(other.at) == self.class(of.at));
+        let alike: Vec<&Branch> = alike.collect();
+        self.checker().budget.work(alike.len() * MOST_PROPERTIES);
+        let likeness = |other: &&&Branch| (self.likeness(of.at, other.at), other.place == of.place);
+        alike.iter().rev().max_by_key(likeness).map(|other| **other)
+    }
+
+    fn likeness(&self, one: At, other: At) -> i32 {
+        let (Kind::Object(a), Kind::Object(b)) = (self.kind(one), self.kind(other)) else { return 0 };
+        let taking = Taking::new(self.reader, self.writer);
+        let value = |at: At, id| taking.only_value(At { id, ..at });
+        let common = a.properties.iter().take(MOST_PROPERTIES).filter_map(|property| {
+            let same = b.property(&property.name, property.hash)?;
+            Some(match value(one, property.schema).zip(value(other, same.schema)) {
+                Some((one, other)) if one == other => WORTH_OF_VALUE,
+                Some(_) => -WORTH_OF_VALUE,
+                None => 1,
+            })
+        });
+        common.sum()
+    }
+
+    /// Whether a branch says something of the property that a path begins with.
+    fn declares(&mut self, at: At, path: &str, level: usize) -> bool {
+        let Some((_, rest)) = path.split_once('/').filter(|(first, _)| matches!(*first, "properties" | "required"))
+        else {
+            return false;
+        };
+        let name = rest.split('/').next().map(name).unwrap_or_default();
+        match self.kind(at) {
+            Kind::Object(object) => {
+                self.checker().budget.work(object.properties.len());
+                object.properties.iter().any(|property| *property.name == *name)
+            }
+            Kind::Combined(combined) if level < MAX_LEVELS => {
+                combined.branches.iter().any(|id| self.declares(At { id: *id, ..at }, path, level + 1))
+            }
+            _ => false,
+        }
+    }
+
+    fn lists_values(&self, at: At) -> bool {
+        matches!(self.kind(at), Kind::Enum(_) | Kind::Const(_))
+    }
+
+    /// Whether a branch says more than of which type data is.
+    fn has_limits(&self, at: At) -> bool {
+        match self.kind(at) {
+            Kind::Combined(types) if types.is_synthetic && types.criterion != Criterion::All => {
+                types.branches.iter().any(|id| self.has_limits(At { id: *id, ..at }))
+            }
+            kind => describe::has_limits(kind),
+        }
+    }
+
+    fn name(&self, at: At) -> Option<&'s str> {
+        describe::name(self.schema(at), at.id)
+    }
+
+    fn class(&self, at: At) -> u8 {
+        class(self.kind(at))
+    }
+
+    fn combined(&self, at: At) -> Option<&'s CombinedNode> {
+        match self.kind(at) {
+            Kind::Combined(combined) => Some(combined),
+            _ => None,
+        }
+    }
+
+    fn kind(&self, at: At) -> &'s Kind {
+        let schema = self.schema(at);
+        &schema.node(schema.followed(at.id)).kind
+    }
+
+    fn schema(&self, at: At) -> &'s Schema {
+        if at.side == Side::Reader { self.reader } else { self.writer }
+    }
+}
+
+/// The old one first.
+fn in_order(one: Branch, other: Branch) -> (Branch, Branch) {
+    if one.at.side == Side::Writer { (one, other) } else { (other, one) }
+}
+
+fn branches(at: At, combined: Option<&CombinedNode>) -> Vec<Branch> {
+    let Some(combined) = combined else { return vec![Branch { at, place: 0 }] };
+    combined.branches.iter().enumerate().map(|(place, id)| Branch { at: At { id: *id, ..at }, place }).collect()
+}
+
+/// The way to what is within a branch. Where nobody wrote a list of schemas, the branch stands where the whole does.
+fn joined(outer: &str, combined: Option<&CombinedNode>, branch: Branch, inner: &str) -> String {
+    let listed = combined.and_then(|combined| Some((combined.criterion, combined.written_at(branch.place)?)));
+    let branch = listed.map(|(criterion, place)| format!("{}/{place}", criterion.keyword())).unwrap_or_default();
+    [outer, &branch, inner].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("/")
+}

@@ -1,0 +1,83 @@
+//! What the two texts have of that which a difference speaks of.
+//!
+//! A path leads through both texts alike, but what it leads to may be told of a type in a reference that has the same
+//! name. So what is found counts only if it is what the difference says of that side.
+
+use std::ops::Range;
+
+use crate::compat::check::protobuf::operands::{label, type_name};
+use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::source::protobuf::{Place, last_word};
+use crate::compat::source::spans::Spans;
+use crate::schema::protobuf::{Body, Definition, Field, Oneof, Schema};
+
+/// What both texts have of it.
+pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Difference) -> Spans {
+    let Facts { reader: here, writer: there, .. } = &difference.facts;
+    Spans { reader: part(reader, difference, here), writer: part(writer, difference, there) }
+}
+
+/// What one side has of it. `told` is what the difference says of that side.
+fn part(schema: &Schema, difference: &Difference, told: &str) -> Option<Range<usize>> {
+    let Difference { path, facts, .. } = difference;
+    let place = Place::find(schema, path);
+    let is_inside = |kind: &str, inside: &Definition| facts.subject.ends_with(&format!("{kind} {}", inside.local_name));
+    match difference.rule.of_protobuf()? {
+        Rule::PackageChanged => {
+            let file = schema.main();
+            (*file.package == *told).then(|| file.package_span.clone()).filter(|span| !span.is_empty())
+        }
+        Rule::MessageAdded | Rule::MessageRemoved | Rule::MessageMoved | Rule::EnumAdded | Rule::EnumRemoved => {
+            let found = place.definition.filter(|_| place.rest.is_empty())?;
+            let kind = if matches!(found.body, Body::Enum(_)) { "enum" } else { "message" };
+            is_inside(kind, found).then(|| heading(schema, &found.span))
+        }
+        Rule::EnumConstAdded | Rule::EnumConstRemoved | Rule::EnumConstChanged => {
+            let found = place.definition.filter(|found| is_inside("enum", found))?;
+            let (Body::Enum(enumeration), number) = (&found.body, place.number()?) else { return None };
+            let mut named = enumeration.constants.iter().filter(|constant| *constant.name == *told);
+            named.find(|constant| constant.number == number).map(|constant| constant.span.clone())
+        }
+        rule => {
+            place.definition.filter(|found| is_inside("of", found))?;
+            match rule {
+                Rule::OneofAdded | Rule::OneofRemoved => place.oneof().map(|oneof| heading(schema, &oneof.span)),
+                Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof => moved(schema, &place, facts),
+                rule => place.field().and_then(|field| part_of_field(schema, rule, field, told)),
+            }
+        }
+    }
+}
+
+/// The oneof, or the first of its fields where that is outside of it.
+fn moved(schema: &Schema, place: &Place<'_>, facts: &Facts) -> Option<Range<usize>> {
+    let first = facts.reader.split(", ").next();
+    let outside = place.message()?.fields.iter().find(|field| Some(&*field.name) == first);
+    let oneof = || place.oneof().map(|oneof: &Oneof| heading(schema, &oneof.span));
+    outside.map(|field| field.span.clone()).or_else(oneof)
+}
+
+fn part_of_field(schema: &Schema, rule: Rule, field: &Field, told: &str) -> Option<Range<usize>> {
+    match rule {
+        Rule::FieldKindChanged | Rule::FieldScalarKindChanged | Rule::FieldNamedTypeChanged => {
+            (last_word(&type_name(&field.field_type)) == last_word(told)).then(|| field.type_span.clone())
+        }
+        Rule::FieldNumericLabelChanged | Rule::FieldStringOrBytesLabelChanged => {
+            (label(field) == told).then(|| trimmed(schema, field.span.start..field.type_span.start))
+        }
+        Rule::FieldNameChanged => (*field.name == *told).then(|| field.span.clone()),
+        _ => Some(field.span.clone()),
+    }
+}
+
+/// A declaration up to its brace.
+fn heading(schema: &Schema, span: &Range<usize>) -> Range<usize> {
+    let text = schema.main().text.get(span.clone()).unwrap_or_default();
+    trimmed(schema, span.start..span.start + text.find('{').unwrap_or(text.len()))
+}
+
+fn trimmed(schema: &Schema, span: Range<usize>) -> Range<usize> {
+    let text = schema.main().text.get(span.clone()).unwrap_or_default();
+    span.start..span.start + text.trim_end().len()
+}

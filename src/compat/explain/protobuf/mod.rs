@@ -1,0 +1,30 @@
+//! Confluent's Protobuf checker (compat.md §2): all differences between what a writer wrote with and what a reader
+//! reads with, in the checker's order.
+
+pub mod locate;
+pub mod messages;
+#[cfg(test)]
+mod messages_tests;
+pub mod moved_messages;
+pub mod renumbered;
+#[cfg(test)]
+mod tests;
+
+use crate::compat::check::protobuf::checker::Checker;
+use crate::compat::model::budget::Effort;
+use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::profile::ProtobufRules;
+use crate::schema::protobuf::Schema;
+
+pub(crate) use locate::spans;
+pub use messages::sentence;
+
+/// All differences, also those that break nothing.
+pub fn differences(
+    reader: &Schema,
+    writer: &Schema,
+    rules: &ProtobufRules,
+    effort: &mut Effort,
+) -> Result<Vec<Difference>, Failure> {
+    Ok(Checker::new(*rules).compare(reader, writer, effort)?)
+}

@@ -1,0 +1,130 @@
+//! Messages that have another name or stand elsewhere, and hold the same: the registry compares messages by name, and sees
+//! one go and another one come.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::compat::check::protobuf::equivalence::Same;
+use crate::compat::check::protobuf::node::{MessageNode, Node, messages, own};
+use crate::compat::model::finding::Difference;
+use crate::compat::model::impact::Harm;
+use crate::schema::protobuf::{Definition, Schema, Target};
+
+/// Where more messages are new, another schema is meant and no renames.
+const MAX_CAME: usize = 5_000;
+
+/// The messages that only one side has by their names.
+#[derive(Default)]
+pub(crate) struct OneSided {
+    /// The writer's, each with the place of what is told of it.
+    pub gone: Vec<(usize, Target)>,
+    /// The reader's.
+    pub came: Vec<Target>,
+}
+
+impl OneSided {
+    /// Says of each message that is gone what the reader calls it, where it has it. What it imports is left unnamed.
+    pub fn note(&self, told: &mut [Difference], same: &mut Same, reader: &Schema, writer: &Schema) {
+        if self.gone.is_empty() || self.came.len() > MAX_CAME {
+            return;
+        }
+        let of_name = by_name(reader);
+        let parts = parts(writer);
+        let mut of_fields: HashMap<Vec<(i32, &str)>, Vec<MessageNode<'_>>> = HashMap::new();
+        for message in self.came.iter().rev().filter_map(|target| message(reader, *target)) {
+            of_fields.entry(fields(&message)).or_default().push(message);
+        }
+        for (at, target) in &self.gone {
+            if same.is_spent() {
+                return;
+            }
+            let (Some(difference), Some(gone)) = (told.get_mut(*at), message(writer, *target)) else { continue };
+            let mut elsewhere = of_name.get(&*gone.node.definition.name).into_iter().flatten().copied();
+            let imported = elsewhere.clone().find(|is| has_full_name(reader, is, writer, &gone));
+            let found = elsewhere.find(|is| same.is_one(*is, gone)).or_else(|| {
+                let renamed = of_fields.get_mut(&fields(&gone))?;
+                renamed.pop_if(|is| same.is_one(*is, gone))
+            });
+            match found {
+                Some(found) => {
+                    difference.harm = Harm::None;
+                    difference.facts.reader = name_in(reader, found.node.definition);
+                }
+                None => {
+                    // Readers skip what holds it, or say of the field what is wrong with it.
+                    if is_part(&gone, &parts) {
+                        difference.harm = Harm::None;
+                    }
+                    difference.facts.reader =
+                        imported.map_or_else(String::new, |is| name_in(reader, is.node.definition));
+                }
+            }
+        }
+    }
+}
+
+/// Whether a message is the one that is gone, by its name and package: only what is imported can be.
+fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, gone: &MessageNode<'_>) -> bool {
+    let (is, gone) = (is.node.definition, gone.node.definition);
+    !reader.declares(is) && is.local_name == gone.local_name && reader.file(is).package == writer.file(gone).package
+}
+
+/// A message's name in the schema; that of an imported one is absolute, with a dot in front.
+fn name_in(schema: &Schema, message: &Definition) -> String {
+    match (schema.declares(message), &*schema.file(message).package) {
+        (true, _) => message.local_name.to_string(),
+        (false, "") => format!(".{}", message.local_name),
+        (false, package) => format!(".{package}.{}", message.local_name),
+    }
+}
+
+/// The messages that are written within others, not by themselves: some other has a field of them. The first message of a
+/// schema is written by itself, whatever else refers to it.
+fn parts(schema: &Schema) -> HashSet<Target> {
+    let all = messages(&crate::compat::check::protobuf::node::all(schema));
+    let held = all.iter().flat_map(|of| {
+        let around = &*of.node.definition.local_name;
+        let targets = of.message.all_fields().filter_map(|field| field.field_type.target());
+        targets.filter(move |target| !is_within(around, &Node::new(schema, *target).definition.local_name))
+    });
+    let mut parts: HashSet<Target> = held.collect();
+    if let Some(first) = messages(&own(schema)).first() {
+        parts.remove(&first.node.target);
+    }
+    parts
+}
+
+/// Whether one name is that of the other message, or of one declared in it.
+fn is_within(name: &str, outer: &str) -> bool {
+    name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+/// Whether a message is a part, with all that are declared in it and go with it.
+fn is_part(gone: &MessageNode<'_>, parts: &HashSet<Target>) -> bool {
+    let mut next = vec![*gone];
+    while let Some(message) = next.pop() {
+        if !parts.contains(&message.node.target) {
+            return false;
+        }
+        next.extend(messages(&message.nested()));
+    }
+    true
+}
+
+fn by_name(schema: &Schema) -> HashMap<&str, Vec<MessageNode<'_>>> {
+    let mut of_name: HashMap<&str, Vec<MessageNode<'_>>> = HashMap::new();
+    for message in messages(&crate::compat::check::protobuf::node::all(schema)) {
+        of_name.entry(&message.node.definition.name).or_default().push(message);
+    }
+    of_name
+}
+
+fn message(schema: &Schema, target: Target) -> Option<MessageNode<'_>> {
+    messages(&[Node::new(schema, target)]).pop()
+}
+
+/// Number and name of each, which are the same in messages that are.
+fn fields<'a>(of: &MessageNode<'a>) -> Vec<(i32, &'a str)> {
+    let mut fields: Vec<_> = of.message.all_fields().map(|one| (one.number, &*one.name)).collect();
+    fields.sort_unstable();
+    fields
+}

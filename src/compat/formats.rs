@@ -1,0 +1,227 @@
+//! The engine's front: any format, by a registry's profile.
+
+use super::explain::{avro, json, protobuf};
+use super::model::budget::Effort;
+use super::model::direction::Direction;
+use super::model::finding::{Difference, Facts, Failure};
+use super::model::profile::{self, Policy, Profile};
+use super::model::rule::Rule;
+use crate::api::SchemaType;
+use crate::schema::{Reading, Reference, Version};
+
+/// A schema, read as a registry would read it.
+#[derive(Debug)]
+pub enum Parsed {
+    /// Apache Avro.
+    Avro(crate::schema::avro::Schema),
+    /// JSON Schema.
+    Json(crate::schema::json::Schema),
+    /// Protocol Buffers.
+    Protobuf(crate::schema::protobuf::Schema),
+}
+
+impl Parsed {
+    /// The format.
+    pub fn schema_type(&self) -> SchemaType {
+        match self {
+            Parsed::Avro(_) => SchemaType::Avro,
+            Parsed::Json(_) => SchemaType::Json,
+            Parsed::Protobuf(_) => SchemaType::Protobuf,
+        }
+    }
+}
+
+/// Why a schema was not read.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Unreadable {
+    /// The registry refuses it as well (422).
+    #[error("{0}")]
+    Invalid(String),
+    /// So it does: it names what neither it nor its references define.
+    #[error("{0}")]
+    Undefined(String),
+    /// It names what only the registry may be able to fetch.
+    #[error("{0}")]
+    Elsewhere(String),
+    /// The registry may take it; we cannot read it.
+    #[error("{0}")]
+    Unsupported(String),
+}
+
+impl Unreadable {
+    /// Whether the registry refuses it as well.
+    pub fn is_refusal(&self) -> bool {
+        !matches!(self, Unreadable::Elsewhere(_) | Unreadable::Unsupported(_))
+    }
+}
+
+/// Reads a schema and what it refers to. For one that a candidate is compared with see [`read_stored`].
+pub fn read(
+    schema_type: SchemaType,
+    text: &str,
+    references: &[Reference<'_>],
+    reading: Reading,
+    profile: &Profile,
+) -> Result<Parsed, Unreadable> {
+    match schema_type {
+        SchemaType::Avro => {
+            let rules = profile.avro.ok_or_else(|| not_reproduced(schema_type, profile))?;
+            let parsed = crate::schema::avro::parse(text, references, reading, &rules.parsing);
+            parsed.map(Parsed::Avro).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
+        }
+        SchemaType::Protobuf => {
+            profile.protobuf.ok_or_else(|| not_reproduced(schema_type, profile))?;
+            let parsed = crate::schema::protobuf::parse(text, references, reading);
+            parsed.map(Parsed::Protobuf).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
+        }
+        SchemaType::Json => {
+            profile.json.ok_or_else(|| not_reproduced(schema_type, profile))?;
+            let parsed = crate::schema::json::parse(text, references, reading);
+            parsed.map(Parsed::Json).map_err(|error| unreadable(error.is_refusal(), error.is_undefined(), &error))
+        }
+    }
+}
+
+/// Reads a schema that the registry holds, to compare a candidate with it: with what the schema refers to, `own`, or
+/// with what the candidate refers to instead.
+pub fn read_stored(
+    schema_type: SchemaType,
+    text: &str,
+    own: &[Reference<'_>],
+    candidates: &[Reference<'_>],
+    profile: &Profile,
+) -> Result<Parsed, Unreadable> {
+    let is_lent = schema_type == SchemaType::Avro && profile.avro.is_some_and(|rules| rules.lends_references);
+    read(schema_type, text, if is_lent { candidates } else { own }, Reading::Stored, profile)
+}
+
+fn unreadable(is_refusal: bool, is_undefined: bool, error: &impl std::fmt::Display) -> Unreadable {
+    let why = error.to_string();
+    match (is_refusal, is_undefined) {
+        (true, true) => Unreadable::Undefined(why),
+        (true, false) => Unreadable::Invalid(why),
+        (false, true) => Unreadable::Elsewhere(why),
+        (false, false) => Unreadable::Unsupported(why),
+    }
+}
+
+/// Never guessed: what a registry answers is reproduced, or somebody else has to be asked.
+fn not_reproduced(schema_type: SchemaType, profile: &Profile) -> Unreadable {
+    let known = profile::ALL.into_iter().filter(|other| other.judges(schema_type)).map(|other| other.name);
+    Unreadable::Unsupported(format!(
+        "how {} judges {schema_type} is not known here; known are the rules of {}",
+        profile.name,
+        known.collect::<Vec<_>>().join(", ")
+    ))
+}
+
+/// All differences of a reader's schema from a writer's, also those that break nothing.
+pub fn differences(
+    reader: &Parsed,
+    writer: &Parsed,
+    profile: &Profile,
+    policy: Policy,
+) -> Result<Vec<Difference>, Failure> {
+    differences_within(reader, writer, profile, policy, &mut Effort::default())
+}
+
+/// The same, and notes how much work it was.
+pub fn differences_within(
+    reader: &Parsed,
+    writer: &Parsed,
+    profile: &Profile,
+    policy: Policy,
+    effort: &mut Effort,
+) -> Result<Vec<Difference>, Failure> {
+    let without_rules = || Failure::Unsupported(format!("{} has no rules for this format", profile.name));
+    match (reader, writer) {
+        (Parsed::Avro(reader), Parsed::Avro(writer)) => {
+            avro::differences(reader, writer, &profile.avro.ok_or_else(without_rules)?, effort)
+        }
+        (Parsed::Json(reader), Parsed::Json(writer)) => {
+            let rules = profile.json.ok_or_else(without_rules)?;
+            json::compare(reader, writer, &rules, policy, effort).map(|compared| compared.differences)
+        }
+        (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
+            protobuf::differences(reader, writer, &profile.protobuf.ok_or_else(without_rules)?, effort)
+        }
+        _ => Ok(vec![another_type(reader, writer)]),
+    }
+}
+
+/// Under any level but NONE a subject keeps its schema type (compat.md §4.1).
+fn another_type(reader: &Parsed, writer: &Parsed) -> Difference {
+    let spelled = |schema: &Parsed| schema.schema_type().to_string();
+    let facts = Facts { subject: String::new(), reader: spelled(reader), writer: spelled(writer) };
+    Difference::new(Rule::SchemaTypeChanged, String::new(), true, facts)
+}
+
+/// A difference in one sentence: what differs, and who cannot read whose data because of it. `version` is the older
+/// schema's.
+pub fn sentence(difference: &Difference, direction: Direction, version: Version) -> String {
+    sentence_about(difference, direction, &format!("version {version}"))
+}
+
+/// The same, with what the older schema is called: `version 3`, `the old schema`.
+pub fn sentence_about(difference: &Difference, direction: Direction, old: &str) -> String {
+    let (reader, writer) = if direction == Direction::Backward { ("this schema", old) } else { (old, "this schema") };
+    match difference.rule {
+        Rule::SchemaTypeChanged => {
+            let Facts { reader, writer, .. } = &difference.facts;
+            let (new, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
+            format!("the type is {new} now and {was} in {old}, and a subject keeps its type")
+        }
+        Rule::Avro(_) => avro::sentence(difference, direction, old),
+        Rule::Protobuf(_) => protobuf::sentence(difference, reader, writer),
+        Rule::Json(_) => json::sentence(difference, reader, writer),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::compat::model::profile::{APICURIO_3, CONFLUENT_8_3, KARAPACE_6, REDPANDA_25};
+
+    const OUTER: &str = r#"{"type":"record","name":"Out","fields":[{"name":"i","type":"In"}]}"#;
+
+    fn inner(kind: &str) -> String {
+        format!(r#"{{"type":"record","name":"In","fields":[{{"name":"x","type":"{kind}"}}]}}"#)
+    }
+
+    /// How much breaks where the referenced type changes, and nothing else.
+    fn broken_by_a_reference(profile: &Profile) -> usize {
+        let (old, new) = (inner("int"), inner("string"));
+        let own = [Reference { name: "In", text: &old }];
+        let candidates = [Reference { name: "In", text: &new }];
+        let old = read_stored(SchemaType::Avro, OUTER, &own, &candidates, profile).unwrap();
+        let new = read(SchemaType::Avro, OUTER, &candidates, Reading::New, profile).unwrap();
+        differences(&new, &old, profile, Policy::Strict).unwrap().len()
+    }
+
+    #[test]
+    fn apicurio_reads_the_old_schema_with_the_references_of_the_new_one() {
+        assert_eq!(broken_by_a_reference(&CONFLUENT_8_3), 1);
+        assert_eq!(broken_by_a_reference(&KARAPACE_6), 1);
+        assert_eq!(broken_by_a_reference(&APICURIO_3), 0);
+    }
+
+    #[test]
+    fn apicurio_cannot_read_an_old_schema_whose_references_the_new_one_has_not() {
+        let inner = inner("int");
+        let own = [Reference { name: "In", text: &inner }];
+        let read_alone = |profile| read_stored(SchemaType::Avro, OUTER, &own, &[], profile);
+        assert!(read_alone(&CONFLUENT_8_3).is_ok());
+        assert!(matches!(read_alone(&APICURIO_3), Err(Unreadable::Undefined(_))));
+    }
+
+    #[test]
+    fn a_format_that_a_profile_has_no_rules_for_is_left_to_the_registry() {
+        let read = |schema_type, profile| read(schema_type, "{}", &[], Reading::New, profile).unwrap_err();
+        for schema_type in [SchemaType::Json, SchemaType::Protobuf] {
+            for profile in [&KARAPACE_6, &APICURIO_3, &REDPANDA_25] {
+                assert!(matches!(read(schema_type, profile), Unreadable::Unsupported(_)));
+            }
+        }
+        assert!(matches!(read(SchemaType::Avro, &REDPANDA_25), Unreadable::Unsupported(_)));
+    }
+}

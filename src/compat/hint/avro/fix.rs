@@ -1,0 +1,330 @@
+//! Makes the change that a hint names, in the text of the new schema, and leaves the rest of the text as it is.
+
+use std::collections::HashSet;
+use std::ops::Range;
+
+use super::messages::{hint, hint_at_name, hint_at_nullable};
+use crate::compat::explain::avro::element::field_name;
+use crate::compat::explain::avro::locate::{Outline, parts};
+use crate::compat::explain::avro::messages::{former_name, lacks_field};
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::rule::avro::Rule;
+use crate::compat::source::avro::{Source, field_of};
+use crate::schema::avro::Primitive;
+use crate::schema::json_text::{Json, Value};
+
+/// The changes of the new schema that a difference from an old one asks for, the best one first, for whoever wants to
+/// try them before telling anyone. None where the texts do not hold the place.
+pub fn mended(text: &str, old: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+    // Old readers that know one type only get that one back, and a default that fits it.
+    let is_one_type = difference.whole.is_some() && difference.rule == Rule::TypeMismatch.into();
+    let part =
+        (is_one_type && direction == Direction::Forward).then(|| Difference { whole: None, ..difference.clone() });
+    part.iter().chain([difference]).flat_map(|one| mended_as_told(text, old, one, direction)).collect()
+}
+
+fn mended_as_told(text: &str, old: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+    let difference = difference.as_told();
+    // A whole is mended by its part.
+    let difference = difference.because.as_deref().unwrap_or(difference);
+    let (Some(source), Some(before)) = (Source::read(text), Source::read(old)) else { return Vec::new() };
+    let mender = Mender { text, source: &source, old, before: &before };
+    let by_name = hint_at_name(difference, direction).zip(mender.mend_name(&difference.facts, direction));
+    let (is, was) = (Outline::of(&source), Outline::of(&before));
+    let (is, was) = match direction {
+        Direction::Backward => parts(&is, &was, difference),
+        Direction::Forward => {
+            let (was, is) = parts(&was, &is, difference);
+            (is, was)
+        }
+    };
+    let both = (is.or_else(|| source.part(difference)), was.or_else(|| before.part(difference)));
+    let by_itself = hint(&in_full(difference, direction, both), direction);
+    let by_itself = by_itself.zip(mender.mend(difference, direction, both));
+    let nullable = || {
+        let subject = &difference.facts.subject;
+        hint_at_nullable(difference, direction, mender.is_nullable(subject)).zip(mender.make_nullable(subject))
+    };
+    let matches_several = difference.rule == Rule::Exception.into() && direction == Direction::Backward;
+    let one_alias = || if matches_several { mender.keep_one_alias(&difference.facts) } else { None };
+    let all = by_name.into_iter().chain(by_itself.or_else(nullable).or_else(one_alias));
+    all.map(|(hint, text)| Mended { hint, text }).collect()
+}
+
+/// The difference with the logical types of the type that its hint names: the rules know of none.
+fn in_full(difference: &Difference, direction: Direction, (is, was): Both<'_, '_>) -> Difference {
+    let mut told = difference.clone();
+    let (words, json) = match (difference.rule.of_avro(), direction) {
+        (Some(Rule::TypeMismatch), _) if lacks_field(difference) => return told,
+        (Some(Rule::TypeMismatch | Rule::MissingBranch), Direction::Backward) => (&mut told.facts.writer, was),
+        (Some(Rule::TypeMismatch), Direction::Forward) => (&mut told.facts.reader, was),
+        (Some(Rule::MissingBranch), Direction::Forward) => (&mut told.facts.writer, is),
+        _ => return told,
+    };
+    if let Some(full) = json.and_then(plain_words) {
+        *words = full;
+    }
+    told
+}
+
+/// Edits the text of the new schema, with what stands in the old one at hand.
+pub(crate) struct Mender<'s, 't> {
+    pub(crate) text: &'t str,
+    pub(crate) source: &'s Source<'t>,
+    pub(crate) old: &'t str,
+    pub(crate) before: &'s Source<'t>,
+}
+
+/// What the new text and the old one have of that which a difference speaks of.
+type Both<'s, 't> = (Option<&'s Json<'t>>, Option<&'s Json<'t>>);
+
+impl Mender<'_, '_> {
+    /// Makes the change that [`hint`] names.
+    fn mend(&self, difference: &Difference, direction: Direction, (is, was): Both<'_, '_>) -> Option<String> {
+        let Difference { rule, facts, .. } = difference;
+        let (subject, reader, writer) = (&facts.subject, &facts.reader, &facts.writer);
+        // What the old schema has.
+        let old = if direction == Direction::Backward { writer } else { reader };
+        match (rule.of_avro()?, direction) {
+            (Rule::MissingDefault, Direction::Backward) => self.give_default(subject),
+            (Rule::MissingDefault, Direction::Forward) => self.put_field_back(subject, was?),
+            (Rule::TypeMismatch, Direction::Backward) if lacks_field(difference) => self.give_default(subject),
+            (Rule::TypeMismatch, _) => self.put_type_back(subject, was?),
+            (Rule::NameMismatch, Direction::Backward) => self.give_alias(subject, writer),
+            (Rule::NameMismatch, Direction::Forward) => self.put_name_back(writer, reader),
+            (Rule::SizeMismatch, _) => self.put_size_back(subject, old),
+            (Rule::MissingSymbols, Direction::Backward) => self.put_symbols_back(is?, was?),
+            (Rule::MissingSymbols, Direction::Forward) => self.leave_symbols_out(is?, was?),
+            (Rule::MissingBranch, Direction::Backward) => self.put_branch_back(subject, was?),
+            (Rule::MissingBranch, Direction::Forward) => self.leave_branch_out(subject, is?),
+            (Rule::Exception, _) => None,
+        }
+    }
+
+    /// Makes the change that [`hint_at_name`] names.
+    fn mend_name(&self, facts: &Facts, direction: Direction) -> Option<String> {
+        let (subject, name) = (&facts.subject, former_name(facts)?);
+        match direction {
+            Direction::Backward => self.add_alias(self.source.field(subject)?, name),
+            Direction::Forward => {
+                let is = field_of(self.source.record_of(subject)?, name)?;
+                self.replaced(is.get("name")?.span(), &format!("\"{}\"", field_name(subject)?))
+            }
+        }
+    }
+
+    fn give_default(&self, subject: &str) -> Option<String> {
+        let field = self.source.field(subject)?;
+        let default = self.some_default(field.get("type")?)?;
+        self.add_member(field, &format!("\"default\": {default}"))
+    }
+
+    fn is_nullable(&self, subject: &str) -> bool {
+        let branches = self.source.type_of(subject).and_then(Json::as_list).unwrap_or_default();
+        branches.iter().any(is_null)
+    }
+
+    /// Puts null first among what a field may be, and makes it the default: for types that have no value that says nothing.
+    fn make_nullable(&self, subject: &str) -> Option<String> {
+        let field = self.source.field(subject)?;
+        let kind = field.get("type")?;
+        let written = |json: &Json| self.text[json.span()].to_owned();
+        let branches = match kind.as_list() {
+            Some(branches) => branches.iter().filter(|branch| !is_null(branch)).map(written).collect(),
+            None => vec![written(kind)],
+        };
+        let with_default = self.add_member(field, "\"default\": null")?;
+        let source = Source::read(&with_default)?;
+        let mender = Mender { text: &with_default, source: &source, ..*self };
+        let kind = source.field(subject)?.get("type")?;
+        mender.replaced(kind.span(), &format!("[\"null\", {}]", branches.join(", ")))
+    }
+
+    /// A value of a type that says nothing, valid for every release: of a union's first branch.
+    fn some_default(&self, json: &Json) -> Option<String> {
+        match &json.value {
+            Value::List(branches) => self.some_default(branches.first()?),
+            Value::Text(name) => match Primitive::from_word(name) {
+                Some(primitive) => Some(empty(primitive).to_owned()),
+                None => self.some_default(self.source.definition(name.rsplit('.').next()?)?),
+            },
+            _ => match json.get_text("type")? {
+                "array" => Some("[]".to_owned()),
+                "map" => Some("{}".to_owned()),
+                "enum" => json.get("symbols")?.as_list()?.first().map(|symbol| self.text[symbol.span()].to_owned()),
+                word => Primitive::from_word(word).map(|primitive| empty(primitive).to_owned()),
+            },
+        }
+    }
+
+    fn put_field_back(&self, subject: &str, was: &Json) -> Option<String> {
+        self.add_item(self.source.record_of(subject)?.get("fields")?, &self.old[was.span()])
+    }
+
+    /// Only what can be told by its words: all else is kept as it was by [`crate::compat::hint::avro::revert::restored()`].
+    fn put_type_back(&self, subject: &str, was: &Json) -> Option<String> {
+        let with_type = self
+            .replaced(self.source.type_of(subject)?.span(), &self.old[was.span()])
+            .filter(|_| plain_words(was).is_some())?;
+        // A default of the present type is none of the old one.
+        let source = Source::read(&with_type)?;
+        let mender = Mender { text: &with_type, source: &source, ..*self };
+        match source.field(subject).and_then(|field| field.get("default")) {
+            Some(default) => mender.replaced(default.span(), &mender.some_default(source.type_of(subject)?)?),
+            None => Some(with_type),
+        }
+    }
+
+    fn give_alias(&self, subject: &str, alias: &str) -> Option<String> {
+        self.add_alias(self.source.type_of(subject)?, alias)
+    }
+
+    fn add_alias(&self, named: &Json, alias: &str) -> Option<String> {
+        let alias = format!("\"{alias}\"");
+        match named.get("aliases") {
+            Some(aliases) => self.add_item(aliases, &alias),
+            None => self.add_member(named, &format!("\"aliases\": [{alias}]")),
+        }
+    }
+
+    fn put_name_back(&self, now: &str, before: &str) -> Option<String> {
+        let name = self.source.definition(now)?.get("name")?.span();
+        let mut spans: Vec<_> = self.source.uses(now).iter().map(|used| used.span()).chain([name]).collect();
+        spans.sort_unstable_by_key(|span| span.start);
+        let (mut text, mut at) = (String::new(), 0);
+        for span in spans {
+            text += &format!("{}\"{before}\"", self.text.get(at..span.start)?);
+            at = span.end;
+        }
+        Some(text + self.text.get(at..)?)
+    }
+
+    fn put_size_back(&self, subject: &str, size: &str) -> Option<String> {
+        self.replaced(self.source.type_of(subject)?.get("size")?.span(), size)
+    }
+
+    fn put_symbols_back(&self, is: &Json, was: &Json) -> Option<String> {
+        let there = texts(is);
+        let symbols = was.as_list()?.iter().filter(|symbol| !there.contains(&symbol.as_text()));
+        let quoted: Vec<&str> = symbols.map(|symbol| &self.old[symbol.span()]).collect();
+        self.add_item(is, &quoted.join(", "))
+    }
+
+    fn leave_symbols_out(&self, is: &Json, was: &Json) -> Option<String> {
+        let known = texts(was);
+        self.without_items(is, |symbol| !known.contains(&symbol.as_text()))
+    }
+
+    fn put_branch_back(&self, subject: &str, was: &Json) -> Option<String> {
+        let (kind, branch) = (self.source.type_of(subject)?, &self.old[was.span()]);
+        match kind.as_list() {
+            Some(_) => self.add_item(kind, branch),
+            None => self.replaced(kind.span(), &format!("[{}, {branch}]", &self.text[kind.span()])),
+        }
+    }
+
+    fn leave_branch_out(&self, subject: &str, is: &Json) -> Option<String> {
+        let union = self.source.type_of(subject)?;
+        let is_branch = |item: &Json| item.span() == is.span();
+        // Of a field that can only be null nobody has anything.
+        let is_left = |item: &Json| !is_branch(item) && !is_null(item);
+        union.as_list()?.iter().any(is_left).then(|| self.without_items(union, is_branch))?
+    }
+
+    /// Of several old fields that a field matches, it keeps its namesake, or else the first one that is no field of its
+    /// own now. In words, and made.
+    fn keep_one_alias(&self, Facts { subject, writer, .. }: &Facts) -> Option<(String, String)> {
+        let (record, aliases) = (self.source.record_of(subject)?, self.source.field(subject)?.get("aliases")?);
+        let (matched, all): (Vec<&str>, _) = (writer.split(", ").collect(), aliases.as_list()?);
+        let is_matched = |alias: &Json| alias.as_text().is_some_and(|alias| matched.contains(&alias));
+        let is_free = |alias: &Json| alias.as_text().is_some_and(|alias| field_of(record, alias).is_none());
+        let kept = match matched.contains(&field_name(subject)?) {
+            true => None,
+            false => all.iter().find(|alias| is_matched(alias) && is_free(alias)).map(Json::span),
+        };
+        let (gone, left): (Vec<&Json>, Vec<&Json>) =
+            all.iter().partition(|alias| is_matched(alias) && Some(alias.span()) != kept);
+        let names: Vec<&str> = gone.into_iter().filter_map(Json::as_text).collect();
+        let left: Vec<&str> = left.into_iter().map(|alias| &self.text[alias.span()]).collect();
+        let word = if names.len() == 1 { "alias" } else { "aliases" };
+        let hint = format!("take the {word} {} off {subject}", names.join(", "));
+        Some((hint, self.replaced(aliases.span(), &format!("[{}]", left.join(", ")))?))
+    }
+
+    pub(crate) fn replaced(&self, range: Range<usize>, with: &str) -> Option<String> {
+        Some([self.text.get(..range.start)?, with, self.text.get(range.end..)?].concat())
+    }
+
+    fn inserted(&self, at: usize, what: &str) -> Option<String> {
+        self.replaced(at..at, what)
+    }
+
+    fn add_member(&self, object: &Json, member: &str) -> Option<String> {
+        let Value::Object(members) = &object.value else { return None };
+        self.inserted(members.last()?.json.span().end, &format!(", {member}"))
+    }
+
+    pub(crate) fn add_item(&self, list: &Json, item: &str) -> Option<String> {
+        match list.as_list()?.last() {
+            Some(last) => self.inserted(last.span().end, &format!(", {item}")),
+            None => self.inserted(list.span().end - 1, item),
+        }
+    }
+
+    /// The list without some of its items, but not without all.
+    pub(crate) fn without_items(&self, list: &Json, leaves: impl Fn(&Json) -> bool) -> Option<String> {
+        let items = list.as_list()?;
+        let kept: Vec<&str> = items.iter().filter(|item| !leaves(item)).map(|item| &self.text[item.span()]).collect();
+        if kept.is_empty() || kept.len() == items.len() {
+            return None;
+        }
+        self.replaced(list.span(), &format!("[{}]", kept.join(", ")))
+    }
+}
+
+fn is_null(kind: &Json) -> bool {
+    kind.as_text().or_else(|| kind.get_text("type")) == Some("null")
+}
+
+fn empty(primitive: Primitive) -> &'static str {
+    match primitive {
+        Primitive::Null => "null",
+        Primitive::Boolean => "false",
+        Primitive::Int | Primitive::Long => "0",
+        Primitive::Float | Primitive::Double => "0.0",
+        Primitive::Bytes | Primitive::String => "\"\"",
+    }
+}
+
+/// A type of which words tell all: primitives with their logical types, and arrays, maps and unions of them.
+fn plain_words(json: &Json) -> Option<String> {
+    if let Value::List(branches) = &json.value {
+        return Some(branches.iter().map(plain_words).collect::<Option<Vec<_>>>()?.join(" or "));
+    }
+    let part = |key| {
+        let part = json.get(key)?;
+        let words = plain_words(part)?;
+        Some(if part.as_list().is_some() { format!("({words})") } else { words })
+    };
+    let words = match json.as_text().or_else(|| json.get_text("type")) {
+        Some("array") => format!("array of {}", part("items")?),
+        Some("map") => format!("map of {}", part("values")?),
+        Some(word) => Primitive::from_word(word)?.to_string(),
+        None => plain_words(json.get("type")?)?,
+    };
+    Some(words + &logical_type(json).unwrap_or_default())
+}
+
+/// ` date` of an int that is one, to be told after its type.
+fn logical_type(was: &Json) -> Option<String> {
+    let logical = was.get_text("logicalType")?;
+    let digits = ["precision", "scale"].into_iter().filter_map(|key| was.get(key)?.as_whole_number());
+    let digits: Vec<String> = digits.map(|number| number.to_string()).collect();
+    Some(if digits.is_empty() { format!(" {logical}") } else { format!(" {logical}({})", digits.join(", ")) })
+}
+
+fn texts<'j>(list: &'j Json<'_>) -> HashSet<Option<&'j str>> {
+    list.as_list().unwrap_or_default().iter().map(Json::as_text).collect()
+}

@@ -1,0 +1,5 @@
+//! Suggested edits for Avro.
+
+pub mod fix;
+pub mod messages;
+pub mod revert;

@@ -1,0 +1,199 @@
+//! The changes of the new schema that differences ask for: each in words, and made in the text.
+//!
+//! Whoever asks compares the outcome before telling anyone: a change may be refused for another reason. Keys come out
+//! in another order.
+
+use std::collections::HashSet;
+
+use serde_json::{Map, Value};
+
+use crate::compat::explain::json::messages::is_type;
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Difference, Facts, Whose, named};
+use crate::compat::model::impact::Harm;
+use crate::compat::model::profile::Policy;
+use crate::compat::model::rule::json::{Bound, Change, Listing, Part, Rule};
+use crate::compat::source::json::{holder, part};
+
+/// The change that a difference asks for, where one is plain; none where it would need more than the facts say.
+pub fn mended(text: &str, difference: &Difference, direction: Direction, policy: Policy) -> Option<Mended> {
+    use Direction::{Backward, Forward};
+    let difference = difference.reason().unwrap_or(difference);
+    let Facts { subject, reader, writer } = &difference.facts;
+    let subject = named(subject);
+    let (path, old) = match direction {
+        Backward => (difference.path_in_reader(), writer),
+        Forward => (difference.path_in_writer(), reader),
+    };
+    let of_old = if direction == Backward { Whose::Writer } else { Whose::Reader };
+    let was_listed = difference.unlisted.is_none_or(|unlisted| unlisted.by != of_old);
+    let root = serde_json::from_str(text).ok()?;
+    let mut mender = Mender { root, path: path.strip_prefix("#/")?, subject, was_listed };
+    let hint = match (difference.rule.of_json()?, direction) {
+        // The other keyword of the two says the same there: both are kept as they were.
+        (Rule::Bound(bound, _), _) if bound.has_counterpart() && difference.harm == Harm::None => None,
+        (Rule::Bound(bound, change), _) => mender.keep_limit(bound, change, direction, old),
+        (Rule::MultipleOfChanged, _) => mender.keep_limit(Bound::MultipleOf, Change::Tightened, direction, old),
+        (Rule::PatternAdded, Backward) => mender.leave_out("pattern"),
+        (Rule::PatternAdded | Rule::PatternChanged, _) => mender.keep("pattern", Value::from(old.as_str()), old),
+        (Rule::UniqueItemsAdded, Backward) => mender.leave_out("uniqueItems"),
+        (Rule::UniqueItemsAdded, Forward) => mender.keep("uniqueItems", Value::Bool(true), ""),
+        (Rule::RequiredAdded, Forward) => mender.keep_required(),
+        (Rule::RequiredAdded, Backward) => mender.leave_optional("required"),
+        (Rule::RequiredAddedToUnopen, Backward) => mender.leave_optional("properties"),
+        // Which takes it then.
+        (rule, Backward) if rule.is_property_added_to_open() && policy == Policy::Lenient => {
+            mender.leave_optional("properties")
+        }
+        (rule, Backward) if rule.is_property_added_to_open() => mender.free_property(),
+        (Rule::Listed(Part::Property, Listing::RemovedFromClosed), Forward) => mender.leave_property_out(),
+        (Rule::EnumNarrowed | Rule::EnumChanged, Backward) => mender.keep_values(writer),
+        (Rule::EnumNarrowed | Rule::EnumChanged, Forward) => mender.leave_values_out(writer),
+        (Rule::TypeNarrowed | Rule::TypeChanged, _) if is_type(old) => mender.keep_type(old),
+        // The part as it was may do.
+        _ => None,
+    }?;
+    Some(mender.mended(hint))
+}
+
+/// What else would let a difference pass, once the changes that it asks for are told.
+pub fn other_way(difference: &Difference, direction: Direction, policy: Policy, has_lenient: bool) -> &'static str {
+    let rule = difference.reason().unwrap_or(difference).rule;
+    let is_offered = has_lenient && policy == Policy::Strict && direction == Direction::Backward;
+    match is_offered && rule.of_json().is_some_and(Rule::is_property_added_to_open) {
+        true => "; the policy LENIENT takes optional properties with one",
+        false => "",
+    }
+}
+
+/// Makes one change.
+struct Mender<'d> {
+    root: Value,
+    path: &'d str,
+    subject: &'d str,
+    /// There is something to keep.
+    was_listed: bool,
+}
+
+impl Mender<'_> {
+    fn mended(&self, hint: String) -> Mended {
+        Mended { hint, text: self.root.to_string() }
+    }
+
+    fn keep_limit(&mut self, bound: Bound, change: Change, direction: Direction, old: &str) -> Option<String> {
+        match (change, direction) {
+            (Change::Added, Direction::Backward) => self.leave_out(bound.keyword()),
+            (Change::Added | Change::Tightened, _) => self.keep(bound.keyword(), serde_json::from_str(old).ok()?, old),
+            (Change::Removed | Change::Loosened, _) => None,
+        }
+    }
+
+    fn leave_out(&mut self, keyword: &str) -> Option<String> {
+        part(&mut self.root, self.path.strip_suffix(keyword)?)?.remove(keyword)?;
+        Some(format!("leave {keyword} out of {}", self.subject))
+    }
+
+    fn keep(&mut self, keyword: &str, value: Value, told: &str) -> Option<String> {
+        part(&mut self.root, self.path.strip_suffix(keyword)?)?.insert(keyword.to_owned(), value);
+        let point = if told.is_empty() { "" } else { " " };
+        Some(self.kept(&format!("{keyword}{point}{told}")))
+    }
+
+    fn keep_type(&mut self, name: &str) -> Option<String> {
+        let part = part(&mut self.root, self.path)?;
+        part.get("type")?.as_str()?;
+        part.insert("type".to_owned(), Value::from(name));
+        Some(self.kept(&format!("type {name}")))
+    }
+
+    fn kept(&self, what: &str) -> String {
+        match self.was_listed {
+            true => format!("keep {what} of {}", self.subject),
+            false => format!("give {} {what}", self.subject),
+        }
+    }
+
+    fn keep_required(&mut self) -> Option<String> {
+        let (outer, property) = holder(self.path, "required")?;
+        require(part(&mut self.root, outer)?, &property, true)?;
+        Some(format!("keep {} required", self.subject))
+    }
+
+    /// The path leads to the property by this keyword.
+    fn leave_optional(&mut self, keyword: &str) -> Option<String> {
+        let (outer, property) = holder(self.path, keyword)?;
+        require(part(&mut self.root, outer)?, &property, false)?;
+        Some(format!("leave {} optional", self.subject))
+    }
+
+    fn free_property(&mut self) -> Option<String> {
+        let (outer, property) = holder(self.path, "properties")?;
+        let part = part(&mut self.root, outer)?;
+        let properties = part.get_mut("properties")?.as_object_mut()?;
+        properties.insert(property.to_string(), Value::Object(Map::new()));
+        let optional = if lists(part, &property) { ", and leave it optional" } else { "" };
+        require(part, &property, false);
+        Some(format!("declare {} as {{}}, without a type{optional}", self.subject))
+    }
+
+    fn leave_property_out(&mut self) -> Option<String> {
+        let (outer, property) = holder(self.path, "properties")?;
+        let part = part(&mut self.root, outer)?;
+        part.get_mut("properties")?.as_object_mut()?.remove(&*property)?;
+        require(part, &property, false);
+        Some(format!("leave {} out", self.subject))
+    }
+
+    fn keep_values(&mut self, told: &str) -> Option<String> {
+        self.values()?.extend(values(told));
+        Some(format!("keep {told} in {}", self.subject))
+    }
+
+    fn leave_values_out(&mut self, told: &str) -> Option<String> {
+        let left_out: HashSet<String> = values(told).iter().map(Value::to_string).collect();
+        self.values()?.retain(|value| !left_out.contains(&value.to_string()));
+        Some(format!("leave {told} out of {}", self.subject))
+    }
+
+    fn values(&mut self) -> Option<&mut Vec<Value>> {
+        part(&mut self.root, self.path.strip_suffix("enum")?)?.get_mut("enum")?.as_array_mut()
+    }
+}
+
+/// Reads values as [`crate::compat::explain::json::describe::value`] writes them, with commas between.
+fn values(told: &str) -> Vec<Value> {
+    let (mut values, mut rest) = (Vec::new(), told);
+    while !rest.is_empty() {
+        let quoted = rest.starts_with('"').then(|| serde_json::Deserializer::from_str(rest).into_iter::<Value>());
+        let read = quoted.and_then(|mut stream| Some((stream.next()?.ok()?, stream.byte_offset())));
+        let (value, end) = read.unwrap_or_else(|| {
+            let end = rest.find(", ").unwrap_or(rest.len());
+            (serde_json::from_str(&rest[..end]).unwrap_or_else(|_| Value::from(&rest[..end])), end)
+        });
+        values.push(value);
+        rest = &rest[end..];
+        rest = rest.strip_prefix(", ").unwrap_or_default();
+    }
+    values
+}
+
+/// Whether an object requires a property.
+pub(crate) fn lists(object: &Map<String, Value>, name: &str) -> bool {
+    let names = object.get("required").and_then(Value::as_array);
+    names.is_some_and(|names| names.iter().any(|value| value.as_str() == Some(name)))
+}
+
+pub(crate) fn require(object: &mut Map<String, Value>, name: &str, is_required: bool) -> Option<()> {
+    if is_required {
+        let names = object.entry("required").or_insert_with(|| Value::Array(Vec::new()));
+        names.as_array_mut()?.push(Value::from(name));
+        return Some(());
+    }
+    let names = object.get_mut("required")?.as_array_mut()?;
+    names.retain(|value| value.as_str() != Some(name));
+    if names.is_empty() {
+        object.remove("required");
+    }
+    Some(())
+}

@@ -1,0 +1,4 @@
+//! Suggested edits for JSON Schema.
+
+pub mod fix;
+pub mod revert;

@@ -1,0 +1,116 @@
+//! Makes the change that a hint names, in the text of the schema at hand.
+//!
+//! Whoever asks compares the outcome before telling anyone: a change may be refused for another reason.
+
+use std::collections::HashSet;
+use std::ops::Range;
+
+use super::edits::{Edit, edited, taken_out};
+use super::messages::hint;
+use super::{rename, renumber};
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::source::protobuf::{Place, before_brace};
+use crate::schema::protobuf::{Field, FieldType, Schema, outline};
+
+/// The changes that come into question for a difference, the best one first.
+pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+    let change = hint(difference, direction).zip(mend(text, difference, direction));
+    let change = change.map(|(hint, text)| Mended { hint, text });
+    let undone = match difference.rule.of_protobuf() {
+        Some(Rule::OneofFieldRemoved) => renumber::undone(text, difference, direction),
+        _ => rename::undone(text, difference, direction),
+    };
+    undone.into_iter().chain(change).collect()
+}
+
+/// The text with the change that [`hint`] names.
+fn mend(text: &str, difference: &Difference, direction: Direction) -> Option<String> {
+    let schema = outline(text).ok()?;
+    let place = Place::find(&schema, &difference.path);
+    let edits = edits(&schema, &place, difference, direction)?;
+    Some(edited(text, edits))
+}
+
+fn edits(schema: &Schema, place: &Place<'_>, difference: &Difference, direction: Direction) -> Option<Vec<Edit>> {
+    use Direction::{Backward, Forward};
+    let Facts { subject, reader, writer } = &difference.facts;
+    let old = match direction {
+        Backward => writer,
+        Forward => reader,
+    };
+    let edit = match (difference.rule.of_protobuf()?, direction) {
+        (Rule::PackageChanged, _) => (schema.main().package_span.clone(), package(old)),
+        (Rule::RequiredFieldAdded, Backward) | (Rule::RequiredFieldRemoved, Forward) => {
+            labelled(place.field()?, "optional")
+        }
+        (Rule::MessageRemoved | Rule::RequiredFieldRemoved, Backward) | (Rule::RequiredFieldAdded, Forward) => {
+            return put_back(place, place.end(schema), old);
+        }
+        (Rule::OneofFieldRemoved, Backward) if !reader.is_empty() => return moved_in(schema, place, subject),
+        (Rule::OneofFieldRemoved, Backward) => return put_back(place, before_brace(&place.oneof()?.span), old),
+        // Messages in a oneof are events, one at a time: outside of it, several could be set.
+        (Rule::OneofFieldRemoved, Forward) => {
+            let member = place.field().filter(|field| matches!(field.field_type, FieldType::Scalar(_)))?;
+            return moved_out(schema, place, &[member]);
+        }
+        (Rule::FieldKindChanged | Rule::FieldScalarKindChanged | Rule::FieldNamedTypeChanged, _) => {
+            let field = place.field()?;
+            match [reader, writer].iter().any(|name| name.starts_with("repeated ")) {
+                true => (field.span.start..field.type_span.end, with_label(old, schema.main().proto3)),
+                false => (field.type_span.clone(), old.clone()),
+            }
+        }
+        (Rule::FieldNumericLabelChanged, _) => labelled(place.field()?, old),
+        (Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof, Backward) => {
+            let names: HashSet<&str> = reader.split(", ").collect();
+            let members = place.oneof()?.fields.iter().filter(|field| names.contains(&*field.name));
+            let members: Vec<_> = members.collect();
+            return moved_out(schema, place, &members).filter(|_| members.len() == names.len());
+        }
+        _ => return None,
+    };
+    Some(vec![edit])
+}
+
+/// A declaration that the text lacks.
+fn put_back(place: &Place<'_>, at: Range<usize>, declaration: &str) -> Option<Vec<Edit>> {
+    place.field().is_none().then(|| vec![(at, format!("{declaration}\n"))])
+}
+
+/// A field of the same name, as it is now, in the oneof that it left.
+fn moved_in(schema: &Schema, place: &Place<'_>, subject: &str) -> Option<Vec<Edit>> {
+    let (message, oneof, field) = (place.message()?, place.oneof()?, place.field()?);
+    let declaration = schema.main().text.get(field.type_span.start..field.span.end)?;
+    let mut edits = vec![(before_brace(&oneof.span), format!("{declaration}\n"))];
+    edits.extend(taken_out(message, &HashSet::from([field.number])));
+    subject.starts_with(&format!("field {} ", field.name)).then_some(edits)
+}
+
+fn package(name: &str) -> String {
+    if name.is_empty() { String::new() } else { format!("package {name};") }
+}
+
+/// The field with another label before its type.
+fn labelled(field: &Field, label: &str) -> Edit {
+    (field.span.start..field.type_span.start, format!("{label} "))
+}
+
+/// A type with the label that proto2 wants before one that is not repeated.
+fn with_label(type_name: &str, is_proto3: bool) -> String {
+    let needs_none = is_proto3 || type_name.starts_with("repeated ") || type_name.starts_with("map<");
+    if needs_none { type_name.to_owned() } else { format!("optional {type_name}") }
+}
+
+/// Members of a oneof as they are now, declared before it instead, with the label that proto2 wants.
+fn moved_out(schema: &Schema, place: &Place<'_>, members: &[&Field]) -> Option<Vec<Edit>> {
+    let file = schema.main();
+    let label = if file.proto3 { "" } else { "optional " };
+    let outside = members.iter().filter_map(|field| Some(format!("{label}{}\n", file.text.get(field.span.clone())?)));
+    let before = place.oneof()?.span.start;
+    let mut edits = vec![(before..before, outside.collect())];
+    edits.extend(taken_out(place.message()?, &members.iter().map(|field| field.number).collect()));
+    Some(edits)
+}

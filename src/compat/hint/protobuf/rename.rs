@@ -1,0 +1,169 @@
+//! Gives a message the name, or the place, back that it had, with all that names it: several may have the same name,
+//! each within another one.
+
+use std::collections::HashSet;
+use std::ops::Range;
+
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::impact::Harm;
+use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::source::protobuf::{Place, before_brace, last_word, type_word};
+use crate::schema::protobuf::{Definition, Schema, outline};
+
+/// The message of the newer schema by the name that the older one has for it, or where that has it, with all that names it.
+pub(crate) fn undone(text: &str, difference: &Difference, direction: Direction) -> Option<Mended> {
+    let Facts { subject, reader, writer } = &difference.facts;
+    let writer = match difference.rule.of_protobuf()? {
+        Rule::MessageRemoved => subject.trim_start_matches("message "),
+        Rule::FieldNamedTypeChanged if difference.harm != Harm::Certain => writer,
+        _ => return None,
+    };
+    let (is, was) = match direction {
+        Direction::Backward => (type_word(reader), type_word(writer)),
+        Direction::Forward => (type_word(writer), type_word(reader)),
+    };
+    let (now, before) = (last_word(is), last_word(was));
+    if now == before {
+        return put_back(text, is, was);
+    }
+    let schema = outline(text).ok()?;
+    let message = meant(&schema, Place::find(&schema, &difference.path).definition, is)?;
+    let name = beside(message, before);
+    let is_rename = !before.is_empty() && !schema.definitions().any(|definition| *definition.local_name == *name);
+    is_rename.then(|| Mended {
+        hint: format!("rename message {} to {before}", message.local_name),
+        text: renamed(text, &schema, message, before),
+    })
+}
+
+/// A message that moved, where it was: `A.M` is declared in `A`.
+fn put_back(text: &str, is: &str, was: &str) -> Option<Mended> {
+    let schema = outline(text).ok()?;
+    let moved = schema.definitions().find(|definition| *definition.local_name == *is)?;
+    let declaration = &text[moved.span.clone()];
+    let rest = format!("{}{}", &text[..moved.span.start], &text[moved.span.end..]);
+    let mut rest = with_name(&rest, is, was);
+    let name = last_word(was);
+    let (at, place) = match (was.rsplit_once('.'), is.rsplit_once('.')) {
+        (Some((around, _)), _) => {
+            let schema = outline(&rest).ok()?;
+            let around = schema.definitions().find(|definition| *definition.local_name == *around)?;
+            (before_brace(&around.span).start, format!("in {}", around.local_name))
+        }
+        (None, Some((around, _))) => (rest.len(), format!("outside of {around}")),
+        (None, None) => return None,
+    };
+    rest.insert_str(at, &format!("\n{declaration}\n"));
+    Some(Mended { hint: format!("declare message {name} {place}"), text: rest })
+}
+
+/// The text with another name wherever one stands.
+fn with_name(text: &str, name: &str, other: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    let mut copied = 0;
+    for (at, _) in text.match_indices(name) {
+        let end = at + name.len();
+        if !text[..at].ends_with(is_of_name) && !text[end..].starts_with(is_of_name) {
+            out.push_str(&text[copied..at]);
+            out.push_str(other);
+            copied = end;
+        }
+    }
+    out.push_str(&text[copied..]);
+    out
+}
+
+/// What a type's name means inside a message; nothing where the text does not declare it.
+fn meant<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> Option<&'s Definition> {
+    let package = format!("{}.", schema.main().package);
+    let written = written.trim_start_matches('.');
+    let written = written.strip_prefix(&package).unwrap_or(written);
+    let names: HashSet<&str> = schema.definitions().map(|definition| &*definition.local_name).collect();
+    let mut around = inside.map_or("", |definition| &definition.local_name);
+    let mut name = joined(around, written);
+    while !names.contains(&*name) {
+        if around.is_empty() {
+            return None;
+        }
+        around = outer(around);
+        name = joined(around, written);
+    }
+    schema.definitions().find(|definition| *definition.local_name == *name)
+}
+
+/// What a message beside this one would be called, with the names of those around it.
+fn beside(message: &Definition, name: &str) -> String {
+    joined(outer(&message.local_name), name)
+}
+
+/// The text with another name for the message.
+fn renamed(text: &str, schema: &Schema, message: &Definition, other: &str) -> String {
+    let name = &*message.name;
+    let outside = outer(&message.local_name);
+    let around = schema.definitions().find(|definition| *definition.local_name == *outside);
+    let inside = around.map_or(0..text.len(), |around| body(text, around));
+    let hidden = hidden(text, schema, message);
+    let mut hidden = hidden.iter().peekable();
+    let (mut out, mut copied, mut hidden_until) = (String::with_capacity(text.len()), 0, 0);
+    for (at, _) in text.match_indices(name) {
+        while let Some(scope) = hidden.next_if(|scope| scope.start <= at) {
+            hidden_until = hidden_until.max(scope.end);
+        }
+        let (before, after) = (&text[..at], &text[at + name.len()..]);
+        let is_word = !before.ends_with(is_of_name) && !after.starts_with(is_of_name);
+        let is_it = match before.strip_suffix('.') {
+            Some(qualifier) => ends_with_word(qualifier, last_word(qualified_by(schema, message))),
+            None => inside.contains(&at) && at >= hidden_until && !after.trim_start().starts_with('='),
+        };
+        if is_word && is_it {
+            out.push_str(&text[copied..at]);
+            out.push_str(other);
+            copied = at + name.len();
+        }
+    }
+    out.push_str(&text[copied..]);
+    out
+}
+
+/// Where the message's name means another one: in messages further in that declare it again. In the order of the text.
+fn hidden(text: &str, schema: &Schema, message: &Definition) -> Vec<Range<usize>> {
+    let outside = outer(&message.local_name);
+    let alike = schema.definitions().filter(|one| one.name == message.name).map(|one| outer(&one.local_name));
+    let hiding: HashSet<&str> = alike.filter(|around| around.len() > outside.len()).collect();
+    let around = schema.definitions().filter(|one| hiding.contains(&*one.local_name));
+    let mut bodies: Vec<_> = around.map(|one| body(text, one)).collect();
+    bodies.sort_by_key(|body| body.start);
+    bodies
+}
+
+fn body(text: &str, definition: &Definition) -> Range<usize> {
+    let declaration = text.get(definition.span.clone()).unwrap_or_default();
+    definition.span.start + declaration.find('{').unwrap_or_default()..definition.span.end
+}
+
+/// What may stand before its name with a dot.
+fn qualified_by<'s>(schema: &'s Schema, message: &'s Definition) -> &'s str {
+    match outer(&message.local_name) {
+        "" => &schema.main().package,
+        outer => outer,
+    }
+}
+
+fn ends_with_word(text: &str, word: &str) -> bool {
+    text.strip_suffix(word).is_some_and(|before| !before.ends_with(is_of_name))
+}
+
+fn is_of_name(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+/// `A.B` of `A.B.C`.
+fn outer(local_name: &str) -> &str {
+    local_name.rsplit_once('.').map_or("", |(outer, _)| outer)
+}
+
+fn joined(outer: &str, name: &str) -> String {
+    if outer.is_empty() { name.to_owned() } else { format!("{outer}.{name}") }
+}

@@ -1,0 +1,81 @@
+//! Gives fields the numbers back that they had: who puts a new field between others often numbers all of them anew.
+
+use std::collections::{HashMap, HashSet};
+
+use super::edits::{Edit, edited};
+use crate::compat::explain::protobuf::renumbered::last_step;
+use crate::compat::hint::model::Mended;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::Difference;
+use crate::compat::source::protobuf::Place;
+use crate::schema::protobuf::{Field, Message, outline};
+
+/// The fields of a message with the numbers that they had, and what is new there with numbers of its own. `old_name` is
+/// what the old schema is called.
+pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Mended> {
+    let numbers: HashMap<&str, i32> = old.all_fields().map(|field| (&*field.name, field.number)).collect();
+    let taken: HashSet<i32> = numbers.values().copied().collect();
+    let mut last = new.all_fields().map(|field| field.number).chain(taken.iter().copied()).max()?;
+    let (mut kept, mut fresh, mut edits) = (Vec::new(), Vec::new(), Vec::new());
+    for field in new.all_fields() {
+        let number = match numbers.get(&*field.name) {
+            Some(number) if *number == field.number => continue,
+            Some(number) => {
+                kept.push((*number, &*field.name));
+                *number
+            }
+            None if taken.contains(&field.number) => {
+                fresh.push(&*field.name);
+                last = last.checked_add(1)?;
+                last
+            }
+            None => continue,
+        };
+        edits.push((field, number));
+    }
+    let edits: Option<Vec<Edit>> = edits.into_iter().map(|(field, number)| with_number(text, field, number)).collect();
+    Some(Mended { hint: hint(&kept, &fresh, old_name)?, text: edited(text, edits?) })
+}
+
+/// `kept` are fields that get back their numbers, and `fresh` those that never had theirs.
+fn hint(kept: &[(i32, &str)], fresh: &[&str], old_name: &str) -> Option<String> {
+    let keep = match kept {
+        [] => None,
+        [(number, name)] => Some(format!("keep number {number} for {name}")),
+        _ => Some(format!("keep the numbers that fields have in {old_name}")),
+    };
+    let give = match fresh {
+        [] => None,
+        [name] => Some(format!("give {name} a number that was never used")),
+        _ => Some("give new fields numbers that were never used".to_owned()),
+    };
+    match (keep, give) {
+        (Some(keep), Some(give)) => Some(format!("{keep}, and {give}")),
+        (keep, give) => keep.or(give),
+    }
+}
+
+fn with_number(text: &str, field: &Field, number: i32) -> Option<Edit> {
+    // `int32 a = 1;`
+    let declaration = text.get(field.span.clone())?;
+    let start = declaration.find('=')? + 1;
+    let end = start + declaration[start..].find([';', '['])?;
+    Some((field.span.start + start..field.span.start + end, format!(" {number} ")))
+}
+
+/// The member of a oneof that [`note`] told of, with the number that it had.
+pub(crate) fn undone(text: &str, difference: &Difference, direction: Direction) -> Option<Mended> {
+    let reader = difference.facts.reader.strip_prefix("number ")?;
+    let (is, was) = match direction {
+        Direction::Backward => (reader, last_step(&difference.path)),
+        Direction::Forward => (last_step(&difference.path), reader),
+    };
+    let (is, was): (i32, i32) = (is.parse().ok()?, was.parse().ok()?);
+    let schema = outline(text).ok()?;
+    let place = Place::find(&schema, &difference.path);
+    let field = place.oneof()?.fields.iter().find(|field| field.number == is)?;
+    Some(Mended {
+        hint: hint(&[(was, &field.name)], &[], "")?,
+        text: edited(text, vec![with_number(text, field, was)?]),
+    })
+}

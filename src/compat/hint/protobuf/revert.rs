@@ -1,0 +1,72 @@
+//! Makes a field or a type of the new schema what it is in the old one again: what mends a difference where no smaller
+//! change does.
+//!
+//! Whoever asks compares the outcome before telling anyone, as with [`crate::compat::hint::protobuf::fix()`].
+
+use std::ops::Range;
+
+use super::renumber::renumbered;
+use super::restore_fields::Kept;
+use super::shadowing;
+use crate::compat::hint::model::Mended;
+use crate::compat::model::finding::Difference;
+use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::source::protobuf::Place;
+use crate::schema::protobuf::{Body, Definition, Schema, outline};
+
+/// What comes into question, the least first. `old_name` is what the old schema is called.
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
+    let (Ok(schema), Ok(before)) = (outline(new), outline(old)) else { return Vec::new() };
+    let (is, was) = (Place::find(&schema, &difference.path), Place::find(&before, &difference.path));
+    // A new member of a oneof could only be left out.
+    if difference.rule.of_protobuf() == Some(Rule::OneofFieldRemoved) && was.field().is_none() {
+        return Vec::new();
+    }
+    let replaced = |span: &Range<usize>, with: &str| {
+        let mut text = new.to_owned();
+        text.replace_range(span.clone(), with);
+        text
+    };
+    let mut ways = Vec::new();
+    if let (Some(definition), Some(message), Some(before)) = (is.definition, is.message(), was.message()) {
+        let kept = Kept::of(message, before, &is, difference);
+        ways.extend(kept.has_two_names().then(|| renumbered(new, (message, before), old_name)).flatten());
+        ways.extend(kept.text(new, old, definition, message).map(|text| Mended {
+            hint: format!("keep {} of {} as in {old_name}", kept.told(), definition.local_name),
+            text,
+        }));
+    }
+    let named = |schema| named_type(schema, difference);
+    for (definition, definition_before) in [(named(&schema), named(&before)), (is.definition, was.definition)] {
+        let Some(definition) = definition else { continue };
+        let word = format!("{} {}", kind(definition), definition.local_name);
+        ways.push(match definition_before.filter(|before| before.local_name == definition.local_name) {
+            Some(before) => Mended {
+                hint: format!("keep {word} as in {old_name}"),
+                text: replaced(&definition.span, &old[before.span.clone()]),
+            },
+            None => {
+                let text = replaced(&definition.span, "");
+                if !shadowing::is_as_before(old, new, &text, definition) {
+                    continue;
+                }
+                Mended { hint: format!("leave {word} out"), text }
+            }
+        });
+    }
+    ways
+}
+
+/// What a field holds, where it is called the same on both sides.
+fn named_type<'s>(schema: &'s Schema, difference: &Difference) -> Option<&'s Definition> {
+    let name = Some(&difference.facts.reader).filter(|name| **name == difference.facts.writer && !name.is_empty())?;
+    let local = |definition: &&Definition| definition.file == 0 && name.ends_with(&*definition.local_name);
+    schema.definitions().find(local)
+}
+
+fn kind(definition: &Definition) -> &'static str {
+    match definition.body {
+        Body::Message(_) => "message",
+        Body::Enum(_) => "enum",
+    }
+}

@@ -1,0 +1,47 @@
+//! What fields mean once a type is left out: without it, its name may mean another one.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::schema::Reading;
+use crate::schema::protobuf::{Body, Definition, Message, Schema, Target, TypeId, parse};
+
+/// Whether the fields of the new text that hold a type hold what they did in the old one, once that type is left out.
+pub(crate) fn is_as_before(old: &str, new: &str, without: &str, left_out: &Definition) -> bool {
+    let read = |text| parse(text, &[], Reading::Stored);
+    let (Ok(before), Ok(now), Ok(then)) = (read(old), read(new), read(without)) else { return false };
+    let Some(left_out) = now.ids().find(|id| now.get(*id).local_name == left_out.local_name) else { return false };
+    let (messages_before, messages_then) = (messages(&before), messages(&then));
+    // Few pairs of types, though many fields: names may be long.
+    let mut meant = HashSet::new();
+    for (name, message) in messages(&now) {
+        let holding: Vec<i32> = held(message).filter(|(_, held)| *held == left_out).map(|(number, _)| number).collect();
+        if !holding.is_empty() {
+            let by_number = |messages: &HashMap<&str, &Message>| -> HashMap<i32, TypeId> {
+                messages.get(name).into_iter().flat_map(|message| held(message)).collect()
+            };
+            let (was, is) = (by_number(&messages_before), by_number(&messages_then));
+            meant.extend(holding.iter().map(|number| (was.get(number).copied(), is.get(number).copied())));
+        }
+    }
+    meant.into_iter().all(|(was, is)| name(&before, was) == name(&then, is))
+}
+
+fn name(schema: &Schema, id: Option<TypeId>) -> Option<&str> {
+    id.map(|id| &*schema.get(id).local_name)
+}
+
+fn messages(schema: &Schema) -> HashMap<&str, &Message> {
+    let of_name = schema.definitions().filter_map(|definition| match &definition.body {
+        Body::Message(message) => Some((&*definition.local_name, message)),
+        Body::Enum(_) => None,
+    });
+    of_name.collect()
+}
+
+/// The declared types that fields hold, by number.
+fn held(message: &Message) -> impl Iterator<Item = (i32, TypeId)> {
+    message.all_fields().filter_map(|field| match field.field_type.target()? {
+        Target::Declared(id) => Some((field.number, id)),
+        Target::WellKnown(_) => None,
+    })
+}

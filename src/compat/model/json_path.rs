@@ -1,0 +1,185 @@
+//! Where a difference stands: the way to it, and what a person calls the part that it leads to.
+//!
+//! Within this folder a path has names written as in a JSON pointer, so that one that holds a slash stays one. The
+//! registry writes them as they are.
+
+use std::borrow::Cow;
+
+/// Writes a name as a segment of a path.
+pub fn write_name(name: &str, path: &mut String) {
+    // Names may be long and are written often; one character at a time is sought much faster.
+    if !name.contains('~') && !name.contains('/') {
+        return path.push_str(name);
+    }
+    for part in name.split_inclusive(['~', '/']) {
+        match part.as_bytes().last() {
+            Some(b'~') => path.extend([&part[..part.len() - 1], "~0"]),
+            Some(b'/') => path.extend([&part[..part.len() - 1], "~1"]),
+            _ => path.push_str(part),
+        }
+    }
+}
+
+/// A name as a segment.
+pub fn as_segment(name: &str) -> String {
+    let mut segment = String::with_capacity(name.len());
+    write_name(name, &mut segment);
+    segment
+}
+
+/// The name that a segment stands for. In a path, what is told of all of it.
+pub fn name(segment: &str) -> Cow<'_, str> {
+    if segment.contains('~') { segment.replace("~1", "/").replace("~0", "~").into() } else { segment.into() }
+}
+
+/// Whether a path leads into a branch of a combination.
+pub fn is_in_branch(path: &str) -> bool {
+    let mut segments = path.split('/');
+    while let Some(segment) = segments.next() {
+        match segment {
+            "properties" | "required" | "dependencies" => drop(segments.next()),
+            _ if COMBINATIONS.contains(&segment) => return true,
+            _ => {}
+        }
+    }
+    false
+}
+
+/// The part that a path leads to: `property order.lines[].price`, `items of property tags`. Empty for the root.
+pub fn subject(path: &str) -> String {
+    let (mut place, mut last, mut condition) = (String::new(), Last::Root, None);
+    // What of the schema itself it is in, where that is a list: names begin there.
+    let mut list = String::new();
+    let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
+    while let Some(segment) = segments.next() {
+        match segment {
+            "properties" | "required" => {
+                let Some(property) = segments.next() else { break };
+                place = property_of(place, property);
+                last = Last::Property;
+            }
+            "dependencies" => {
+                let Some(property) = segments.next() else { break };
+                let property = property_of(place.clone(), property);
+                if segments.peek().is_none() {
+                    (place, last) = (property, Last::Property);
+                } else {
+                    // What follows is about the object that has the property.
+                    condition = Some(property);
+                }
+            }
+            "items" => {
+                let at = segments.peek().and_then(|at| at.parse().ok());
+                if place.is_empty() {
+                    list = joined(&at.map_or("items".to_owned(), |at: usize| format!("item {}", at + 1)), &list);
+                } else {
+                    place.push_str("[]");
+                    last = at.map_or(Last::Items, Last::Item);
+                }
+            }
+            "additionalProperties" | "unevaluatedProperties" => {
+                place = property_of(place, "*");
+                last = Last::OtherProperties;
+            }
+            "additionalItems" | "unevaluatedItems" if place.is_empty() => list = joined("other items", &list),
+            "additionalItems" | "unevaluatedItems" => {
+                place.push_str("[]");
+                last = Last::OtherItems;
+            }
+            "allOf" | "anyOf" | "oneOf" => drop(segments.next()),
+            _ => {}
+        }
+    }
+    let of = |what: &str, step: &str| match place.strip_suffix(step).map(|outer| outer.trim_end_matches('.')) {
+        None | Some("") => what.to_owned(),
+        Some(outer) => format!("{what} of property {outer}"),
+    };
+    let subject = match last {
+        Last::Root if condition.is_some() && list.is_empty() => "the schema".to_owned(),
+        Last::Root => String::new(),
+        Last::Property => format!("property {place}"),
+        Last::Items => of("items", "[]"),
+        Last::Item(at) => of(&format!("item {}", at + 1), "[]"),
+        Last::OtherProperties => of("other properties", "*"),
+        Last::OtherItems => of("other items", "[]"),
+    };
+    let subject = joined(&subject, &list);
+    match condition {
+        Some(property) => format!("{subject} where {property} is set"),
+        None => subject,
+    }
+}
+
+/// `other properties of items`
+fn joined(part: &str, whole: &str) -> String {
+    [part, whole].into_iter().filter(|name| !name.is_empty()).collect::<Vec<_>>().join(" of ")
+}
+
+/// `order.id`
+fn property_of(mut object: String, property: &str) -> String {
+    if !object.is_empty() {
+        object.push('.');
+    }
+    object.push_str(&name(property));
+    object
+}
+
+enum Last {
+    Root,
+    Property,
+    Items,
+    /// One place of a list.
+    Item(usize),
+    OtherProperties,
+    OtherItems,
+}
+
+pub(crate) const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_is_named_as_a_person_would() {
+        for (path, expected) in [
+            ("", ""),
+            ("properties/a", "property a"),
+            ("properties/a/maxLength", "property a"),
+            ("required/a", "property a"),
+            ("properties/a/items", "items of property a"),
+            ("properties/a/items/properties/b/minimum", "property a[].b"),
+            ("items/0", "item 1"),
+            ("items/maxLength", "items"),
+            ("items/additionalProperties", "other properties of items"),
+            ("items/properties/x", "property x of items"),
+            ("items/items/properties/x/items/maxLength", "items of property x of items of items"),
+            ("items/1/properties/x", "property x of item 2"),
+            ("additionalItems/items/0", "item 1 of other items"),
+            ("items/dependencies/b/minProperties", "items where b is set"),
+            ("properties/a/items/1/minimum", "item 2 of property a"),
+            ("properties/properties/properties/items", "property properties.items"),
+            ("additionalProperties", "other properties"),
+            ("properties/a/additionalProperties/maxLength", "other properties of property a"),
+            ("properties/a/additionalProperties/properties/b", "property a.*.b"),
+            ("additionalProperties/items", "items of property *"),
+            ("properties/a/additionalItems/properties/b", "property a[].b"),
+            ("properties/a/anyOf/1/properties/b", "property a.b"),
+            ("properties/a/dependencies/b", "property a.b"),
+            ("dependencies/b/properties/c/minLength", "property c where b is set"),
+            ("dependencies/b/minProperties", "the schema where b is set"),
+            ("properties/application~1json/maxLength", "property application/json"),
+            ("properties/~01", "property ~1"),
+        ] {
+            assert_eq!(subject(path), expected, "{path}");
+        }
+    }
+
+    #[test]
+    fn a_name_is_read_as_it_was_written() {
+        for text in ["", "a", "a/b", "~", "~1", "/~0/", "ä/ö~"] {
+            let segment = as_segment(text);
+            assert!(!segment.contains('/') && name(&segment) == text, "{segment}");
+        }
+    }
+}

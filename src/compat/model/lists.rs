@@ -1,0 +1,32 @@
+//! Lists in sentences.
+
+/// `a`, `a and b`, `a, b and c`
+pub(crate) fn listed<S: AsRef<str>>(items: &[S]) -> String {
+    let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
+    match items.split_last() {
+        Some((last, before)) if !before.is_empty() => format!("{} and {last}", before.join(", ")),
+        _ => items.concat(),
+    }
+}
+
+/// The first, each once, and how many more there are: `a or b or 7 more`.
+pub(crate) fn first(most: usize, items: impl ExactSizeIterator<Item: Into<String>>, between: &str) -> String {
+    cut(most, items.map(|item| [item.into()])).join(between)
+}
+
+/// The first, each once, and how many more there are: `7 more`. Each of them may be several items.
+pub(crate) fn cut(most: usize, mut all: impl ExactSizeIterator<Item: IntoIterator<Item = String>>) -> Vec<String> {
+    let mut listed: Vec<String> = Vec::new();
+    while let Some(items) = all.next() {
+        for item in items {
+            if !listed.contains(&item) {
+                listed.push(item);
+            }
+        }
+        if listed.len() >= most && all.len() > 0 {
+            listed.push(format!("{} more", all.len()));
+            break;
+        }
+    }
+    listed
+}

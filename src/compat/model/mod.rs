@@ -1,0 +1,12 @@
+//! The data that all layers share: findings, rules, levels and registry profiles. Uses no other layer.
+
+pub mod budget;
+pub mod direction;
+pub mod finding;
+pub mod impact;
+pub mod json_path;
+pub mod levels;
+pub mod lists;
+pub mod names;
+pub mod profile;
+pub mod rule;

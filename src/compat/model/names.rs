@@ -1,0 +1,39 @@
+//! Whether two names are likely to mean the same thing.
+
+use std::collections::HashSet;
+
+/// How many words two names share, some of them cut short: `curr` and `currency`. None where they only begin alike: the
+/// last word is what a thing is, and those before tell whose.
+pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
+    let is_cut = |(one, other): (&String, &String)| {
+        one == other
+            || one.len().min(other.len()) >= SHORTEST && (one.starts_with(&**other) || other.starts_with(&**one))
+    };
+    if one.len() == other.len() && one.iter().zip(other).all(is_cut) {
+        return one.len();
+    }
+    let (words, others): (HashSet<&String>, HashSet<&String>) = (one.iter().collect(), other.iter().collect());
+    let is_the_same_thing =
+        one.last().is_some_and(|last| others.contains(last)) || other.last().is_some_and(|last| words.contains(last));
+    if is_the_same_thing { words.intersection(&others).count() } else { 0 }
+}
+
+/// Fewer letters are short for too much.
+const SHORTEST: usize = 3;
+
+/// `order` and `id` of `order_id`, `orderId` and `OrderID`.
+pub(crate) fn words(name: &str) -> Vec<String> {
+    let (mut words, mut before) = (Vec::<String>::new(), '_');
+    for letter in name.chars() {
+        if letter.is_alphanumeric() {
+            if !before.is_alphanumeric() || letter.is_uppercase() && before.is_lowercase() {
+                words.push(String::new());
+            }
+            if let Some(word) = words.last_mut() {
+                word.extend(letter.to_lowercase());
+            }
+        }
+        before = letter;
+    }
+    words
+}

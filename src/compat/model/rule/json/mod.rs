@@ -1,0 +1,215 @@
+//! The differences that the registry names, and which of them break (compat.md §3.1). What is made of one is matched
+//! without a rest, so that a new rule is missed nowhere.
+
+mod bound;
+pub mod content_model;
+
+use crate::compat::model::profile::Policy;
+use Verdict::{Breaks, BreaksUnlessLenient, Harmless};
+
+pub use bound::{Bound, Change};
+pub use content_model::{Listing, Opening, Part, Rest};
+
+/// A difference that the registry has a name for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Rule {
+    IdChanged,
+    TitleChanged,
+    DescriptionChanged,
+    DefaultChanged,
+    /// Only the reader has a schema for all items.
+    SchemaAdded,
+    SchemaRemoved,
+    /// An integer became a number.
+    TypeExtended,
+    TypeNarrowed,
+    /// Another class of schema, or a combination that does not fit.
+    TypeChanged,
+    Bound(Bound, Change),
+    /// Neither `multipleOf` is a multiple of the other.
+    MultipleOfChanged,
+    PatternAdded,
+    PatternRemoved,
+    PatternChanged,
+    /// Of a property that both sides list.
+    RequiredAdded,
+    RequiredWithDefaultAdded,
+    RequiredRemoved,
+    /// Names that have to stand beside a property.
+    NeededAdded,
+    NeededRemoved,
+    NeededExtended,
+    NeededNarrowed,
+    NeededChanged,
+    /// What else has to fit where a property stands.
+    DependencyAdded,
+    DependencyRemoved,
+    /// Only one side lists a property or an item.
+    Listed(Part, Listing),
+    /// The same of a property in later releases, by whether the reader requires it.
+    OptionalAddedToOpen,
+    RequiredAddedToOpen,
+    RequiredWithDefaultAddedToOpen,
+    RequiredAddedToUnopen,
+    RequiredWithDefaultAddedToUnopen,
+    Rest(Rest, Opening),
+    UniqueItemsAdded,
+    UniqueItemsRemoved,
+    /// Of `const` as well.
+    EnumExtended,
+    EnumNarrowed,
+    EnumChanged,
+    /// One keyword for branches became another one.
+    CombinationExtended,
+    CombinationChanged,
+    /// Branches do not fit each other.
+    BranchesChanged,
+    /// More branches of an allOf.
+    ProductExtended,
+    ProductNarrowed,
+    /// More branches of which one is enough.
+    SumExtended,
+    SumNarrowed,
+    /// More is forbidden.
+    NotExtended,
+    NotNarrowed,
+}
+
+/// What becomes of data because of it, by what the registry answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verdict {
+    Breaks,
+    BreaksUnlessLenient,
+    Harmless,
+}
+
+impl Rule {
+    /// As the registry writes it.
+    pub fn name(self) -> &'static str {
+        self.row().0
+    }
+
+    /// Whether the reader cannot read what the writer wrote because of it.
+    pub fn breaks(self, policy: Policy) -> bool {
+        match self.row().1 {
+            Breaks => true,
+            BreaksUnlessLenient => policy == Policy::Strict,
+            Harmless => false,
+        }
+    }
+
+    #[rustfmt::skip]
+    fn row(self) -> (&'static str, Verdict) {
+        match self {
+            Rule::IdChanged => ("ID_CHANGED", Harmless),
+            Rule::TitleChanged => ("TITLE_CHANGED", Harmless),
+            Rule::DescriptionChanged => ("DESCRIPTION_CHANGED", Harmless),
+            Rule::DefaultChanged => ("DEFAULT_CHANGED", Harmless),
+            Rule::SchemaAdded => ("SCHEMA_ADDED", Breaks),
+            Rule::SchemaRemoved => ("SCHEMA_REMOVED", Harmless),
+            Rule::TypeExtended => ("TYPE_EXTENDED", Harmless),
+            Rule::TypeNarrowed => ("TYPE_NARROWED", Breaks),
+            Rule::TypeChanged => ("TYPE_CHANGED", Breaks),
+            Rule::Bound(bound, change) => (bound.name(change), change.verdict()),
+            Rule::MultipleOfChanged => ("MULTIPLE_OF_CHANGED", Breaks),
+            Rule::PatternAdded => ("PATTERN_ADDED", Breaks),
+            Rule::PatternRemoved => ("PATTERN_REMOVED", Harmless),
+            Rule::PatternChanged => ("PATTERN_CHANGED", Breaks),
+            Rule::RequiredAdded => ("REQUIRED_ATTRIBUTE_ADDED", Breaks),
+            Rule::RequiredWithDefaultAdded => ("REQUIRED_ATTRIBUTE_WITH_DEFAULT_ADDED", Harmless),
+            Rule::RequiredRemoved => ("REQUIRED_ATTRIBUTE_REMOVED", Harmless),
+            Rule::NeededAdded => ("DEPENDENCY_ARRAY_ADDED", Breaks),
+            Rule::NeededRemoved => ("DEPENDENCY_ARRAY_REMOVED", Harmless),
+            Rule::NeededExtended => ("DEPENDENCY_ARRAY_EXTENDED", Breaks),
+            Rule::NeededNarrowed => ("DEPENDENCY_ARRAY_NARROWED", Harmless),
+            Rule::NeededChanged => ("DEPENDENCY_ARRAY_CHANGED", Breaks),
+            Rule::DependencyAdded => ("DEPENDENCY_SCHEMA_ADDED", Breaks),
+            Rule::DependencyRemoved => ("DEPENDENCY_SCHEMA_REMOVED", Harmless),
+            Rule::Listed(Part::Property, listing) => listing.of_property(),
+            Rule::Listed(Part::Item, listing) => listing.of_item(),
+            Rule::OptionalAddedToOpen => ("OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL", BreaksUnlessLenient),
+            Rule::RequiredAddedToOpen => ("REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL", Breaks),
+            Rule::RequiredWithDefaultAddedToOpen => {
+                ("REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_OPEN_CONTENT_MODEL", BreaksUnlessLenient)
+            }
+            Rule::RequiredAddedToUnopen => ("REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL", Breaks),
+            Rule::RequiredWithDefaultAddedToUnopen => {
+                ("REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_UNOPEN_CONTENT_MODEL", Harmless)
+            }
+            Rule::Rest(rest, opening) => (rest.name(opening), opening.verdict(rest.part())),
+            Rule::UniqueItemsAdded => ("UNIQUE_ITEMS_ADDED", Breaks),
+            Rule::UniqueItemsRemoved => ("UNIQUE_ITEMS_REMOVED", Harmless),
+            Rule::EnumExtended => ("ENUM_ARRAY_EXTENDED", Harmless),
+            Rule::EnumNarrowed => ("ENUM_ARRAY_NARROWED", Breaks),
+            Rule::EnumChanged => ("ENUM_ARRAY_CHANGED", Breaks),
+            Rule::CombinationExtended => ("COMBINED_TYPE_EXTENDED", Harmless),
+            Rule::CombinationChanged => ("COMBINED_TYPE_CHANGED", Breaks),
+            Rule::BranchesChanged => ("COMBINED_TYPE_SUBSCHEMAS_CHANGED", Breaks),
+            Rule::ProductExtended => ("PRODUCT_TYPE_EXTENDED", Breaks),
+            Rule::ProductNarrowed => ("PRODUCT_TYPE_NARROWED", Harmless),
+            Rule::SumExtended => ("SUM_TYPE_EXTENDED", Harmless),
+            Rule::SumNarrowed => ("SUM_TYPE_NARROWED", Breaks),
+            Rule::NotExtended => ("NOT_TYPE_EXTENDED", Breaks),
+            Rule::NotNarrowed => ("NOT_TYPE_NARROWED", Harmless),
+        }
+    }
+
+    /// Whether it is about what only describes.
+    pub fn is_note(self) -> bool {
+        matches!(self, Rule::IdChanged | Rule::TitleChanged | Rule::DescriptionChanged | Rule::DefaultChanged)
+    }
+
+    /// Whether a property came, with a type, to a model that left it free.
+    pub fn is_property_added_to_open(self) -> bool {
+        matches!(
+            self,
+            Rule::Listed(Part::Property, Listing::AddedToOpen)
+                | Rule::OptionalAddedToOpen
+                | Rule::RequiredAddedToOpen
+                | Rule::RequiredWithDefaultAddedToOpen
+        )
+    }
+
+    /// Whether only one side lists a property.
+    pub fn is_about_property(self) -> bool {
+        matches!(
+            self,
+            Rule::Listed(Part::Property, _) | Rule::RequiredAddedToUnopen | Rule::RequiredWithDefaultAddedToUnopen
+        ) || self.is_property_added_to_open()
+    }
+
+    /// Whether both sides have a limit, and another one.
+    pub fn has_two_limits(self) -> bool {
+        matches!(self, Rule::Bound(_, Change::Tightened) | Rule::MultipleOfChanged)
+    }
+
+    /// Whether it only names limits: that is true whether they rule out data or not.
+    pub fn names_limits(self) -> bool {
+        match self {
+            Rule::Bound(bound, change) => change == Change::Added && bound != Bound::MinContains,
+            Rule::PatternAdded => true,
+            _ => false,
+        }
+    }
+
+    /// Whether the writer may say the same by keywords that nobody looks at to tell what harm it does.
+    pub fn hangs_on_neighbours(self) -> bool {
+        match self {
+            Rule::NeededAdded | Rule::NeededExtended | Rule::NeededChanged | Rule::DependencyAdded => true,
+            Rule::Bound(Bound::MaxProperties | Bound::MaxItems, _) => true,
+            Rule::RequiredAddedToUnopen | Rule::ProductExtended | Rule::Listed(Part::Item, _) => true,
+            Rule::Rest(rest, _) => rest != Rest::AdditionalProperties,
+            _ => false,
+        }
+    }
+
+    /// Whether the registry takes a required property for its default.
+    pub fn counts_on_default(self) -> bool {
+        matches!(
+            self,
+            Rule::RequiredWithDefaultAdded
+                | Rule::RequiredWithDefaultAddedToOpen
+                | Rule::RequiredWithDefaultAddedToUnopen
+        )
+    }
+}

@@ -1,0 +1,114 @@
+//! Finds in a schema's text what a difference names.
+
+use crate::compat::explain::avro::element::{Subject, field_name};
+use crate::compat::model::finding::Difference;
+use crate::compat::model::rule::avro::Rule;
+use crate::schema::json_text::{Json, Value};
+
+/// A schema's text, read.
+pub(crate) struct Source<'t> {
+    pub(crate) json: Json<'t>,
+}
+
+impl<'t> Source<'t> {
+    pub(crate) fn read(text: &'t str) -> Option<Source<'t>> {
+        Json::read(text).ok().map(|json| Source { json })
+    }
+
+    /// The field that a subject names.
+    pub(crate) fn field(&self, subject: &str) -> Option<&Json<'t>> {
+        field_of(self.record_of(subject)?, field_name(subject)?)
+    }
+
+    /// The record that a field is of, whether it has it or not.
+    pub(crate) fn record_of(&self, subject: &str) -> Option<&Json<'t>> {
+        match Subject::read(subject) {
+            Subject::Field { record: Some(record), .. } => self.definition(record),
+            Subject::Field { record: None, .. } => Some(&self.json),
+            _ => None,
+        }
+    }
+
+    /// The type that a subject names, or that it speaks of.
+    pub(crate) fn type_of(&self, subject: &str) -> Option<&Json<'t>> {
+        match Subject::read(subject) {
+            Subject::Schema => Some(&self.json),
+            Subject::Field { .. } => self.field(subject)?.get("type"),
+            Subject::Part { key, of } => self.type_of(of)?.get(key),
+            Subject::Type { name, .. } => self.definition(name),
+        }
+    }
+
+    /// What a difference speaks of, by its name: a field that is missing, the symbols of an enum, a branch, or a type.
+    pub(crate) fn part(&self, Difference { rule, facts, path, .. }: &Difference) -> Option<&Json<'t>> {
+        let subject = &facts.subject;
+        match rule.of_avro()? {
+            Rule::MissingDefault => self.field(subject),
+            Rule::MissingSymbols => self.type_of(subject)?.get("symbols"),
+            Rule::MissingBranch => {
+                self.type_of(subject)?.as_list()?.get(path.rsplit('/').next()?.parse::<usize>().ok()?)
+            }
+            _ => self.type_of(subject),
+        }
+    }
+
+    /// The one definition with this name, in full or without its namespace; none where there are several.
+    pub(crate) fn definition(&self, name: &str) -> Option<&Json<'t>> {
+        let (namespace, short) = split(name);
+        let is_it = |&(json, enclosing): &(&Json, &str)| {
+            let (within, own) = named(json, enclosing);
+            own == Some(short) && namespace.is_none_or(|namespace| namespace == within)
+        };
+        let mut found = self.types().into_iter().filter(is_it).map(|(json, _)| json);
+        found.next().filter(|_| found.next().is_none())
+    }
+
+    /// Where a type stands by its full name, or by its short one in its own namespace.
+    pub(crate) fn uses(&self, name: &str) -> Vec<&Json<'t>> {
+        let (namespace, short) = split(name);
+        let is_it = |json: &Json, enclosing: &str| {
+            let written = json.as_text();
+            written == Some(name) || written == Some(short) && namespace.unwrap_or_default() == enclosing
+        };
+        self.types().into_iter().filter(|(json, enclosing)| is_it(json, enclosing)).map(|(json, _)| json).collect()
+    }
+
+    /// All types, and the namespaces that they stand in.
+    fn types(&self) -> Vec<(&Json<'t>, &str)> {
+        let mut types = vec![(&self.json, "")];
+        let mut at = 0;
+        while let Some(&(json, enclosing)) = types.get(at) {
+            at += 1;
+            if let Value::List(branches) = &json.value {
+                types.extend(branches.iter().map(|branch| (branch, enclosing)));
+                continue;
+            }
+            let (within, _) = named(json, enclosing);
+            types.extend(["items", "values"].iter().filter_map(|key| Some((json.get(key)?, enclosing))));
+            let fields = json.get("fields").and_then(Json::as_list).unwrap_or_default();
+            types.extend(fields.iter().filter_map(|field| Some((field.get("type")?, within))));
+        }
+        types
+    }
+}
+
+/// The namespace of a name, if it tells one, and the short name.
+fn split(name: &str) -> (Option<&str>, &str) {
+    name.rsplit_once('.').map_or((None, name), |(namespace, short)| (Some(namespace), short))
+}
+
+/// The namespace and the short name of what is defined somewhere.
+fn named<'j>(json: &'j Json, enclosing: &'j str) -> (&'j str, Option<&'j str>) {
+    match json.get_text("name") {
+        Some(name) => match name.rsplit_once('.') {
+            Some((namespace, short)) => (namespace, Some(short)),
+            None => (json.get_text("namespace").unwrap_or(enclosing), Some(name)),
+        },
+        None => (enclosing, None),
+    }
+}
+
+/// The field of a record with this name.
+pub(crate) fn field_of<'s, 't>(record: &'s Json<'t>, name: &str) -> Option<&'s Json<'t>> {
+    record.get("fields")?.as_list()?.iter().find(|field| field.get_text("name") == Some(name))
+}

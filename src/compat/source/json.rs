@@ -1,0 +1,47 @@
+//! Follows the registry's paths through a JSON Schema document.
+
+use std::borrow::Cow;
+
+use serde_json::{Map, Value};
+
+use crate::compat::model::json_path::name;
+
+/// How many `$ref`s are followed to one part.
+pub(crate) const MAX_REFERENCES: usize = 100;
+
+/// The path of the object that a property belongs to, and the property's name.
+pub(crate) fn holder<'p>(path: &'p str, keyword: &str) -> Option<(&'p str, Cow<'p, str>)> {
+    let (outer, property) = path.rsplit_once('/')?;
+    Some((outer.strip_suffix(keyword)?, name(property)))
+}
+
+/// The object that a path leads to, through references within the text.
+pub(crate) fn part<'v>(root: &'v mut Value, path: &str) -> Option<&'v mut Map<String, Value>> {
+    let pointer = referred(root, reached(root, path)?)?;
+    root.pointer_mut(&pointer)?.as_object_mut()
+}
+
+/// A pointer to where a path leads to. What stands there may be a reference.
+pub(crate) fn reached(root: &Value, path: &str) -> Option<String> {
+    let mut pointer = String::new();
+    let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
+    while let Some(segment) = segments.next() {
+        pointer = referred(root, pointer)?;
+        // Places of a tuple stand in prefixItems in later drafts.
+        let is_tuple = segment == "items" && segments.peek().is_some_and(|next| next.parse::<usize>().is_ok());
+        let later = format!("{pointer}/prefixItems");
+        pointer = if is_tuple && root.pointer(&later).is_some() { later } else { format!("{pointer}/{segment}") };
+    }
+    Some(pointer)
+}
+
+/// Where the `$ref`s at a place lead in the end.
+pub(crate) fn referred(root: &Value, mut pointer: String) -> Option<String> {
+    for _ in 0..MAX_REFERENCES {
+        match root.pointer(&pointer)?.get("$ref").and_then(Value::as_str) {
+            Some(reference) => pointer = reference.strip_prefix('#')?.to_owned(),
+            None => return Some(pointer),
+        }
+    }
+    None
+}

@@ -1,0 +1,14 @@
+//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+
+/// Subject ownership.
+pub mod ownership {
+    pub use crate::reconcile::object::ObjectKey;
+    pub use crate::reconcile::ownership::Claim;
+    pub use crate::reconcile::ownership::Claimant;
+    pub use crate::reconcile::ownership::Ownership;
+}
+
+/// Reportable registry errors.
+pub mod trouble {
+    pub use crate::reconcile::error::Trouble;
+}

@@ -1,0 +1,55 @@
+//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+
+pub use crate::reconcile::schema::state::SchemaMemory;
+pub use crate::reconcile::schema::status::is_converged;
+
+/// The planner's output.
+pub mod decision {
+    pub use crate::reconcile::schema::decision::Blocked;
+    pub use crate::reconcile::schema::decision::Change;
+    pub use crate::reconcile::schema::decision::InSync;
+    pub use crate::reconcile::schema::decision::Plan;
+    pub use crate::reconcile::schema::decision::Refused;
+    pub use crate::reconcile::schema::decision::RevertHindrance;
+    pub use crate::reconcile::schema::decision::Step;
+    pub use crate::reconcile::schema::decision::Wait;
+}
+
+/// The planner's input.
+pub mod observed {
+    pub use crate::compat::verdicts::Answer as EngineAnswer;
+    pub use crate::reconcile::schema::observed::Answer;
+    pub use crate::reconcile::schema::observed::Applied;
+    pub use crate::reconcile::schema::observed::ConfigSeen;
+    pub use crate::reconcile::schema::observed::Explained;
+    pub use crate::reconcile::schema::observed::Inputs;
+    pub use crate::reconcile::schema::observed::Judged;
+    pub use crate::reconcile::schema::observed::Latest;
+    pub use crate::reconcile::schema::observed::Observed;
+    pub use crate::reconcile::schema::observed::Provenance;
+    pub use crate::reconcile::schema::observed::Reading;
+    pub use crate::reconcile::schema::observed::RegistrySeen;
+    pub use crate::reconcile::schema::observed::Sameness;
+    pub use crate::reconcile::schema::observed::SettingsState;
+    pub use crate::reconcile::schema::observed::Spec;
+    pub use crate::reconcile::schema::observed::Unread;
+}
+
+/// The planner.
+pub mod plan {
+    pub use crate::reconcile::schema::plan::REVERTS_AN_HOUR;
+    pub use crate::reconcile::schema::plan::plan;
+    pub use crate::reconcile::timeouts::MISSING_PATIENCE;
+    pub use crate::reconcile::timeouts::MISSING_UNTOLD;
+    pub use crate::reconcile::timeouts::READBACK_PATIENCE;
+    pub use crate::reconcile::timeouts::until_more_is_said;
+}
+
+/// The status for a plan.
+pub mod status {
+    pub use crate::reconcile::schema::status::applied_from;
+    pub use crate::reconcile::schema::status::is_ready;
+    pub use crate::reconcile::schema::status::is_unsettled;
+    pub use crate::reconcile::schema::status::status;
+    pub use crate::reconcile::schema::status::verdict;
+}

@@ -1,0 +1,283 @@
+//! The live versions of a subject as our own check compares them: their texts, what they refer to, under which policy,
+//! and which of them count. Reads the registry; decides nothing.
+
+pub mod fetch;
+pub mod references;
+
+use std::collections::BTreeMap;
+
+use super::connection::Connection;
+use super::error::Trouble;
+use super::session::Session;
+use crate::compat::formats::{self, Parsed, Unreadable};
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::verdicts::Past;
+use crate::registry::settings::{Settings, next_property};
+use crate::registry::{Comparison, Stored};
+use crate::schema::{Reading, SchemaId, Subject, Version};
+use fetch::version_of;
+use references::{Named, borrowed};
+
+/// So many of the newest versions are read; what a transitive level says of older ones is the registry's word alone.
+pub const MAX_VERSIONS: usize = 1000;
+
+/// So much text is read for one subject, newest versions first.
+const MAX_BYTES: usize = 16 << 20;
+/// So much of it is kept between looks; more is read again.
+const KEPT_BYTES: usize = 256 << 10;
+
+/// Bytes of texts that are held parsed at once, which takes many times as much.
+const MAX_PARSED_BYTES: usize = 4 << 20;
+
+/// Texts as read, kept between looks: a version never changes.
+#[derive(Debug, Default)]
+pub struct Texts {
+    versions: BTreeMap<Version, Stored>,
+}
+
+/// The live versions that a schema is compared with, oldest first.
+#[derive(Debug, Default)]
+pub struct History {
+    /// What the registry compares them by.
+    pub policy: Policy,
+    versions: Vec<(Version, Result<Whole, String>)>,
+}
+
+/// A version and all that it refers to.
+#[derive(Debug)]
+struct Whole {
+    stored: Stored,
+    references: Vec<Named>,
+}
+
+impl Texts {
+    /// Keeps a version that was just read, to be compared with. An older id in its place, or a newer version than it,
+    /// belongs to a history that is gone.
+    pub fn keep(&mut self, latest: &Stored) {
+        let is_other = |known: &Stored| known.version == latest.version && known.id != latest.id;
+        if self.versions.values().any(|known| known.version > latest.version || is_other(known)) {
+            self.versions.clear();
+        }
+        self.versions.insert(latest.version, latest.clone());
+    }
+
+    /// Keeps nothing.
+    pub fn forget(&mut self) {
+        *self = Texts::default();
+    }
+}
+
+/// Reads the live versions of a subject.
+pub async fn read(session: &Session, subject: &Subject, texts: &mut Texts) -> Result<History, Trouble> {
+    let live = session.connection.track(session.connection.client.versions(subject).await)?;
+    read_listed(session, subject, &live, texts).await
+}
+
+/// The same of versions that were listed just now, oldest first.
+pub async fn read_listed(
+    session: &Session,
+    subject: &Subject,
+    live: &[Version],
+    texts: &mut Texts,
+) -> Result<History, Trouble> {
+    let connection = &session.connection;
+    let settings = connection.track(connection.client.effective_settings(subject).await)?;
+    let comparison = Comparison::of(&settings);
+    texts.versions.retain(|version, _| live.contains(version));
+    let mut bytes = 0;
+    let mut versions = Vec::with_capacity(live.len());
+    for (age, version) in live.iter().rev().enumerate() {
+        let whole = if age < MAX_VERSIONS && bytes < MAX_BYTES {
+            whole(connection, subject, *version, texts).await?
+        } else {
+            Err("the version was not read: newer ones are enough to compare with at once".to_owned())
+        };
+        bytes += whole.as_ref().map_or(0, Whole::bytes);
+        versions.push((*version, whole));
+    }
+    versions.reverse();
+    if bytes > KEPT_BYTES {
+        texts.forget();
+    }
+    if let Some(group) = &comparison.group {
+        keep_group(&mut versions, group, &settings);
+    }
+    let policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
+    Ok(History { policy, versions })
+}
+
+/// One version, from the cache or the registry. None if it is gone or may not be read.
+pub async fn stored(
+    connection: &Connection,
+    subject: &Subject,
+    version: Version,
+    texts: &mut Texts,
+) -> Result<Option<Stored>, Trouble> {
+    if let Some(known) = texts.versions.get(&version) {
+        return Ok(Some(known.clone()));
+    }
+    let stored = version_of(connection, subject, version).await?.ok().flatten();
+    if texts.versions.values().map(|known| known.text.len()).sum::<usize>() < KEPT_BYTES {
+        texts.versions.extend(stored.clone().map(|stored| (version, stored)));
+    }
+    Ok(stored)
+}
+
+async fn whole(
+    connection: &Connection,
+    subject: &Subject,
+    version: Version,
+    texts: &mut Texts,
+) -> Result<Result<Whole, String>, Trouble> {
+    if !texts.versions.contains_key(&version) {
+        let stored = match version_of(connection, subject, version).await? {
+            Ok(stored) => stored,
+            Err(why) => return Ok(Err(why)),
+        };
+        texts.versions.extend(stored.map(|stored| (version, stored)));
+    }
+    let Some(stored) = texts.versions.get(&version).cloned() else {
+        return Ok(Err("the version went while it was being read".to_owned()));
+    };
+    let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
+    Ok(references.map(|references| Whole { stored, references }).map_err(|error| error.to_string()))
+}
+
+/// Keeps the versions in the next version's compatibility group.
+fn keep_group(versions: &mut Vec<(Version, Result<Whole, String>)>, group: &str, settings: &Settings) {
+    let value = |whole: &Result<Whole, String>| whole.as_ref().ok().and_then(|whole| whole.group(group));
+    let next = next_property(settings, group, versions.last().and_then(|(_, whole)| value(whole)));
+    versions.retain(|(_, whole)| whole.is_err() || value(whole) == next);
+}
+
+impl Whole {
+    fn bytes(&self) -> usize {
+        self.stored.text.len() + self.references.iter().map(|named| named.stored.text.len()).sum::<usize>()
+    }
+
+    fn group(&self, property: &str) -> Option<String> {
+        self.stored.properties.get(property).cloned()
+    }
+
+    /// Always with its own references. Apicurio uses the candidate's instead, and so misses breaking changes in them.
+    fn read(&self, profile: &Profile) -> Result<Parsed, Unreadable> {
+        formats::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), Reading::Stored, profile)
+    }
+}
+
+impl History {
+    /// Versions that refer to nothing.
+    #[cfg(test)]
+    pub fn of(versions: impl IntoIterator<Item = Stored>) -> History {
+        let whole = |stored: Stored| (stored.version, Ok(Whole { stored, references: Vec::new() }));
+        History { policy: Policy::default(), versions: versions.into_iter().map(whole).collect() }
+    }
+
+    /// Only what came before a version.
+    pub fn before(mut self, version: Version) -> History {
+        self.versions.retain(|(earlier, _)| *earlier < version);
+        self
+    }
+
+    /// What tells this history from another one of the subject: versions, and what they hold.
+    pub fn key(&self) -> Vec<(Version, Option<SchemaId>)> {
+        let id = |whole: &Result<Whole, String>| whole.as_ref().ok().map(|whole| whole.stored.id);
+        self.versions.iter().map(|(version, whole)| (*version, id(whole))).collect()
+    }
+
+    /// The versions' numbers.
+    pub fn numbers(&self) -> Vec<Version> {
+        self.versions.iter().map(|(version, _)| *version).collect()
+    }
+
+    /// The text of a version, where it was read.
+    pub fn text(&self, version: Version) -> Option<&str> {
+        self.stored(version).map(|stored| &*stored.text)
+    }
+
+    /// The names among `references` that have another text in the newest version.
+    pub fn changed_references<'a>(&self, references: &'a [Named]) -> Vec<&'a str> {
+        let Some((_, Ok(newest))) = self.versions.last() else { return Vec::new() };
+        let differs = |new: &&Named| {
+            newest.references.iter().any(|old| old.name == new.name && old.stored.text != new.stored.text)
+        };
+        references.iter().filter(differs).map(|named| named.name.as_str()).collect()
+    }
+
+    /// A version, if it was read.
+    pub fn stored(&self, version: Version) -> Option<&Stored> {
+        let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
+        whole.as_ref().ok().map(|whole| &whole.stored)
+    }
+
+    /// A version, parsed by a registry's rules. Parsed, they take many times the
+    /// memory of their texts: no more of them are held than are needed at once.
+    pub fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
+        let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
+        let whole = whole.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
+        Some(Past { version, schema: whole.and_then(|whole| whole.read(profile)) })
+    }
+
+    /// The versions, oldest first, parsed to be compared with each other: the newest ones that there is memory for.
+    pub fn parse_all(&self, profile: &Profile) -> Vec<Past> {
+        let mut room = MAX_PARSED_BYTES;
+        let mut newest_first = Vec::new();
+        for (version, whole) in self.versions.iter().rev() {
+            room = room.saturating_sub(whole.as_ref().map_or(0, |whole| whole.stored.text.len()));
+            let too_large = "the versions are too large to be compared with each other";
+            newest_first.push(match room {
+                0 => Some(Past { version: *version, schema: Err(Unreadable::Unsupported(too_large.to_owned())) }),
+                _ => self.parse(*version, profile),
+            });
+        }
+        newest_first.into_iter().rev().flatten().collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::SchemaType;
+
+    fn stored(version: i64, id: i64) -> Stored {
+        Stored {
+            subject: "orders-value".into(),
+            version: Version::new(version).unwrap(),
+            id: SchemaId(id),
+            schema_type: SchemaType::Avro,
+            text: "\"int\"".into(),
+            references: Vec::new(),
+            properties: BTreeMap::new(),
+        }
+    }
+
+    #[test]
+    fn versions_are_kept_while_the_history_goes_on() {
+        let mut texts = Texts::default();
+        let mut kept = |latest: Stored| -> Vec<(i64, i64)> {
+            texts.keep(&latest);
+            texts.versions.values().map(|stored| (stored.version.number(), stored.id.0)).collect()
+        };
+        assert_eq!(kept(stored(1, 10)), [(1, 10)]);
+        assert_eq!(kept(stored(2, 20)), [(1, 10), (2, 20)]);
+        assert_eq!(kept(stored(2, 21)), [(2, 21)], "version 2 is another schema now");
+        assert_eq!(kept(stored(1, 30)), [(1, 30)], "the subject was made anew");
+    }
+
+    #[test]
+    fn only_versions_of_the_latest_ones_group_are_compared() {
+        let whole = |version: i64, major: Option<&str>| {
+            let properties = major.map(|major| ("major".to_owned(), major.to_owned())).into_iter().collect();
+            let stored = Stored { properties, ..stored(version, version) };
+            (stored.version, Ok(Whole { stored, references: Vec::new() }))
+        };
+        let numbers = |mut versions: Vec<(Version, Result<Whole, String>)>| -> Vec<i64> {
+            keep_group(&mut versions, "major", &Settings::new());
+            versions.iter().map(|(version, _)| version.number()).collect()
+        };
+        assert_eq!(numbers(vec![whole(1, Some("1")), whole(2, Some("2")), whole(3, Some("2"))]), [2, 3]);
+        assert_eq!(numbers(vec![whole(1, Some("1")), whole(2, None)]), [2], "none is a group of its own");
+        let unread = (Version::new(1).unwrap(), Err("not read".to_owned()));
+        assert_eq!(numbers(vec![unread, whole(2, Some("2"))]), [1, 2], "what is not known is not passed over");
+    }
+}

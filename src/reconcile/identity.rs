@@ -1,0 +1,96 @@
+//! Checks whether a registry still has the versions that Schemas recorded. Reads only.
+
+use std::collections::HashMap;
+
+use kube::ResourceExt;
+
+use super::conditions::one_line;
+use super::connection::Connection;
+use super::dependencies::subject_of;
+use super::error::Trouble;
+use super::hold::Evidence;
+use super::object::{ObjectKey, is_paused};
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Schema, SchemaType};
+use crate::controller::context::Context;
+use crate::schema::{Form, SchemaId, Version};
+
+/// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
+pub const CONCLUSIVE: usize = 2;
+
+/// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
+pub fn epoch(context: &Context, registry: &ObjectKey) -> Option<String> {
+    context.registries.get(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
+}
+
+/// Checks the highest ids recorded through any connection to the same URL. A restore from a backup loses those.
+pub async fn gather(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
+    let is_accepted = epoch(context, &connection.registry).is_some();
+    let mut peers = context.connections.all();
+    peers.retain(|other| {
+        !is_accepted
+            && other.url_identity == connection.url_identity
+            && !other.is_open()
+            && context.registries.get(&other.registry).is_some_and(|registry| !is_paused(&*registry))
+    });
+    let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
+        .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(context, &it.registry))))
+        .collect();
+    let all = context.schemas.all();
+    let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
+        let (source, epoch) = sources.get(&(schema.metadata.namespace.as_deref()?, &*schema.spec.registry_ref.name))?;
+        let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;
+        Some((status.last_applied.as_ref()?.id, schema, *source))
+    });
+    let mut recorded: Vec<_> = recorded.collect();
+    let mut lost = 0;
+    let mut checked = 0;
+    while checked < CONCLUSIVE
+        && let Some(highest) = (0..recorded.len()).max_by_key(|at| recorded[*at].0)
+    {
+        let (_, schema, source) = recorded.swap_remove(highest);
+        match is_intact(schema, source).await {
+            Ok(true) => return Ok(Evidence::Intact),
+            Ok(false) => lost += 1,
+            // Another account's error must neither block this connection nor replace its check.
+            Err(_) if source.registry != connection.registry => {
+                recorded.retain(|(.., other)| other.registry != source.registry);
+                continue;
+            }
+            // An error for one subject proves nothing, and must not block the others.
+            Err(error) if error.is_of_subject => {}
+            Err(error) => return Err(error),
+        }
+        checked += 1;
+    }
+    Ok(Evidence::Lost(lost))
+}
+
+/// Whether the recorded id still means the recorded schema.
+async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, Trouble> {
+    let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
+    let Some(applied) = status.last_applied else { return Ok(true) };
+    let (client, id) = (&connection.client, SchemaId(applied.id));
+    let stored =
+        connection.track(client.version(&subject, Version::new(applied.version).unwrap_or(Version::FIRST)).await)?;
+    let (text, references): (_, Vec<_>) = match stored.filter(|stored| stored.id == id) {
+        Some(stored) => {
+            let references =
+                stored.references.into_iter().map(|it| (it.name, it.subject, it.version.map_or(-1, Version::number)));
+            (Some(stored.text.to_string()), references.collect())
+        }
+        None => {
+            let references = status.references.into_iter().map(|it| (it.name, it.subject, it.version));
+            (connection.track(client.text_by_id(&subject, id).await)?, references.collect())
+        }
+    };
+    let Some(text) = text else { return Ok(false) };
+    // The spec may have another type by now.
+    let types = [schema.spec.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
+    let is_recorded = move || {
+        types.into_iter().flat_map(|schema_type| Form::read(schema_type, &text)).any(|form| {
+            let form = form.with_references(&subject, references.iter().map(|it| (it.0.as_str(), it.1.as_str(), it.2)));
+            applied.stored.iter().chain([&applied.fingerprint]).any(|recorded| form.has_fingerprint(recorded))
+        })
+    };
+    Ok(tokio::task::spawn_blocking(is_recorded).await.unwrap_or(true))
+}

@@ -1,0 +1,185 @@
+//! The advice in status: what a change brought up, what the registry made of it, and what was acknowledged. Pure.
+
+use std::collections::HashSet;
+
+use super::decision::{InSync, Plan, Refused};
+use super::messages;
+use super::observed::{EngineAnswer, Observed};
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
+use crate::compat::advice::{Code, pinned_reference};
+use crate::reconcile::conditions::one_line;
+use crate::reconcile::inheritance::SETTINGS_LOST;
+use crate::reconcile::messages::advice_status;
+use crate::schema::Version;
+
+/// The registry takes the latest version for the spec, though it holds another text.
+pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
+/// Registry and own check say different things about the change.
+const VERDICTS_DIFFER: &str = "VerdictsDiffer";
+/// An acknowledgement names advice that there is none of.
+const UNKNOWN_CODE: &str = "UnknownCode";
+/// A newer version of a referenced schema exists.
+const REFERENCE_BEHIND: &str = "ReferenceBehind";
+/// The latest version is not normalized, but should be.
+pub const NOT_NORMALIZED: &str = "NotNormalized";
+/// The registry's config overrides `normalize: false`.
+pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
+/// The level is NONE, and no resource declares that.
+const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
+/// The registry cannot compare this JSON Schema draft.
+pub const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
+/// Advice that is derived again in every reconcile.
+const DERIVED: [&str; 7] = [
+    REGISTRY_IGNORED_CHANGE,
+    REFERENCE_BEHIND,
+    NOT_NORMALIZED,
+    NORMALIZE_IGNORED,
+    UNDECLARED_NONE,
+    UNSUPPORTED_DRAFT,
+    SETTINGS_LOST,
+];
+/// Stands for what was cut.
+const MORE: &str = "MoreAdvice";
+
+/// How much advice is listed.
+const MAX_ADVICE: usize = 12;
+/// How much advice about references is listed.
+const MAX_REFERENCE_ADVICE: usize = 4;
+/// How many acknowledgements of no advice are listed.
+const MAX_UNKNOWN: usize = 8;
+
+/// The advice to show. `told` is the status before, where it speaks of the same version.
+pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    let mut all: Vec<AdviceStatus> = ignored_change(seen, plan).into_iter().collect();
+    match (&seen.judged, told) {
+        (Some(judged), _) => {
+            all.extend(verdicts_differ(seen, plan));
+            all.extend(judged.advice.iter().map(advice_status));
+        }
+        // Nobody compared anew: what was said of this version still holds.
+        (None, Some(told)) => all.extend(told.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
+        (None, None) => {}
+    }
+    let is_new = |advice: &AdviceStatus| !seen.acknowledged.iter().any(|known| acknowledges(known, advice));
+    all.retain(is_new);
+    let more = all.len().saturating_sub(MAX_ADVICE);
+    if more > 0 {
+        all.truncate(MAX_ADVICE);
+        all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
+    }
+    all.extend(seen.settings.advice.iter().cloned().chain(undeclared_none(seen)).filter(is_new));
+    all.extend(reference_advice(seen).filter(is_new).take(MAX_REFERENCE_ADVICE));
+    let mut told = HashSet::new();
+    all.extend(seen.acknowledged.iter().filter(|known| told.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
+    all
+}
+
+/// Whether the advice came with a change, and stays until the next one.
+fn is_of_change(code: &str) -> bool {
+    code == VERDICTS_DIFFER
+        || code == MORE
+        || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
+}
+
+/// References that are behind, then references that are pinned to a number.
+fn reference_advice(seen: &Observed) -> impl Iterator<Item = AdviceStatus> {
+    let pairs = seen.inputs.declared.iter().zip(seen.inputs.resolved.iter().flatten());
+    let behind = pairs.clone().filter(|(declared, _)| declared.follow == Follow::OnOwnChange).filter_map(|(declared, used)| {
+let ReferenceStatus { name, subject, version, .. } = used;
+let newer = declared.current().ok().filter(|current| current > version)?;
+let message = format!("reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the next change of this schema, or now with follow: Always");
+Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
+});
+    let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
+        Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
+    });
+    behind.chain(pinned)
+}
+
+fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
+    known.code == advice.code && (known.path.is_none() || known.path == advice.path)
+}
+
+/// A code that is misspelt silences nothing, which nobody would notice.
+fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
+    let is_known =
+        DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
+    let message =
+        || format!("spec.acknowledge names {}, which is the code of no advice; correct or remove it", known.code);
+    (!is_known).then(|| plain(UNKNOWN_CODE, message()))
+}
+
+fn ignored_change(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+    let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
+    messages::registry_ignored_change(seen).filter(|_| ignored).map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
+}
+
+/// The registry decided alone, and otherwise than our own check would have.
+fn verdicts_differ(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+    let judged = seen.judged_like_registry()?;
+    match (plan, judged.answer) {
+        (Plan::InSync(_), EngineAnswer::Incompatible) => {
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_takes(seen)))
+        }
+        (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => {
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_refuses(seen)))
+        }
+        _ => None,
+    }
+}
+
+fn undeclared_none(seen: &Observed) -> Option<AdviceStatus> {
+    let is_undeclared = seen.settings.owner.is_none() && seen.settings.required.is_empty();
+    let message =
+        "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
+    (is_undeclared && seen.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+}
+
+pub fn plain(code: &str, message: String) -> AdviceStatus {
+    AdviceStatus { code: code.to_owned(), message, path: None }
+}
+
+fn counted(more: usize) -> String {
+    if more == 1 { "1 piece of advice".to_owned() } else { format!("{more} pieces of advice") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn acknowledgement(code: &str, path: Option<&str>) -> Acknowledgement {
+        Acknowledgement { code: code.into(), path: path.map(Into::into), reason: "read".into() }
+    }
+
+    fn at(path: Option<&str>) -> AdviceStatus {
+        AdviceStatus { path: path.map(Into::into), ..plain("EnumGrew", "an enum grew".into()) }
+    }
+
+    #[test]
+    fn an_acknowledgement_silences_one_path_or_all() {
+        let everywhere = acknowledgement("EnumGrew", None);
+        assert!(acknowledges(&everywhere, &at(Some("/fields/1"))) && acknowledges(&everywhere, &at(None)));
+        let one = acknowledgement("EnumGrew", Some("/fields/1"));
+        assert!(acknowledges(&one, &at(Some("/fields/1"))));
+        assert!(!acknowledges(&one, &at(Some("/fields/2"))), "another path");
+        assert!(!acknowledges(&acknowledgement("DefaultChanged", None), &at(None)), "another code");
+    }
+
+    #[test]
+    fn the_page_of_advice_has_them_too() {
+        let page = include_str!("../../../docs/advice.md");
+        for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE] {
+            assert!(page.contains(&format!("| `{code}` |")), "{code}");
+        }
+    }
+
+    #[test]
+    fn a_code_that_there_is_none_of_is_told() {
+        let told = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
+        let words = "spec.acknowledge names EnumGrow, which is the code of no advice; correct or remove it";
+        assert_eq!(told.as_deref(), Some(words));
+        for known in Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER]) {
+            assert_eq!(unknown(&acknowledgement(known, None)), None);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! Texts as their forms: the spec's, cached until it changes, and what the registry holds.
+
+use std::sync::Arc;
+
+use sha2::{Digest, Sha256};
+use tokio::time::Instant;
+
+use super::state::{ReadForm, SchemaMemory};
+use super::target::Target;
+use crate::api::{ReferenceStatus, SchemaType};
+use crate::controller::context::Context;
+use crate::reconcile::state::Memory;
+use crate::registry::Stored;
+use crate::schema::{Form, Subject, TextError, Version, is_plainly_another_type};
+
+/// A text longer than this is parsed on a thread that may block.
+const PARSE_IN_PLACE: usize = 16 * 1024;
+
+/// The form of the spec's text, without references.
+pub async fn form_of(
+    schema_type: SchemaType,
+    text: &str,
+    generation: i64,
+    context: &Context,
+    memory: &mut Memory<SchemaMemory>,
+) -> ReadForm {
+    let digest = Sha256::digest(text).into();
+    let is_same_text = std::mem::replace(&mut memory.own.text_digest, digest) == digest;
+    match &memory.own.form {
+        Some((known, form)) if *known == generation && is_same_text => return form.clone(),
+        Some(_) => memory.mark_edited(Instant::now()),
+        None => {}
+    }
+    let form = read_form(schema_type, text, context).await;
+    let form = form.map_err(|error| is_plainly_another_type(schema_type, text).unwrap_or(error)).map(|form| {
+        let fingerprint = form.fingerprint();
+        (Arc::new(form), fingerprint)
+    });
+    memory.own.form = Some((generation, form.clone()));
+    form
+}
+
+async fn read_form(schema_type: SchemaType, text: &str, context: &Context) -> Result<Form, TextError> {
+    if text.len() <= PARSE_IN_PLACE {
+        return Form::read(schema_type, text);
+    }
+    let _few_at_once = context.parsers.acquire().await;
+    let owned = text.to_owned();
+    let parsed = tokio::task::spawn_blocking(move || Form::read(schema_type, &owned)).await;
+    // A parser that panicked is asked again here, where the panic is caught with the object's name.
+    parsed.unwrap_or_else(|_| Form::read(schema_type, text))
+}
+
+/// The form of what the registry holds, where it can be read.
+pub async fn form_in(target: &Target, stored: &Stored) -> Option<Form> {
+    let form = read_form(stored.schema_type, &stored.text, &target.session.context).await.ok()?;
+    Some(with_references(form, &target.subject, &references_of(stored)))
+}
+
+/// Makes references part of a form, and so of its fingerprint.
+pub fn with_references(form: Form, subject: &Subject, references: &[ReferenceStatus]) -> Form {
+    form.with_references(subject, references.iter().map(|it| (it.name.as_str(), it.subject.as_str(), it.version)))
+}
+
+/// The references of a stored version. The registry does not return their ids.
+pub fn references_of(stored: &Stored) -> Vec<ReferenceStatus> {
+    let all = stored.references.iter().cloned();
+    all.map(|it| ReferenceStatus {
+        name: it.name,
+        subject: it.subject,
+        version: it.version.map_or(-1, Version::number),
+        id: 0,
+    })
+    .collect()
+}

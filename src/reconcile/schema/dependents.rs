@@ -1,0 +1,84 @@
+//! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
+
+use super::evaluate;
+use super::observed::Observed;
+use super::referents::share_registry;
+use super::state::{Cache, Query};
+use super::target::Target;
+use crate::api::{BrokenDependent, Schema};
+use crate::reconcile::conditions::one_line;
+use crate::reconcile::dependencies::subject_of;
+use crate::reconcile::error::Trouble;
+use crate::reconcile::history::{self, Texts, references};
+use crate::reconcile::object::key_of;
+use crate::reconcile::sync::lock;
+use crate::registry::Stored;
+use crate::schema::{SchemaId, Version};
+
+/// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
+pub async fn broken(
+    schema: &Schema,
+    seen: &Observed,
+    target: &Target,
+    cache: &mut Cache,
+) -> Result<Vec<BrokenDependent>, Trouble> {
+    let context = &target.session.context;
+    let dependents = lock(&context.dependencies).dependents(schema);
+    let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
+    for key in dependents {
+        let query_for =
+            |dependent: &Schema| query(dependent, seen, target).filter(|_| share_registry(schema, dependent, context));
+        let Some(query) = context.schemas.with(&key, query_for).flatten() else { continue };
+        let violation = match previous.remove(&query) {
+            Some(cached) => cached,
+            None => evaluate(&query, target).await?,
+        };
+        broken.extend(violation.as_ref().map(|violation| BrokenDependent {
+            message: one_line(&format!("would violate {}: {violation}", query.level), 300),
+            name: (key.namespace == key_of(schema).namespace).then_some(key.name),
+            subject: query.subject.to_string(),
+        }));
+        cache.insert(query, violation);
+    }
+    Ok(broken)
+}
+
+/// None if the dependent is not registered, or already references the schema in the spec.
+fn query(dependent: &Schema, seen: &Observed, target: &Target) -> Option<Query> {
+    let (status, subject) = (dependent.status.as_ref()?, subject_of(dependent)?);
+    let used =
+        status.references.iter().find(|it| subject.qualify(&it.subject) == target.subject.without_default_context())?;
+    if !seen.is_pending() && seen.last_applied.as_ref()?.version.number() <= used.version {
+        return None;
+    }
+    Some(Query {
+        candidate: seen.spec.fingerprint.clone().ok()?,
+        subject,
+        version: Version::new(status.latest_version?)?,
+        level: status.compatibility.as_ref()?.level?,
+    })
+}
+
+async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, Trouble> {
+    let session = &target.session;
+    let history = if query.level.is_transitive() {
+        history::read(session, &query.subject, &mut Texts::default()).await?
+    } else {
+        history::read_listed(session, &query.subject, &[query.version], &mut Texts::default()).await?
+    };
+    let Some(dependent) = history.stored(query.version).cloned() else { return Ok(None) };
+    // The candidate may not be registered yet; its version and id are not used.
+    let candidate = Stored {
+        subject: target.subject.without_default_context().to_owned(),
+        version: Version::FIRST,
+        id: SchemaId(0),
+        schema_type: target.candidate.schema_type,
+        text: target.candidate.text.clone(),
+        references: target.stored_references(),
+        properties: Default::default(),
+    };
+    let referenced =
+        references::resolve(&dependent.subject, &dependent.references, &session.connection, Some(&candidate));
+    let Ok(referenced) = referenced.await? else { return Ok(None) };
+    Ok(evaluate::first_violation(target, dependent, referenced, history, query.level).await)
+}

@@ -1,0 +1,376 @@
+//! Has our own check compare a schema with the live versions, and puts what it says into words. Reads only.
+
+use super::observed::{EngineAnswer, Explained, Judged, Observed};
+use super::state::{Question, SchemaMemory};
+use super::target::Target;
+use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
+use crate::compat::advice::{self, Code};
+use crate::compat::assess::{Detail, Finding, Request, Versions, assess};
+use crate::compat::formats::{self, Unreadable};
+use crate::compat::hint::model::{Candidate, Terms};
+use crate::compat::model::levels::{Violation, compared};
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
+use crate::compat::verdicts::Past;
+use crate::reconcile::error::Trouble;
+use crate::reconcile::history::references::{Named, borrowed};
+use crate::reconcile::history::{self, History};
+use crate::reconcile::profile::choose;
+use crate::reconcile::state::Memory;
+use crate::registry::{Implementation, Stored};
+use crate::schema::json::recursion::is_recursive_in_newer_draft;
+use crate::schema::{Reading, SchemaId, Version, is_plainly_another_type, json};
+
+/// For so many violations a hint is tried out; status lists fewer.
+const MAX_HINTS: usize = 20;
+
+/// Advice that holds whatever the registry's rules are.
+const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
+
+/// What our own check says to the candidate.
+pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Result<Judged, Trouble> {
+    let history = history::read(&target.session, &target.subject, &mut memory.own.texts).await?;
+    let question = Question {
+        candidate: seen.spec.fingerprint.as_ref().ok().cloned(),
+        history: history.key(),
+        level: level(seen),
+        policy: history.policy,
+        is_required: seen.settings.required_by.is_some(),
+        profile: profile(target).name,
+    };
+    // A refused change is looked at again and again: nothing is compared anew until something changed.
+    if let Some((asked, judged)) = &memory.own.judged
+        && *asked == question
+    {
+        return Ok(judged.clone());
+    }
+    let judged = compare(seen, target, history, Reading::New).await?;
+    memory.own.judged = Some((question, judged.clone()));
+    Ok(judged)
+}
+
+fn level(seen: &Observed) -> Level {
+    seen.judged_level().unwrap_or(Level::None)
+}
+
+fn profile(target: &Target) -> &'static Profile {
+    let facts = &target.session.facts;
+    choose(facts.implementation, facts.version.as_deref()).profile
+}
+
+/// What it says of the latest version, which is the spec, as a change of those before it.
+pub async fn judge_latest(
+    seen: &Observed,
+    target: &Target,
+    memory: &mut Memory<SchemaMemory>,
+    latest: Version,
+) -> Result<Judged, Trouble> {
+    // A first version comes after nothing.
+    let history = if latest == Version::FIRST {
+        History::default()
+    } else {
+        history::read(&target.session, &target.subject, &mut memory.own.texts).await?.before(latest)
+    };
+    memory.own.texts.forget();
+    compare(seen, target, history, Reading::Stored).await
+}
+
+async fn compare(seen: &Observed, target: &Target, history: History, reading: Reading) -> Result<Judged, Trouble> {
+    let Ok(references) = target.referenced().await? else { return Ok(cannot_tell()) };
+    let changed = history.changed_references(&references);
+    let has_same_text = seen.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
+    let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
+    // Apicurio accepts any change inside a referenced schema, so its verdict cannot be relied on for one.
+    let is_unchecked = !changed.is_empty() && target.session.facts.implementation == Implementation::Apicurio;
+    let work = Work {
+        references,
+        schema_type: target.candidate.schema_type,
+        text: target.candidate.text.clone(),
+        reading,
+        history,
+        level: level(seen),
+        profile: if is_unchecked || seen.settings.required_by.is_some() {
+            profile_or_confluent(target)
+        } else {
+            profile(target)
+        },
+        is_key: advice::names_a_key(target.subject.as_str()),
+    };
+    let mut judged = target.session.blocking(move || work.judge()).await.unwrap_or_else(cannot_tell);
+    judged.advice.extend(bump);
+    Ok(judged)
+}
+
+/// The first reason why `dependent` could not be registered again with other references.
+pub async fn first_violation(
+    target: &Target,
+    dependent: Stored,
+    references: Vec<Named>,
+    history: History,
+    level: Level,
+) -> Option<String> {
+    let (Stored { schema_type, text, .. }, profile) = (dependent, profile_or_confluent(target));
+    let work = Work { schema_type, text, references, reading: Reading::New, history, level, profile, is_key: false };
+    let first = move || match formats::read(schema_type, &work.text, &borrowed(&work.references), Reading::New, profile)
+    {
+        Err(Unreadable::Undefined(why)) => Some(why),
+        _ => work.judge().violations.into_iter().next().map(|violation| violation.message),
+    };
+    target.session.blocking(first).await.flatten()
+}
+
+/// The registry's rules, or Confluent's if the registry's are unknown for this format.
+fn profile_or_confluent(target: &Target) -> &'static Profile {
+    Some(profile(target)).filter(|own| own.judges(target.candidate.schema_type)).unwrap_or(&CONFLUENT_8_3)
+}
+
+/// What our own reading finds wrong with the candidate, which may simply be of another format than it is said to be. Where
+/// the registry's rules are not known, by those of Confluent's: what is no schema to one is none to the other.
+pub async fn why_invalid(target: &Target) -> Option<String> {
+    let (schema_type, text, own) = (target.candidate.schema_type, target.candidate.text.clone(), profile(target));
+    let references = target.referenced().await.ok()?.ok()?;
+    let read = move || {
+        [own, &CONFLUENT_8_3].into_iter().find_map(|profile| {
+            let error = formats::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
+            let of_another_type = || is_plainly_another_type(schema_type, &text).map(|error| error.to_string());
+            error.is_refusal().then(|| of_another_type().unwrap_or_else(|| error.to_string()))
+        })
+    };
+    target.session.blocking(read).await.flatten()
+}
+
+/// What the candidate names and does not define. Where the latest version `refers` to others, a URL is taken for one of
+/// them, though a registry might fetch it; Apicurio never does.
+pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, Trouble> {
+    let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
+    let profile = profile_or_confluent(target);
+    let Ok(references) = target.referenced().await? else { return Ok(None) };
+    let counts_urls = refers || target.session.facts.implementation == Implementation::Apicurio;
+    let read = move || {
+        if schema_type == SchemaType::Json {
+            let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));
+            let first = dangling.find(|one| counts_urls || !one.is_url)?;
+            return Some(format!("\"$ref\": \"{}\" leads to nothing in this schema", first.reference));
+        }
+        let error = formats::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
+        let is_undefined =
+            matches!(error, Unreadable::Undefined(_)) && is_plainly_another_type(schema_type, &text).is_none();
+        is_undefined.then(|| error.to_string())
+    };
+    Ok(target.session.blocking(read).await.flatten())
+}
+
+/// A schema, and all that it is compared with.
+struct Work {
+    schema_type: SchemaType,
+    text: std::sync::Arc<str>,
+    references: Vec<Named>,
+    reading: Reading,
+    history: History,
+    level: Level,
+    profile: &'static Profile,
+    is_key: bool,
+}
+
+impl Versions for History {
+    fn numbers(&self) -> Vec<Version> {
+        History::numbers(self)
+    }
+
+    fn text(&self, version: Version) -> Option<&str> {
+        History::text(self, version)
+    }
+
+    fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
+        History::parse(self, version, profile)
+    }
+
+    fn name(&self, version: Version) -> String {
+        format!("version {version}")
+    }
+}
+
+impl Work {
+    /// Assesses the candidate. Where the rules are unknown or inexact, there are findings but no verdict.
+    fn judge(&self) -> Judged {
+        let mut judged = self.judge_by(self.profile);
+        if !self.profile.judges(self.schema_type) {
+            // This release has no LENIENT policy for hints to suggest.
+            let mut estimate = self.judge_by(&CONFLUENT_7_9);
+            (judged.violations, judged.order) = (estimate.violations, estimate.order);
+            if self.schema_type != SchemaType::Protobuf {
+                estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));
+                judged.advice = estimate.advice;
+            }
+        } else if judged.answer == EngineAnswer::Incompatible
+            && self.schema_type == SchemaType::Json
+            && is_recursive_in_newer_draft(&self.text)
+        {
+            let unless_rejected =
+                |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
+            judged.answer = EngineAnswer::Unknown;
+            judged.levels =
+                judged.levels.map(|levels| Level::ALL.map(|level| unless_rejected(levels.of(level))).into());
+        }
+        judged
+    }
+
+    fn judge_by(&self, profile: &Profile) -> Judged {
+        let (level, policy, live) = (self.level, self.history.policy, self.history.numbers());
+        let mut assessment = assess(&Request {
+            candidate: Candidate {
+                schema_type: self.schema_type,
+                text: &self.text,
+                references: &borrowed(&self.references),
+            },
+            reading: self.reading,
+            history: &self.history,
+            terms: Terms { level, profile, policy },
+            is_key: self.is_key,
+            detail: Detail::Violations,
+            max_hints: MAX_HINTS,
+        });
+        let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_told_elsewhere());
+        let mut violations: Vec<Explained> = causes.map(explained).collect();
+        // The author has to know if no other schema would pass either.
+        if let Some(first) = violations.first_mut().filter(|_| level.is_transitive())
+            && let Some(frozen) = advice::frozen(level, &self.history.parse_all(profile), profile, policy)
+        {
+            first.hint = frozen.remedy.clone();
+            assessment.advice.insert(0, frozen);
+        }
+        Judged {
+            violations,
+            compared: compared(level, &live),
+            advice: assessment.advice,
+            levels: (!live.is_empty()).then(|| LevelVerdicts::from(assessment.levels.map(level_verdict))),
+            answer: EngineAnswer::from(&assessment.verdict),
+            order: assessment.order,
+            is_of_candidate: self.reading == Reading::New,
+        }
+    }
+}
+
+/// The check itself failed, which is a mistake of ours: the registry decides.
+fn cannot_tell() -> Judged {
+    Judged {
+        answer: EngineAnswer::Unknown,
+        violations: Vec::new(),
+        levels: None,
+        order: None,
+        compared: Vec::new(),
+        advice: Vec::new(),
+        is_of_candidate: true,
+    }
+}
+
+fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
+    match answer {
+        EngineAnswer::Compatible => LevelVerdict::Compatible,
+        EngineAnswer::Incompatible => LevelVerdict::Incompatible,
+        EngineAnswer::RegistryError => LevelVerdict::RegistryError,
+        EngineAnswer::Unknown => LevelVerdict::Unknown,
+    }
+}
+
+fn explained(Finding { violation, message, hint }: Finding) -> Explained {
+    let Violation { version, difference, .. } = violation;
+    Explained {
+        rule: Some(difference.rule.to_string()),
+        path: Some(difference.path.clone()).filter(|path| !path.is_empty()),
+        version: Some(version),
+        message,
+        hint,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+    use crate::compat::model::direction::UpgradeOrder;
+    use crate::compat::model::profile::APICURIO_3;
+
+    #[rstest]
+    #[case::recursive("draft/2020-12", "#", EngineAnswer::Unknown)]
+    #[case::not_recursive("draft/2020-12", "#/properties/id", EngineAnswer::Incompatible)]
+    #[case::older_draft("draft-07", "#", EngineAnswer::Incompatible)]
+    fn the_registry_decides_where_the_engine_is_inexact(
+        #[case] draft: &str,
+        #[case] to: &str,
+        #[case] expected: EngineAnswer,
+    ) {
+        let text = |kind| {
+            let properties = serde_json::json!({"id": {"type": kind}, "next": {"$ref": to}});
+            serde_json::json!({"$schema": format!("https://json-schema.org/{draft}/schema"), "properties": properties})
+                .to_string()
+        };
+        let judged =
+            Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.judge();
+        assert_eq!((judged.answer, judged.violations.is_empty()), (expected, false));
+    }
+
+    fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {
+        let stored = |(text, number): (&&str, i64)| Stored {
+            subject: "orders-value".into(),
+            version: Version::new(number).unwrap(),
+            id: SchemaId(number),
+            schema_type,
+            text: (*text).into(),
+            references: Vec::new(),
+            properties: Default::default(),
+        };
+        Work {
+            schema_type,
+            text: new.into(),
+            references: Vec::new(),
+            reading: Reading::New,
+            history: History::of(old.iter().zip(1..).map(stored)),
+            level: Level::Backward,
+            profile: &APICURIO_3,
+            is_key: false,
+        }
+    }
+
+    /// Apicurio's rules for Protobuf are not known.
+    #[rstest]
+    #[case::removed("int32 id = 1;", &[Code::NumberNotReserved])]
+    #[case::retyped("string id = 1; string note = 2;", &[Code::ValuesMayNotFit])]
+    #[case::reused("string total = 1; string note = 2;", &[Code::NumberReused])]
+    #[case::moved_into_a_oneof("oneof which { int32 id = 1; string note = 2; }", &[Code::ValuesMayNotFit])]
+    fn what_a_change_of_protobuf_does_to_data_is_advised_on_whatever_the_registry_thinks_of_it(
+        #[case] new: &str,
+        #[case] expected: &[Code],
+    ) {
+        let message = |fields: &str| format!("syntax = \"proto3\"; message Order {{ {fields} }}");
+        let (old, new) = (message("int32 id = 1; string note = 2;"), message(new));
+        let judged = work(SchemaType::Protobuf, &[&old], &new).judge();
+        assert_eq!(judged.answer, EngineAnswer::Unknown);
+        assert!(judged.order.is_some());
+        let codes: Vec<Code> = judged.advice.iter().map(|advice| advice.code).collect();
+        assert_eq!(codes, expected, "{:#?}", judged.advice);
+    }
+    /// Versions with a field b of int, without it, and with one of string.
+    #[rstest]
+    #[case::latest_only(Level::Backward, UpgradeOrder::AnyOrder, None)]
+    #[case::all(
+        Level::BackwardTransitive,
+        UpgradeOrder::Coordinated,
+        Some("version 3 breaks this already: fix that as well, or set BACKWARD for the subject")
+    )]
+    fn what_older_versions_break_counts_and_is_not_blamed_on_the_change(
+        #[case] level: Level,
+        #[case] order: UpgradeOrder,
+        #[case] hint: Option<&str>,
+    ) {
+        let record = |fields: &str| {
+            format!(r#"{{"type": "record", "name": "R", "fields": [{{"name": "a", "type": "int"}}{fields}]}}"#)
+        };
+        let text = r#", {"name": "b", "type": "string", "default": "x"}"#;
+        let history = [record(r#", {"name": "b", "type": "int"}"#), record(""), record(text)];
+        let new = record(&format!(r#"{text}, {{"name": "c", "type": "int", "default": 0}}"#));
+        let judged = Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.judge();
+        assert_eq!(judged.order, Some(order));
+        assert_eq!(judged.violations.first().and_then(|first| first.hint.as_deref()), hint);
+    }
+}

@@ -1,0 +1,111 @@
+//! The levels declared for a Schema's subject: who sets the registry's level, and which others a change must pass.
+
+use tokio::time::Instant;
+
+use super::observed::{Declarer, Observed, RegistrySeen};
+use super::read_subject;
+use super::state::SchemaMemory;
+use super::target::Target;
+use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
+use crate::reconcile::error::Trouble;
+use crate::reconcile::inheritance::Inheritance;
+use crate::reconcile::object::key_of;
+use crate::reconcile::retry::{FAILURE_TRIES, Failed};
+use crate::reconcile::subject_config::readiness::demanded_level;
+use crate::reconcile::sync::lock;
+use crate::registry::{LevelSource, SetLevel};
+
+/// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
+pub async fn observe(
+    schema: &Schema,
+    before: &SchemaStatus,
+    seen: &mut Observed,
+    target: &Target,
+    memory: &mut SchemaMemory,
+) -> Result<(), Trouble> {
+    let (context, key) = (&target.session.context, key_of(schema));
+    let (RegistrySeen::Read(reading), settings) = (&mut seen.registry, &mut seen.settings) else { return Ok(()) };
+    let sets_level =
+        |config: &_| context.configs.with(config, |config| config.spec.compatibility.is_some()) == Some(true);
+    let owner = context.config_of(&key);
+    settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);
+    match schema.spec.compatibility {
+        Some(level) if settings.owner.is_none() && reading.level_is_known => {
+            let is_new = before.observed_generation != Some(seen.generation);
+            let copies = before.inherited_settings.as_deref();
+            let inheritance =
+                target.session.inheritance(&target.subject, copies, is_new, &mut memory.sent_settings).await?;
+            if reading.level.own == Some(level) && inheritance.changes.is_empty() {
+                memory.level_failures.forget();
+            } else {
+                settings.level_due = Some(level);
+                settings.level_error =
+                    memory.level_failures.of(&level, Instant::now()).filter(|it| it.rest.is_some()).map(not_set);
+            }
+            if reading.management == Management::Observe && reading.level.level != level {
+                (reading.level.level, reading.level.source) = (level, LevelSource::Planned);
+            }
+            settings.advice.extend(inheritance.advice());
+            (settings.owner, settings.inheritance) = (Some(Declarer::Schema), Some(inheritance));
+        }
+        level => settings.required.extend(level.map(|level| (level, Declarer::Schema))),
+    }
+    // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
+    let owner = owner.filter(|owner| owner.namespace != key.namespace);
+    let mut rivals = lock(&context.config_claims).of_subject(target.subject.without_default_context());
+    rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
+    let declared = |config: &SubjectConfig| {
+        let identity = context.identity(&key.sibling(&config.spec.registry_ref.name))?;
+        demanded_level(config, context).filter(|_| identity == target.session.connection.identity())
+    };
+    settings.required.extend(
+        rivals.into_iter().filter_map(|it| Some((context.configs.with(&it, declared)??, Declarer::Config(it)))),
+    );
+    Ok(())
+}
+
+/// Writes `spec.compatibility` and reads it back.
+pub async fn apply(level: Level, seen: &mut Observed, target: &Target, memory: &mut SchemaMemory) {
+    match write(level, seen, target, memory).await {
+        Ok(None) => seen.settings.level_due = None,
+        Ok(Some(why)) => {
+            let (message, now) = (format!("cannot set the subject's level to {level}: {why}"), Instant::now());
+            memory.level_failures.add(level, message, now, fastrand::f64());
+            seen.settings.level_error = memory.level_failures.of(&level, now).map(not_set);
+        }
+        Err(error) => seen.settings.level_error = Some(error),
+    }
+}
+
+/// Returns the reason if the registry responds but does not apply the level.
+async fn write(
+    level: Level,
+    seen: &mut Observed,
+    target: &Target,
+    memory: &mut SchemaMemory,
+) -> Result<Option<String>, Trouble> {
+    let (session, connection) = (&target.session, &target.session.connection);
+    session.check_writable().await?;
+    let Inheritance { copies, changes, .. } = seen.settings.inheritance.clone().unwrap_or_default();
+    match connection.track(connection.client.set_config(&target.subject, level, &changes).await)? {
+        SetLevel::Stored => memory.sent_settings = changes,
+        SetLevel::SubjectMissing => return Ok(Some("the registry does not find the subject".to_owned())),
+        SetLevel::ReadOnly { message } | SetLevel::Refused { message } => return Ok(Some(message)),
+    }
+    seen.settings.inheritance =
+        Some(session.inheritance(&target.subject, copies.as_deref(), false, &mut memory.sent_settings).await?);
+    if let (Some(read), RegistrySeen::Read(reading)) = (read_subject::level(target).await?, &mut seen.registry) {
+        reading.level = read;
+    }
+    let other = seen.known_level().filter(|effective| *effective != level);
+    Ok(other.map(|other| format!("the registry still enforces {other}; change the global level or spec.compatibility")))
+}
+
+fn not_set(failed: Failed) -> Trouble {
+    Trouble {
+        reason: Reason::NotHeld,
+        message: failed.message,
+        passes: failed.times < FAILURE_TRIES,
+        is_of_subject: true,
+    }
+}

@@ -1,0 +1,344 @@
+//! What this process remembers of one Schema between two looks, and what a reading says about it. Nothing here is needed
+//! after a restart.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use tokio::time::Instant;
+
+use super::decision::Change;
+use super::observed::{Applied, Judged, Observed, Reading, Sameness, Unread};
+use crate::api::{Level, SchemaStatus};
+use crate::compat::model::profile::Policy;
+use crate::reconcile::history::Texts;
+use crate::reconcile::input_error::InputError;
+use crate::reconcile::retry::{Failed, Failures};
+use crate::reconcile::timeouts::READBACK_PATIENCE;
+use crate::reconcile::written::Written;
+use crate::registry::{Placement, Stored};
+use crate::schema::{Fingerprint, Form, SchemaId, Subject, TextError, Version};
+
+/// The form of a spec and its fingerprint, or why its text cannot be read.
+pub type ReadForm = Result<(Arc<Form>, Fingerprint), TextError>;
+
+/// What this process remembers of one Schema.
+#[derive(Debug, Default)]
+pub struct SchemaMemory {
+    /// The status as last written by this process.
+    pub written: Option<Written<SchemaStatus>>,
+    /// The form of the spec at a generation.
+    pub form: Option<(i64, ReadForm)>,
+    /// The SHA-256 of the text behind `form`. Text in a ConfigMap changes without a new generation.
+    pub(crate) text_digest: [u8; 32],
+    /// The spec was edited and has not been in sync since. Outlasts a reconcile that fails after the edit.
+    pub(crate) has_pending_edit: bool,
+    /// The current input error, and when it first occurred.
+    pub(crate) input_error: Option<(InputError, Instant)>,
+    /// Cached verdicts on the Schemas that reference this one.
+    pub(crate) dependents: crate::reconcile::schema::state::Cache,
+    /// Since when reads have returned an older latest version than the status has.
+    regressed_since: Option<Instant>,
+    /// The candidate and level of the last reported rejection.
+    pub(crate) rejected_under: Option<(Fingerprint, Level)>,
+    /// The registry's last rejection, reused until something changes.
+    pub(crate) rejection: Option<crate::reconcile::schema::rejection::Rejection>,
+    /// The last search of the history for the spec.
+    pub(crate) search: Option<crate::reconcile::schema::state::Search>,
+    /// Failed attempts to set `spec.compatibility`.
+    pub(crate) level_failures: Failures<Level>,
+    /// The inherited settings of the last write, until they are read back.
+    pub(crate) sent_settings: crate::registry::settings::Settings,
+    /// A write whose effect was not read yet.
+    pub unread_write: Option<UnreadWrite>,
+    /// What a write of the present spec brought about, when it first shows.
+    pub shown: Option<Change>,
+    /// Since when the version last applied does not show.
+    missing_since: Option<Instant>,
+    /// What this process brought about and no status tells yet.
+    pub unreported: Option<Applied>,
+    /// The id that the registry answered for a candidate: it takes the schema of that id for this one.
+    pub taken_as: Option<(Fingerprint, SchemaId)>,
+    /// The level last seen, and since when, if it changed.
+    level: Option<(Level, Option<Instant>)>,
+    /// What the spec is compared with, while it is not the latest version.
+    pub texts: Texts,
+    /// What our own check was last asked about a candidate, and answered.
+    pub judged: Option<(Question, Judged)>,
+    /// The versions of the subject when the latest was last compared with those before it.
+    pub came_after: Option<Vec<Version>>,
+    /// How the registry failed over a candidate that it was to hold to a level.
+    pub failures: Failures<(Fingerprint, Level)>,
+    /// Reverts that a status may not tell yet.
+    pub reverts: Vec<Time>,
+}
+
+/// A write whose effect was not read yet.
+#[derive(Debug)]
+pub struct UnreadWrite {
+    /// What was sent; the spec may be another one by now.
+    pub fingerprint: Fingerprint,
+    /// The id that the registry gave it, where it answered.
+    pub id: Option<SchemaId>,
+    /// What is known in place of an answer.
+    pub said: Option<String>,
+    /// What it is to bring about.
+    pub change: Change,
+    /// Since when readings do not show it.
+    pub absent_since: Option<Instant>,
+}
+
+impl SchemaMemory {
+    /// For how long the latest version has been older than `last_read`.
+    pub(crate) fn regressed_for(
+        &mut self,
+        reading: &Reading,
+        last_read: Option<Version>,
+        now: Instant,
+    ) -> Option<Duration> {
+        let is_older = reading.latest.as_ref().map(|latest| latest.version) < last_read;
+        self.regressed_since = is_older.then(|| self.regressed_since.unwrap_or(now));
+        self.regressed_since.map(|since| now.duration_since(since))
+    }
+
+    /// Remembers a reported rejection, which later statuses may overwrite before the change is registered.
+    pub(crate) fn record_rejection(&mut self, status: &SchemaStatus) {
+        let level = status.compatibility.as_ref().filter(|it| it.compatible == Some(false)).and_then(|it| it.level);
+        let rejected = status.candidate.as_deref().map(Fingerprint::from_status).zip(level);
+        self.rejected_under = rejected.or(self.rejected_under.take());
+    }
+
+    /// How long the same input error has been observed.
+    pub(crate) fn input_error_age(&mut self, error: Option<&InputError>, now: Instant) -> Duration {
+        let since = self.input_error.take().filter(|(known, _)| Some(known) == error).map_or(now, |(_, since)| since);
+        self.input_error = error.map(|error| (error.clone(), since));
+        now.duration_since(since)
+    }
+
+    /// How the registry failed over the spec, if it did the last time.
+    pub fn failed(&self, seen: &Observed, now: Instant) -> Option<Failed> {
+        self.failures.of(&asked(seen)?, now)
+    }
+
+    /// The registry failed over the spec.
+    pub fn fail(&mut self, seen: &Observed, message: String, now: Instant) {
+        if let Some(asked) = asked(seen) {
+            self.failures.add(asked, message, now, fastrand::f64());
+        }
+    }
+
+    /// A registry can take the latest version for the spec and say so only when the spec is registered. That counts for
+    /// the reading that first shows it; from then on the text that it keeps is known.
+    pub fn as_taken(&mut self, seen: &Observed, mut reading: Reading) -> Reading {
+        let is_taken = |(candidate, id): &mut (Fingerprint, SchemaId)| match &reading.latest {
+            Some(latest) => seen.spec.fingerprint.as_ref() == Ok(candidate) && latest.id == *id,
+            None => false,
+        };
+        if self.taken_as.take_if(is_taken).is_some()
+            && let Some(latest) = reading
+                .latest
+                .as_mut()
+                .filter(|latest| latest.sameness == Sameness::Other && latest.schema_type == seen.spec.schema_type)
+        {
+            latest.sameness = Sameness::SameToRegistry;
+        }
+        reading
+    }
+
+    /// Whether a write that was not read yet was of another spec than the present one.
+    pub fn has_earlier_write(&self, seen: &Observed) -> bool {
+        self.unread_write.as_ref().is_some_and(|write| seen.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
+    }
+
+    /// The write of an earlier spec shows: that version is ours, and the present spec is judged as a change of it.
+    pub fn take_in_earlier_write(&mut self, seen: &mut Observed, latest: &Stored, form: Option<&Form>) {
+        let shows = |write: &mut UnreadWrite| {
+            write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
+        };
+        if let Some(write) = self.unread_write.take_if(shows) {
+            let stored = form.map(Form::fingerprint).filter(|stored| *stored != write.fingerprint);
+            let applied = Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored };
+            self.unreported = Some(applied.clone());
+            seen.last_applied = Some(applied);
+        }
+    }
+
+    /// A write that has not shown in readings; none if it shows, or if there is none.
+    pub fn unread(&mut self, seen: &Observed, reading: &Reading, now: Instant) -> Option<Unread> {
+        let is_earlier = self.has_earlier_write(seen);
+        let write = self.unread_write.as_mut()?;
+        let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
+        let shows =
+            is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
+        let absent = now.duration_since(*write.absent_since.get_or_insert(now));
+        // One of an earlier spec shows otherwise, and after this long was never made.
+        let is_settled = if is_earlier { absent >= READBACK_PATIENCE } else { shows };
+        if is_settled {
+            self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
+            return None;
+        }
+        Some(Unread { lasted: absent, said: write.said.clone() })
+    }
+
+    /// Time in which nothing could be read says nothing of what is there.
+    pub fn nothing_was_read(&mut self) {
+        self.regressed_since = None;
+        self.missing_since = None;
+        if let Some(write) = &mut self.unread_write {
+            write.absent_since = None;
+        }
+    }
+
+    /// The same write, where nothing could be read.
+    pub fn still_unread(&self) -> Option<Unread> {
+        self.unread_write.as_ref().map(|write| Unread { lasted: Duration::ZERO, said: write.said.clone() })
+    }
+
+    /// How long the version last applied has not shown in readings; none if it shows.
+    pub fn missing_for(&mut self, reading: &Reading, now: Instant) -> Option<Duration> {
+        if reading.applied_is_there {
+            self.missing_since = None;
+            return None;
+        }
+        Some(now.duration_since(*self.missing_since.get_or_insert(now)))
+    }
+
+    /// How long ago the level changed; none if it did not while this process looked.
+    pub fn level_age(&mut self, level: Level, now: Instant) -> Option<Duration> {
+        match &mut self.level {
+            Some((known, since)) if *known == level => since.map(|since| now.duration_since(since)),
+            Some(known) => {
+                *known = (level, Some(now));
+                Some(Duration::ZERO)
+            }
+            None => {
+                self.level = Some((level, None));
+                None
+            }
+        }
+    }
+}
+
+/// What a registry may fail over: it may take the same schema under another level.
+fn asked(seen: &Observed) -> Option<(Fingerprint, Level)> {
+    Some((seen.spec.fingerprint.as_ref().ok()?.clone(), seen.reading()?.level.level))
+}
+
+/// All that an answer depends on.
+#[derive(Debug, PartialEq)]
+pub struct Question {
+    pub(crate) candidate: Option<Fingerprint>,
+    pub(crate) history: Vec<(Version, Option<SchemaId>)>,
+    pub(crate) level: Level,
+    pub(crate) policy: Policy,
+    pub(crate) is_required: bool,
+    pub(crate) profile: &'static str,
+}
+
+/// A search of the history: its inputs and its result.
+pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Option<Version>);
+
+/// The first violation of each dependent, if it has one.
+pub type Cache = HashMap<Query, Option<String>>;
+
+/// Everything that the verdict on one dependent depends on.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub struct Query {
+    pub(crate) candidate: Fingerprint,
+    pub(crate) subject: Subject,
+    pub(crate) version: Version,
+    pub(crate) level: Level,
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+    use crate::api::SchemaType;
+    use crate::reconcile::ownership::Claim;
+    use crate::reconcile::schema::observed::{ConfigSeen, RegistrySeen, Spec};
+    use crate::schema::Subject;
+
+    fn stored(version: i64, id: i64) -> Stored {
+        Stored {
+            subject: "orders-value".into(),
+            version: Version::new(version).unwrap(),
+            id: SchemaId(id),
+            schema_type: SchemaType::Avro,
+            text: "\"int\"".into(),
+            references: Vec::new(),
+            properties: Default::default(),
+        }
+    }
+
+    fn seen(spec: &str) -> Observed {
+        seen_with(Form::read(SchemaType::Avro, spec).unwrap().fingerprint(), None)
+    }
+
+    /// A look that has not come to the registry yet.
+    pub fn seen_with(spec: Fingerprint, last_applied: Option<Applied>) -> Observed {
+        Observed {
+            generation: 1,
+            now: Time(k8s_openapi::jiff::Timestamp::UNIX_EPOCH),
+            paused_by: None,
+            claim: Claim::Owner,
+            spec: Spec {
+                subject: Subject::parse("orders-value"),
+                schema_type: SchemaType::Avro,
+                fingerprint: Ok(spec),
+                adoption: crate::api::Adoption::IfLatest,
+                drift_policy: crate::api::DriftPolicy::Report,
+            },
+            last_applied,
+            unsettled_before: false,
+            reverts: Vec::new(),
+            registry_name: "default".into(),
+            registry: RegistrySeen::NotLooked,
+            may_be_tightened: None,
+            config: ConfigSeen::Settled,
+            undefined: None,
+            inputs: Default::default(),
+            settings: Default::default(),
+            provenance: Default::default(),
+            unread_write: None,
+            missing: None,
+            grace_left: None,
+            answer: None,
+            judged: None,
+            acknowledged: Vec::new(),
+            failed: None,
+        }
+    }
+
+    #[test]
+    fn a_write_of_an_earlier_spec_is_ours_when_it_shows() {
+        let int = Form::read(SchemaType::Avro, "\"int\"").unwrap();
+        let sent = |id: Option<i64>| SchemaMemory {
+            unread_write: Some(UnreadWrite {
+                fingerprint: int.fingerprint(),
+                id: id.map(SchemaId),
+                said: None,
+                change: Change::Next,
+                absent_since: None,
+            }),
+            ..SchemaMemory::default()
+        };
+        let shown = |mut memory: SchemaMemory, form: Option<&Form>| {
+            let mut seen = seen("\"long\"");
+            assert!(memory.has_earlier_write(&seen));
+            memory.take_in_earlier_write(&mut seen, &stored(3, 7), form);
+            assert_eq!(memory.unread_write.is_none(), seen.last_applied.is_some());
+            seen.last_applied
+        };
+        let long = Form::read(SchemaType::Avro, "\"long\"").unwrap();
+        let ours = |stored: Option<&Form>| {
+            let stored = stored.map(Form::fingerprint);
+            Some(Applied { fingerprint: int.fingerprint(), version: Version::new(3).unwrap(), id: SchemaId(7), stored })
+        };
+        assert_eq!(shown(sent(None), Some(&int)), ours(None), "by its form");
+        assert_eq!(shown(sent(Some(7)), Some(&long)), ours(Some(&long)), "by its id");
+        assert_eq!(shown(sent(None), Some(&long)), None, "someone else's");
+        assert_eq!(shown(sent(Some(8)), None), None, "someone else's, which cannot be read");
+        assert!(!sent(None).has_earlier_write(&seen("\"int\"")), "the present spec is read back as ever");
+    }
+}

@@ -1,0 +1,360 @@
+//! The status that follows from what was seen and what is to be done. Pure.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
+
+use super::decision::{Blocked, InSync, Plan, Refused, Wait};
+use super::observed::{Applied, Declarer, Explained, Observed, RegistrySeen, Sameness};
+use super::{advice, messages, status};
+use crate::api::{
+    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, Reason, Schema, SchemaStatus,
+    ViolationStatus, condition, find_condition,
+};
+use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::timeouts::MISSING_UNTOLD;
+use crate::schema::{Fingerprint, SchemaId, Version};
+
+/// How many violations are listed; the summary counts them all.
+const MAX_VIOLATIONS: usize = 10;
+/// The longest plan that the definition takes: a subject alone may be as long.
+const MAX_PLAN: usize = 1024;
+
+/// The status to write; none where what is reported stays as it is.
+pub fn status(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
+    match plan {
+        Plan::Keep => None,
+        Plan::Wait(Wait::RegistryNotFound) if is_untold(seen) => None,
+        // A refusal is not reported within the grace, and neither is anything else about the change.
+        Plan::Wait(Wait::Grace { .. }) => None,
+        Plan::Paused => Some(paused(seen, before)),
+        _ => Some(reported(seen, plan, before)),
+    }
+}
+
+/// Whether the registry resource has not been missed for long: it may have gone with the namespace, or be on its way.
+fn is_untold(seen: &Observed) -> bool {
+    matches!(seen.registry, RegistrySeen::NotFound { missed_for } if missed_for < MISSING_UNTOLD)
+}
+
+/// Everything stays, of the generation that it was said of, but Ready says that nobody looks.
+fn paused(seen: &Observed, before: &SchemaStatus) -> SchemaStatus {
+    // Compatible is among what stays.
+    let verdict = Verdict { compatible: None, ..verdict(seen, &Plan::Paused) };
+    let mut all = frozen(&verdict, &before.conditions, before.observed_generation, &seen.now);
+    let kept = |condition: &&Condition| [condition::COMPATIBLE, condition::DRIFTED].contains(&condition.type_.as_str());
+    all.extend(before.conditions.iter().filter(kept).cloned());
+    SchemaStatus { conditions: all, ..before.clone() }
+}
+
+fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let last_applied = last_applied(seen, plan);
+    let fingerprint = seen.spec.fingerprint.as_ref().ok();
+    let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
+    let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
+    let (latest_version, id) = if is_confirmed { latest(seen, before) } else { (before.latest_version, before.id) };
+    let reading = seen.reading().filter(|_| is_confirmed);
+    let provenance = &seen.provenance;
+    let last_applied_status = last_applied.as_ref().map(applied_status);
+    // What was said of a schema holds while it is the same one, and stands to the same versions.
+    let spoke_of = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
+    let is_told = fingerprint.map(Fingerprint::as_str) == spoke_of.map(String::as_str)
+        && before.last_applied == last_applied_status
+        && (is_applied || before.latest_version == latest_version);
+    let told = is_told.then_some(before);
+    let compatibility = compatibility(seen, plan, before, told);
+    let verdict = with_level(verdict(seen, plan), seen, plan, compatibility.as_ref());
+    let (broken_dependents, broken_dependent_count) = match &seen.inputs.broken_dependents {
+        Some(all) => (
+            all.iter().take(MAX_VIOLATIONS).cloned().collect(),
+            i64::try_from(all.len()).ok().filter(|count| *count > 0),
+        ),
+        None => told.map(|told| (told.broken_dependents.clone(), told.broken_dependent_count)).unwrap_or_default(),
+    };
+    SchemaStatus {
+        observed_generation: Some(seen.generation),
+        references: seen.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
+        broken_dependents,
+        broken_dependent_count,
+        // A restored status stays marked until it has been checked against the registry.
+        observed_uid: if provenance.is_restored && reading.is_none() {
+            Some("restored".to_owned())
+        } else {
+            provenance.uid.clone()
+        },
+        registry_epoch: if reading.is_some_and(|it| it.applied_is_there) {
+            provenance.epoch.clone()
+        } else {
+            before.registry_epoch.clone()
+        },
+        inherited_settings: match reading.filter(|it| it.management == Management::Full) {
+            Some(_) => seen.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            None => before.inherited_settings.clone(),
+        },
+        config_map_version: seen.inputs.config_map_version.clone(),
+        subject: seen.spec.subject.as_ref().ok().map(ToString::to_string),
+        latest_version,
+        id,
+        last_applied: last_applied_status,
+        candidate: fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned()),
+        compatibility,
+        plan: match plan {
+            Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
+            Plan::Planned(step) => Some(one_line(&messages::planned(seen, *step), MAX_PLAN)),
+            _ => None,
+        },
+        reverts: recent_reverts(seen),
+        advice: advice::advice(seen, plan, told),
+        conditions: conditions(&verdict, &before.conditions, seen.generation, &seen.now),
+    }
+}
+
+/// What the resource brought about: the latest version if that is the spec, else as before.
+fn last_applied(seen: &Observed, plan: &Plan) -> Option<Applied> {
+    let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
+    let latest =
+        seen.reading().and_then(|it| it.latest.as_ref()).filter(|it| is_confirmed && it.sameness != Sameness::Other);
+    match (latest, &seen.spec.fingerprint) {
+        (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
+        _ => seen.last_applied.clone(),
+    }
+}
+
+/// The latest version as read, else as last read.
+fn latest(seen: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
+    match seen.reading() {
+        Some(reading) => {
+            let latest = reading.latest.as_ref();
+            (latest.map(|latest| latest.version.number()), latest.map(|latest| latest.id.0))
+        }
+        None => (before.latest_version, before.id),
+    }
+}
+
+fn recent_reverts(seen: &Observed) -> Vec<Time> {
+    seen.reverts.clone()
+}
+
+fn compatibility(
+    seen: &Observed,
+    plan: &Plan,
+    before: &SchemaStatus,
+    told: Option<&SchemaStatus>,
+) -> Option<CompatibilityStatus> {
+    let level = match seen.reading() {
+        Some(reading) if !reading.level_is_known => {
+            CompatibilityStatus { level_source: Some("Unknown".to_owned()), ..CompatibilityStatus::default() }
+        }
+        Some(reading) => CompatibilityStatus {
+            level: Some(reading.level.level),
+            level_source: Some(reading.level.source.to_string()),
+            ..CompatibilityStatus::default()
+        },
+        None => {
+            let before = before.compatibility.as_ref()?;
+            CompatibilityStatus {
+                level: before.level,
+                level_source: before.level_source.clone(),
+                ..CompatibilityStatus::default()
+            }
+        }
+    };
+    let level = with_judgement(seen, plan, told, level);
+    let demanded = seen.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
+    let level = match demanded {
+        Some(demanded) => {
+            let source = if seen.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+            CompatibilityStatus { level: Some(demanded), level_source: Some(source.to_owned()), ..level }
+        }
+        None => level,
+    };
+    Some(match plan {
+        Plan::InSync(_) => CompatibilityStatus { compatible: Some(!breaks_its_level(seen, &level)), ..level },
+        Plan::Refused(Refused::Incompatible { refusal, compared }) => CompatibilityStatus {
+            compatible: Some(false),
+            compared_versions: Some(messages::versions(compared)),
+            summary: Some(messages::incompatible(seen, refusal, compared)),
+            violations: violations(&messages::explained(seen, refusal), compared),
+            ..level
+        },
+        Plan::Refused(Refused::ByEngine) => CompatibilityStatus {
+            compatible: Some(false),
+            compared_versions: Some(messages::versions(messages::compared(seen)))
+                .filter(|versions| !versions.is_empty()),
+            summary: Some(messages::by_engine(seen)),
+            violations: violations(&messages::by_engine_violations(seen), &[]),
+            ..level
+        },
+        _ => level,
+    })
+}
+
+/// What every level says to the change, and who is upgraded first: as judged now, else as told before of the same version.
+fn with_judgement(
+    seen: &Observed,
+    plan: &Plan,
+    told: Option<&SchemaStatus>,
+    level: CompatibilityStatus,
+) -> CompatibilityStatus {
+    let told = told.and_then(|told| told.compatibility.as_ref());
+    match &seen.judged {
+        Some(judged) => CompatibilityStatus {
+            levels: judged.levels.map(|levels| with_answer(levels, seen, plan)),
+            upgrade_order: judged.order.map(|order| order.as_str().to_owned()),
+            ..level
+        },
+        None => CompatibilityStatus {
+            levels: told.and_then(|told| told.levels),
+            upgrade_order: told.and_then(|told| told.upgrade_order.clone()),
+            ..level
+        },
+    }
+}
+
+/// Where only the registry can tell, its answer to the change tells of the level in force.
+fn with_answer(levels: LevelVerdicts, seen: &Observed, plan: &Plan) -> LevelVerdicts {
+    let is_of_candidate = seen.judged.as_ref().is_some_and(|judged| judged.is_of_candidate);
+    let answer = match plan {
+        Plan::InSync(_) if is_of_candidate => LevelVerdict::Compatible,
+        Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
+        _ => return levels,
+    };
+    seen.known_level().map_or(levels, |level| levels.or(level, answer))
+}
+
+/// Whether the version that the registry holds is known to break the level in force, which was another one when it came.
+/// Where the registry decides alone, what it took under that level passes it, whatever our own check says.
+fn breaks_its_level(seen: &Observed, told: &CompatibilityStatus) -> bool {
+    let can_tell = seen.reading().is_some_and(|reading| reading.engine_binds);
+    let verdict = told.levels.zip(told.level).map(|(levels, level)| levels.of(level));
+    can_tell && verdict == Some(LevelVerdict::Incompatible)
+}
+
+/// Compatible says of a schema that is in sync what its level says of it.
+fn with_level(verdict: Verdict, seen: &Observed, plan: &Plan, told: Option<&CompatibilityStatus>) -> Verdict {
+    let breaks = matches!(plan, Plan::InSync(_)) && told.is_some_and(|told| told.compatible == Some(false));
+    if !breaks {
+        return verdict;
+    }
+    Verdict { compatible: Some((Truth::False, Reason::Incompatible, messages::breaks_its_level(seen))), ..verdict }
+}
+
+fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
+    // Not every registry says which version a reason is about; with one version there is no question.
+    let only = compared.first().filter(|_| compared.len() == 1);
+    let listed = all.iter().take(MAX_VIOLATIONS);
+    listed
+        .map(|violation| ViolationStatus {
+            hint: violation.hint.as_deref().map(|hint| one_line(hint, 300)),
+            message: one_line(&violation.message, 300),
+            path: violation.path.as_deref().map(|path| one_line(path, 200)),
+            rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
+            version: violation.version.or(only.copied()).map(Version::number),
+        })
+        .collect()
+}
+
+fn applied_status(applied: &Applied) -> LastApplied {
+    LastApplied {
+        fingerprint: applied.fingerprint.as_str().to_owned(),
+        version: applied.version.number(),
+        id: applied.id.0,
+        stored: applied.stored.as_ref().map(|stored| stored.as_str().to_owned()),
+    }
+}
+
+/// What a status says was last applied.
+pub fn applied_from(status: &SchemaStatus) -> Option<Applied> {
+    let applied = status.last_applied.as_ref()?;
+    Some(Applied {
+        fingerprint: Fingerprint::from_status(&applied.fingerprint),
+        version: Version::new(applied.version)?,
+        id: SchemaId(applied.id),
+        stored: applied.stored.as_deref().map(Fingerprint::from_status),
+    })
+}
+
+/// Whether the status says that all is well.
+pub fn is_ready(status: &SchemaStatus) -> bool {
+    find_condition(&status.conditions, condition::READY).is_some_and(|ready| ready.status == "True")
+}
+
+/// What a status may say that is not so any more once the registry is away, or another one: that nobody looks, or what
+/// was wrong with the registry.
+const PASSING: [Reason; 12] = [
+    Reason::RegistryIdentityChanged,
+    Reason::InvalidCredentials,
+    Reason::ConfigMapNotFound,
+    Reason::ReferenceNotFound,
+    Reason::ReferenceCycle,
+    Reason::Paused,
+    Reason::RegistryNotFound,
+    Reason::RegistryUnavailable,
+    Reason::RegistryUnauthorized,
+    Reason::RegistryError,
+    Reason::InvalidUrl,
+    Reason::InvalidSubject,
+];
+
+/// Whether the status says what cannot stay, or that work is under way.
+pub fn is_unsettled(status: &SchemaStatus) -> bool {
+    let ready = find_condition(&status.conditions, condition::READY);
+    ready.is_some_and(|ready| PASSING.iter().any(|reason| ready.reason == reason.as_str()))
+        || find_condition(&status.conditions, condition::RECONCILING).is_some()
+}
+
+/// The conditions' content, a line a row of the design's table.
+pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
+    let (ready, progress, reason) = match plan {
+        Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
+        Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
+        Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
+        Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
+            (Truth::False, Progress::Reconciling, Reason::Progressing)
+        }
+        Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
+        Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
+        Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
+        Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked.reason()),
+    };
+    let compatible = match plan {
+        Plan::InSync(_) => Truth::True,
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => Truth::False,
+        _ => Truth::Unknown,
+    };
+    Verdict {
+        ready,
+        progress,
+        reason,
+        message: messages::message(seen, plan),
+        compatible: Some((compatible, reason, messages::compatible(seen, plan))),
+        drifted: matches!(plan, Plan::Blocked(Blocked::Drifted { .. })),
+    }
+}
+
+fn wait_reason(wait: &Wait) -> Reason {
+    match wait {
+        Wait::RegistryNotFound => Reason::RegistryNotFound,
+        Wait::RegistryAway(trouble) => trouble.reason,
+        Wait::Input(error) => error.reason(),
+        Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
+        Wait::Config => Reason::WaitingForConfig,
+        Wait::Grace { .. } => Reason::Progressing,
+        Wait::RegistryFailed { .. } => Reason::RegistryError,
+    }
+}
+
+fn refused_reason(refused: &Refused) -> Reason {
+    match refused {
+        Refused::Incompatible { .. } => Reason::Incompatible,
+        Refused::ByEngine => Reason::RefusedByEngine,
+        Refused::Subject(_) => Reason::InvalidSubject,
+        Refused::Text(_) | Refused::Undefined(_) | Refused::Invalid(_) | Refused::NotTaken(_) => Reason::InvalidSchema,
+    }
+}
+
+/// Whether nothing is left to do or to tell about it.
+pub fn is_converged(schema: &Schema) -> bool {
+    schema
+        .status
+        .as_ref()
+        .is_some_and(|status| status.observed_generation == schema.metadata.generation && status::is_ready(status))
+}

@@ -1,0 +1,62 @@
+//! The subject and the candidate of one reconcile, with the registry session that serves them.
+
+use std::sync::Arc;
+
+use crate::api::{ReferenceStatus, SchemaType};
+use crate::reconcile::error::Trouble;
+use crate::reconcile::history::references::{self, Named, Unresolved};
+use crate::reconcile::session::Session;
+use crate::reconcile::subject_lock::Turn;
+use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
+use crate::schema::{Form, Subject, Version};
+
+/// Where and what to register.
+pub struct Target {
+    pub session: Session,
+    pub subject: Subject,
+    pub candidate: Candidate,
+    /// The candidate's direct references.
+    pub references: Vec<ReferenceStatus>,
+    /// The canonical form of the candidate and its references.
+    pub form: Arc<Form>,
+    /// Keeps other reconciles away from the subject.
+    pub _lock: Turn,
+}
+
+impl Target {
+    /// The live versions of the subject.
+    pub async fn versions(&self) -> Result<Vec<Version>, Trouble> {
+        let connection = &self.session.connection;
+        connection.track(connection.client.versions(&self.subject).await)
+    }
+
+    /// One version of the subject, if it is live.
+    pub async fn version(&self, version: Version) -> Result<Option<Stored>, Trouble> {
+        let connection = &self.session.connection;
+        connection.track(connection.client.version(&self.subject, version).await)
+    }
+
+    /// Apicurio stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
+    pub fn has_unsupported_draft(&self) -> bool {
+        let uses = |draft| self.candidate.text.contains(&format!("json-schema.org/draft/{draft}/schema"));
+        self.session.facts.implementation == Implementation::Apicurio
+            && self.candidate.schema_type == SchemaType::Json
+            && (uses("2019-09") || uses("2020-12"))
+    }
+
+    pub fn submission(&self) -> Submission<'_> {
+        Submission { candidate: &self.candidate, references: &self.references }
+    }
+
+    /// The direct references, as the registry would store them.
+    pub fn stored_references(&self) -> Vec<StoredReference> {
+        let all = self.references.iter().cloned();
+        all.map(|it| StoredReference { name: it.name, subject: it.subject, version: Version::new(it.version) })
+            .collect()
+    }
+
+    /// Every version that the candidate references, directly or indirectly.
+    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>, Trouble> {
+        references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
+    }
+}

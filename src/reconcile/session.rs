@@ -1,0 +1,94 @@
+//! What a look at any resource of a registry begins with: the registry resource, its connection, and a place in it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::connection::Connection;
+use super::error::Trouble;
+use super::inheritance::Inheritance;
+use super::messages::without_values;
+use super::state::Memory;
+use super::trust;
+use crate::api::{Reason, RegistryRef};
+use crate::controller::context::Context;
+use crate::registry::settings::Settings;
+use crate::registry::{Facts, Permit, Priority};
+use crate::schema::Subject;
+
+/// A place in a connection, held from the first call of a look to its last.
+pub struct Session {
+    /// The registry.
+    pub connection: Arc<Connection>,
+    /// What was learnt about it.
+    pub facts: Arc<Facts>,
+    /// What all controllers share.
+    pub context: Arc<Context>,
+    _permit: Permit,
+}
+
+impl Session {
+    /// Reads the state of a subject's inherited settings. `last_sent` holds the changes of the last write.
+    pub async fn inheritance(
+        &self,
+        subject: &Subject,
+        copies: Option<&[String]>,
+        is_new: bool,
+        last_sent: &mut Settings,
+    ) -> Result<Inheritance, Trouble> {
+        let scopes = self.connection.track(self.connection.client.scopes(subject).await)?;
+        if scopes.as_ref().is_some_and(|scopes| scopes.own.is_none()) {
+            last_sent.clear();
+        }
+        Ok(Inheritance::of(scopes, copies, is_new).unless_ignored(last_sent))
+    }
+
+    /// Must pass before every write: the registry is ready, and still has the versions that were recorded.
+    pub async fn check_writable(&self) -> Result<(), Trouble> {
+        trust::check_ready(&self.connection).await?;
+        trust::check_identity(&self.connection, &self.context, 1).await
+    }
+
+    /// Does work that is bounded, but not short enough for a thread that others wait for: one piece a registry, and few of
+    /// all. None where it panicked.
+    pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+        let _own = self.connection.comparing.acquire().await;
+        let _few_at_once = self.context.parsers.acquire().await;
+        tokio::task::spawn_blocking(work).await.ok()
+    }
+}
+
+/// Why there is no session.
+pub enum NoSession {
+    /// The registry resource is not there.
+    NotFound {
+        /// Since when it is missed.
+        missed_for: Duration,
+    },
+    /// The registry is away, or cannot be spoken to.
+    Away(Trouble),
+}
+
+/// Begins a look.
+pub async fn begin<M>(
+    context: &Arc<Context>,
+    namespace: &str,
+    reference: &RegistryRef,
+    priority: Priority,
+    memory: &mut Memory<M>,
+) -> Result<Session, NoSession> {
+    let Some(resource) = context.registry(namespace, reference) else {
+        return Err(NoSession::NotFound { missed_for: memory.missed_for(Instant::now()) });
+    };
+    memory.missed_since = None;
+    let resource = resource.0.as_ref().map_err(|invalid| {
+        let message = format!("SchemaRegistry {} cannot be read: {}", reference.name, without_values(&invalid.error));
+        NoSession::Away(Trouble { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
+    })?;
+    let connection = context.connections.get(resource, context).map_err(NoSession::Away)?;
+    let permit = connection.permits.acquire(priority).await;
+    let facts = connection.facts().await.map_err(NoSession::Away)?;
+    trust::check_ready(&connection).await.map_err(NoSession::Away)?;
+    Ok(Session { connection, facts, context: context.clone(), _permit: permit })
+}

@@ -1,0 +1,107 @@
+//! Holds the versions that a subject has to the level that it was given: what breaks it already, and whether anything
+//! could still pass. The level is in force all the same. Reads only.
+
+use super::plan::{Observed, Plan};
+use crate::api::{AdviceStatus, HistoryStatus, HistoryViolation, Level, SubjectConfigStatus};
+use crate::compat::model::impact::Taken;
+use crate::compat::model::levels::{Verdict, Violation};
+use crate::compat::model::profile::Profile;
+use crate::compat::verdicts::judge_history;
+use crate::compat::{advice, formats};
+use crate::reconcile::conditions::one_line;
+use crate::reconcile::history::{self, History, Texts};
+use crate::reconcile::messages::{advice_status, versions};
+use crate::reconcile::profile::choose;
+use crate::reconcile::session::Session;
+use crate::schema::Version;
+
+/// How many violations and pieces of advice are listed.
+const MAX_LISTED: usize = 10;
+
+/// What the versions say to the level; as told before where that was about this level and spec. Where it cannot be read,
+/// the next look tries again.
+pub async fn look_back(
+    seen: &mut Observed,
+    plan: &Plan,
+    before: &SubjectConfigStatus,
+    session: &Session,
+) -> Option<HistoryStatus> {
+    let level = seen.wanted.filter(|_| *plan == Plan::InSync)?;
+    let subject = seen.subject.as_ref().ok()?;
+    let live = session.connection.track(session.connection.client.versions(subject).await).ok()?;
+    seen.is_empty = live.is_empty();
+    if live.is_empty() {
+        return None;
+    }
+    let is_told =
+        |told: &HistoryStatus| told.level == level && told.compared_versions.as_ref() == Some(&versions(&live));
+    if let Some(told) = before.history.as_ref().filter(|told| is_told(told))
+        && before.observed_generation == Some(seen.generation)
+    {
+        return Some(told.clone());
+    }
+    let history = history::read_listed(session, subject, &live, &mut Texts::default()).await.ok()?;
+    let facts = &session.facts;
+    let profile = choose(facts.implementation, facts.version.as_deref()).profile;
+    session.blocking(move || judge(&history, level, profile)).await
+}
+
+fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
+    let (numbers, past) = (history.numbers(), history.parse_all(profile));
+    let broken = judge_history(&past, level, profile, history.policy);
+    let mut given = advice::of_history(level, &past, profile, history.policy);
+    let frozen = advice::frozen(level, &past, profile, history.policy);
+    // That nothing can pass any more matters more than what broke once.
+    let summary = match &frozen {
+        Some(advice) => advice_status(advice).message,
+        None => summary(level, &numbers, &broken),
+    };
+    given.extend(frozen);
+    let violations = broken.iter().filter_map(|(version, verdict)| match verdict {
+        Verdict::Incompatible(all) => {
+            let told = all.iter().filter(|one| !one.difference.is_told_elsewhere());
+            Some(told.map(|one| violation(*version, one)))
+        }
+        _ => None,
+    });
+    HistoryStatus {
+        summary: one_line(&summary, 700),
+        level,
+        compared_versions: Some(versions(&numbers)).filter(|all| !all.is_empty()),
+        advice: given.iter().take(MAX_LISTED).map(advice_status).collect::<Vec<AdviceStatus>>(),
+        violations: violations.flatten().take(MAX_LISTED).collect(),
+    }
+}
+
+/// Whether all data is read in spite of a violation takes too long to tell for a whole history.
+fn violation(version: Version, violation: &Violation) -> HistoryViolation {
+    let Violation { version: against, direction, difference } = violation;
+    let difference = difference.clone().knowing(Taken::Unknown);
+    HistoryViolation {
+        against: against.number(),
+        message: one_line(&formats::sentence(&difference, *direction, *against), 300),
+        path: Some(one_line(&difference.path, 200)).filter(|path| !path.is_empty()),
+        rule: difference.rule.to_string(),
+        version: version.number(),
+    }
+}
+
+fn summary(level: Level, all: &[Version], broken: &[(Version, Verdict)]) -> String {
+    let refused: Vec<Version> = broken
+        .iter()
+        .filter(|(_, verdict)| matches!(verdict, Verdict::Incompatible(_)))
+        .map(|(version, _)| *version)
+        .collect();
+    let unknown = broken.len() - refused.len();
+    let unread = if unknown == 0 { String::new() } else { format!("; of {unknown} it cannot be told here") };
+    match (all.len(), refused.len()) {
+        (0, _) => "the subject has no versions yet".to_owned(),
+        (1, _) => "the subject has one version, which comes after none".to_owned(),
+        (many, 0) if unknown == 0 => format!("all {many} versions would pass {level}, each after those before it"),
+        (many, 0) => format!("none of {many} versions is known to break {level}{unread}"),
+        (many, some) => format!(
+            "{some} of {many} versions would not pass {level} if it came now: {}{unread}; the level holds for the next version",
+            versions(&refused)
+        ),
+    }
+}

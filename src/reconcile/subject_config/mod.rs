@@ -1,0 +1,9 @@
+//! Observes, plans and applies one `SubjectConfig`. Start with `drive`, then `plan`.
+
+pub mod apply;
+pub mod audit_history;
+pub mod observe;
+pub mod plan;
+pub mod readiness;
+pub mod state;
+pub mod status;

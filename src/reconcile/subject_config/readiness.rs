@@ -1,0 +1,137 @@
+//! Reads a SubjectConfig's progress from its status, for the Schema and the monitor.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::ResourceExt;
+
+use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
+use crate::controller::context::Context;
+
+/// Whether nothing is left to do or to tell about it.
+pub fn is_converged(config: &SubjectConfig) -> bool {
+    config.status.as_ref().is_some_and(|status| is_in_sync(config, status))
+}
+
+/// Whether a Schema of the subject has to wait for it: not looked at yet as things now are, or being worked on. It does
+/// not wait for a level that in turn waits for the first version, nor for one that is paused or on its way out.
+pub fn is_unsettled(config: &SubjectConfig, context: &Context) -> bool {
+    let reference = &config.spec.registry_ref;
+    let registry = context.registry(&config.namespace().unwrap_or_default(), reference);
+    let management = registry.and_then(|registry| registry.0.as_ref().ok().map(|registry| registry.spec.management));
+    is_unsettled_where(config, context.paused_by(config, reference).is_some(), management)
+}
+
+pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, management: Option<Management>) -> bool {
+    if is_paused || config.metadata.deletion_timestamp.is_some() {
+        return false;
+    }
+    let Some(status) = &config.status else { return true };
+    let ready = find_condition(&status.conditions, condition::READY);
+    let says = |reason: Reason| ready.is_some_and(|ready| ready.reason == reason.as_str());
+    // What was paused, or only planned, is about to be looked at again.
+    if says(Reason::Paused) || (says(Reason::Planned) && management == Some(Management::Full)) {
+        return true;
+    }
+    let reconciling = find_condition(&status.conditions, condition::RECONCILING);
+    let waits_for_schema = reconciling.is_some_and(|reconciling| reconciling.reason == Reason::SubjectMissing.as_str());
+    status.observed_generation != config.metadata.generation || (reconciling.is_some() && !waits_for_schema)
+}
+
+/// The level that it demands; none where the level is not managed, or nobody minds it: paused, or on its way out.
+pub fn demanded_level(config: &SubjectConfig, context: &Context) -> Option<Level> {
+    let is_minded =
+        config.metadata.deletion_timestamp.is_none() && context.paused_by(config, &config.spec.registry_ref).is_none();
+    config.spec.compatibility.filter(|_| is_minded)
+}
+
+/// Whether its next look sets its level where another one is in force: nobody has found yet that this is no use.
+pub fn sets_its_level(config: &SubjectConfig) -> bool {
+    is_converged(config) || waits_for_schema(config)
+}
+
+/// Whether it waits for the first version of the subject.
+pub fn waits_for_schema(config: &SubjectConfig) -> bool {
+    let conditions = config.status.as_ref().map(|status| status.conditions.as_slice()).unwrap_or_default();
+    is_missing_subject(conditions)
+}
+
+/// Whether its level was set when there was no version to hold it to.
+pub fn waits_for_history(config: &SubjectConfig) -> bool {
+    let status = config.status.as_ref().filter(|status| is_in_sync(config, status));
+    config.spec.compatibility.is_some() && status.is_some_and(|status| status.history.is_none())
+}
+
+/// Whether it says that versions of the subject are in the way: one of them may be deleted.
+pub fn tells_what_to_do(config: &SubjectConfig) -> bool {
+    let history = config.status.as_ref().and_then(|status| status.history.as_ref());
+    history.is_some_and(|history| !(history.advice.is_empty() && history.violations.is_empty()))
+}
+
+pub(crate) fn is_missing_subject(conditions: &[Condition]) -> bool {
+    find_condition(conditions, condition::READY).is_some_and(|ready| ready.reason == Reason::SubjectMissing.as_str())
+}
+
+pub(crate) fn is_in_sync(config: &SubjectConfig, status: &SubjectConfigStatus) -> bool {
+    let ready = find_condition(&status.conditions, condition::READY).is_some_and(|ready| ready.status == "True");
+    ready && status.observed_generation == config.metadata.generation
+}
+
+#[cfg(test)]
+mod tests {
+    use k8s_openapi::jiff::Timestamp;
+
+    use super::*;
+    use crate::api::SubjectConfigSpec;
+    use crate::reconcile::subject_config::state::{ConfigMemory, Set};
+    use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+    use std::time::Duration;
+    use tokio::time::Instant;
+
+    #[test]
+    fn a_level_that_was_taken_is_waited_for_until_it_shows() {
+        let (mut memory, now) = (ConfigMemory::default(), Instant::now());
+        let later = |seconds: u64| now + Duration::from_secs(seconds);
+        assert_eq!(memory.unread_for(Some(Level::Full), Level::Backward, now), None, "nothing was written");
+        let full = Set { level: Level::Full, found: Level::Backward, own: false };
+        memory.took(full, now);
+        memory.took(full, later(3));
+        let unread = memory.unread_for(Some(Level::Full), Level::Backward, later(4));
+        assert_eq!(unread, Some(Duration::from_secs(4)), "since it was first taken");
+        assert_eq!(memory.unread_for(Some(Level::Full), Level::Full, later(5)), None);
+        assert_eq!(memory.shown.take(), Some(full), "it is told when it shows");
+        assert_eq!(memory.unread_for(Some(Level::Full), Level::Backward, later(6)), None, "changed by someone else");
+    }
+
+    /// Schema and SubjectConfig are woken together: the level goes first.
+    #[test]
+    fn a_config_that_was_paused_or_only_planned_is_waited_for_until_it_was_looked_at_again() {
+        let with_reason = |reason: &str| -> SubjectConfig {
+            let ready = serde_json::json!({
+                "type": "Ready", "status": "False", "reason": reason, "message": "",
+                "lastTransitionTime": "2026-01-01T00:00:00Z",
+            });
+            serde_json::from_value(serde_json::json!({
+                "metadata": {"name": "orders-value", "generation": 1},
+                "spec": {"compatibility": "FULL"},
+                "status": {"observedGeneration": 1, "conditions": [ready]},
+            }))
+            .unwrap()
+        };
+        let waits =
+            |reason, is_paused, management| is_unsettled_where(&with_reason(reason), is_paused, Some(management));
+        assert!(!waits("Planned", false, Management::Observe));
+        assert!(waits("Planned", false, Management::Full), "it will be set now");
+        assert!(!waits("Paused", true, Management::Full));
+        assert!(waits("Paused", false, Management::Full), "not paused any more");
+        assert!(!waits("InSync", false, Management::Full));
+    }
+
+    #[test]
+    fn nobody_waits_for_a_config_that_is_being_deleted() {
+        let spec: SubjectConfigSpec = serde_json::from_str("{}").unwrap();
+        let mut config = SubjectConfig::new("orders-value", spec);
+        assert!(is_unsettled_where(&config, false, None), "not looked at yet");
+        // Deleting counts the generation up, and nothing looks at it any more; a finalizer may keep it for long.
+        config.metadata.deletion_timestamp = Some(Time(Timestamp::UNIX_EPOCH));
+        assert!(!is_unsettled_where(&config, false, None));
+    }
+}

@@ -1,0 +1,29 @@
+//! Suspends a connection while its registry responds but cannot be trusted: it is loading, or has lost its data.
+
+use tokio::time::Instant;
+
+use super::connection::Connection;
+use super::error::Trouble;
+use super::hold::{Evidence, Hold};
+use super::identity;
+use crate::controller::context::Context;
+
+/// Fails, and suspends the connection, if the registry is loading.
+pub async fn check_ready(connection: &Connection) -> Result<(), Trouble> {
+    match connection.client.is_loading().await {
+        Ok(false) => connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry.name))),
+        Ok(true) => Err(connection.suspend(Hold::Loading)),
+        Err(error) => connection.track(Err(error)),
+    }
+}
+
+/// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.
+pub async fn check_identity(connection: &Connection, context: &Context, threshold: usize) -> Result<(), Trouble> {
+    let epoch = identity::epoch(context, &connection.registry);
+    match identity::gather(connection, context).await? {
+        Evidence::Lost(lost) if lost >= threshold => {
+            Err(connection.suspend(Hold::Suspect { since: Instant::now(), epoch }))
+        }
+        _ => Ok(()),
+    }
+}

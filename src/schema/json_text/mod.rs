@@ -1,0 +1,186 @@
+//! JSON as the Avro libraries' parsers read it: in Java comments are white space; a key given twice counts the last time,
+//! numbers keep their spelling. Each value and each key knows where it stands, so this is also how a place in any JSON
+//! text is found.
+
+mod members;
+mod reader;
+#[cfg(test)]
+mod tests;
+
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::ops::Range;
+
+use super::text::MAX_DEPTH;
+use members::Members;
+
+/// A value, and where it stands.
+#[derive(Clone, Debug)]
+pub(crate) struct Json<'t> {
+    pub(crate) value: Value<'t>,
+    start: u32,
+    end: u32,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Value<'t> {
+    Null,
+    Bool(bool),
+    /// As spelled.
+    Number(&'t str),
+    Text(Cow<'t, str>),
+    List(Vec<Json<'t>>),
+    Object(Members<'t>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Member<'t> {
+    pub(crate) key: Cow<'t, str>,
+    pub(crate) json: Json<'t>,
+    start: u32,
+}
+
+/// Why a text is not JSON.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum JsonError {
+    /// Nothing but white space and comments.
+    Nothing,
+    /// Deeper than is read.
+    TooDeep { at: usize, levels: usize },
+    /// What is wrong at which byte.
+    Malformed { what: &'static str, at: usize },
+}
+
+impl<'t> Json<'t> {
+    /// Reads a whole text. White space may follow the value, and nothing else may, not even a comment.
+    pub(crate) fn read(text: &'t str) -> Result<Json<'t>, JsonError> {
+        reader::read(text, false, MAX_DEPTH)
+    }
+
+    /// Reads a whole text without comments, so many levels deep.
+    pub(crate) fn read_strictly(text: &'t str, levels: usize) -> Result<Json<'t>, JsonError> {
+        reader::read(text, true, levels)
+    }
+
+    /// Where it stands in the text, in bytes.
+    pub(crate) fn span(&self) -> Range<usize> {
+        self.start as usize..self.end as usize
+    }
+
+    /// The value of a key, where this is an object that has it.
+    pub(crate) fn get(&self, key: &str) -> Option<&Json<'t>> {
+        self.member(key).map(|member| &member.json)
+    }
+
+    /// A key with its value, where this is an object that has it.
+    pub(crate) fn member(&self, key: &str) -> Option<&Member<'t>> {
+        let Value::Object(members) = &self.value else { return None };
+        members.get(key)
+    }
+
+    /// The text of a key, where it has one.
+    pub(crate) fn get_text(&self, key: &str) -> Option<&str> {
+        self.get(key).and_then(Json::as_text)
+    }
+
+    /// The values of an object by their keys.
+    pub(crate) fn by_key(&self) -> HashMap<&str, &Json<'t>> {
+        let members = if let Value::Object(members) = &self.value { &**members } else { &[] };
+        members.iter().map(|member| (&*member.key, &member.json)).collect()
+    }
+
+    pub(crate) fn as_text(&self) -> Option<&str> {
+        match &self.value {
+            Value::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn as_list(&self) -> Option<&[Json<'t>]> {
+        match &self.value {
+            Value::List(items) => Some(items),
+            _ => None,
+        }
+    }
+
+    /// The number, where it is spelled as a whole one; beyond 128 bits it is cut to the largest.
+    pub(crate) fn as_whole_number(&self) -> Option<i128> {
+        let Value::Number(spelled) = &self.value else { return None };
+        let whole = !spelled.contains(['.', 'e', 'E']);
+        let cut = if spelled.starts_with('-') { i128::MIN } else { i128::MAX };
+        whole.then(|| spelled.parse().unwrap_or(cut))
+    }
+
+    /// Whether a whole number in it, at any depth, is beyond 64 bits.
+    pub(crate) fn has_huge_number(&self) -> bool {
+        match &self.value {
+            Value::Number(_) => self.as_whole_number().is_some_and(|number| i64::try_from(number).is_err()),
+            Value::List(items) => items.iter().any(Json::has_huge_number),
+            Value::Object(_) => self.by_key().into_values().any(Json::has_huge_number),
+            _ => false,
+        }
+    }
+
+    /// Whether it is the same value: keys in any order, whole numbers apart from fractions, 0.0 from -0.0.
+    pub(crate) fn is_same(&self, other: &Json) -> bool {
+        self.is_same_if(other, true)
+    }
+
+    /// The same, and a whole number equals a fraction of its value if `whole_apart` is false.
+    fn is_same_if(&self, other: &Json, whole_apart: bool) -> bool {
+        match (&self.value, &other.value) {
+            (Value::Null, Value::Null) => true,
+            (Value::Bool(one), Value::Bool(other)) => one == other,
+            (Value::Text(one), Value::Text(other)) => one == other,
+            (Value::Number(one_text), Value::Number(other_text)) => {
+                match (self.as_whole_number(), other.as_whole_number()) {
+                    (Some(one), Some(other)) => one == other,
+                    (Some(_), None) | (None, Some(_)) if whole_apart => false,
+                    _ => one_text.parse().map(f64::to_bits) == other_text.parse().map(f64::to_bits),
+                }
+            }
+            (Value::List(one), Value::List(other)) => {
+                let mut both = one.iter().zip(other);
+                one.len() == other.len() && both.all(|(one, other)| one.is_same_if(other, whole_apart))
+            }
+            (Value::Object(_), Value::Object(_)) => {
+                let (one, other) = (self.by_key(), other.by_key());
+                let is_there = |(key, value): (&&str, &&Json)| {
+                    other.get(key).is_some_and(|found| value.is_same_if(found, whole_apart))
+                };
+                one.len() == other.len() && one.iter().all(is_there)
+            }
+            _ => false,
+        }
+    }
+}
+
+impl Member<'_> {
+    /// Where key and value stand in the text, in bytes.
+    pub(crate) fn span(&self) -> Range<usize> {
+        self.start as usize..self.json.end as usize
+    }
+}
+
+/// A JSON text without white space and comments between its parts: on one line, as a sentence holds it.
+pub(crate) fn compact(text: &str) -> String {
+    reader::compact(text)
+}
+
+/// Whether two JSON texts are the same value, see [`Json::is_same`].
+pub(crate) fn same_value(one: &str, other: &str) -> bool {
+    same_value_if(one, other, true)
+}
+
+/// The same where a type says what a number is: 0 and 0.0 are one there.
+pub(crate) fn equal_value(one: &str, other: &str) -> bool {
+    same_value_if(one, other, false)
+}
+
+fn same_value_if(one: &str, other: &str, whole_apart: bool) -> bool {
+    one == other
+        || match (Json::read(one), Json::read(other)) {
+            (Ok(one), Ok(other)) => one.is_same_if(&other, whole_apart),
+            _ => false,
+        }
+}
