@@ -19,4 +19,7 @@ pub mod controller;
 mod reconcile;
 pub mod registry;
 pub mod schema;
+mod sync;
 pub mod telemetry;
+
+pub use reconcile::one_shot;

@@ -1,9 +1,7 @@
 //! Uncached reads of Secrets and ConfigMaps.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::NamespaceResourceScope;
 use kube::{Api, Client, Resource};
 use serde::de::DeserializeOwned;
@@ -33,10 +31,4 @@ where
         Ok(Err(kube::Error::Api(status))) if status.code == 403 => Err(ReadError::Forbidden),
         _ => Err(ReadError::Unavailable),
     }
-}
-
-/// The entries of `data` and `binaryData`.
-pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
-    let text = config_map.data.into_iter().flatten().map(|(key, value)| (key, value.into_bytes()));
-    text.chain(config_map.binary_data.into_iter().flatten().map(|(key, value)| (key, value.0))).collect()
 }

@@ -16,20 +16,21 @@ pub async fn monitor(connection: &Connection, context: &Context) {
     let registry = &connection.registry;
     loop {
         sleep(POLL_INTERVAL).await;
-        let is_active = !connection.is_open() && context.registries.get(registry).is_some_and(|it| !is_paused(&*it));
+        let is_active =
+            !connection.is_open() && context.cluster.registries.get(registry).is_some_and(|it| !is_paused(&*it));
         let Some(hold) = connection.hold().filter(|_| is_active) else { continue };
         if connection.client.is_loading().await != Ok(false) {
             continue;
         }
-        let Ok(evidence) = identity::gather(connection, context).await else { continue };
-        let next = hold.next(evidence, &identity::epoch(context, registry), Instant::now());
+        let Ok(evidence) = identity::gather(connection, &context.env).await else { continue };
+        let next = hold.next(evidence, &identity::epoch(&context.env, registry), Instant::now());
         if next.as_ref() != Some(&hold) {
             // The cached global level may have been read while the registry was incomplete.
             if let Ok(global) = connection.client.global().await {
                 connection.set_global(global);
             }
             connection.set_hold(next);
-            context.wake_registries.wake(registry.clone());
+            context.queues.registries.wake(registry.clone());
             context.wake_dependents(registry);
         }
     }

@@ -13,7 +13,7 @@ use crate::api::Reason;
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, one_line};
 use crate::reconcile::messages::without_values;
 use crate::reconcile::object::ObjectKey;
-use crate::reconcile::sync::lock;
+use crate::sync::lock;
 
 /// Says on the object that it cannot be read. Once a generation: what the status was before is not known.
 pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) -> Action {
@@ -25,7 +25,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
     let generation = meta.generation.unwrap_or_default();
     let stamp = (meta.uid.clone(), meta.generation);
     let kind = K::kind(&()).into_owned();
-    if lock(&context.unreadable).insert((kind.clone(), key.clone()), stamp.clone()) == Some(stamp) {
+    if lock(&context.states.unreadable).insert((kind.clone(), key.clone()), stamp.clone()) == Some(stamp) {
         return Action::await_change();
     }
     let why = one_line(&without_values(&invalid.error), 500);
@@ -39,13 +39,13 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         compatible: None,
         drifted: false,
     };
-    let all = conditions(&verdict, &[], generation, &context.now());
-    let api: Api<K> = Api::namespaced(context.client.clone(), &key.namespace);
+    let all = conditions(&verdict, &[], generation, &context.env.now());
+    let api: Api<K> = Api::namespaced(context.cluster.client.clone(), &key.namespace);
     match status_write::write_conditions(&api, meta, generation, &all).await {
         Ok(()) => context.metrics.status_written(&kind),
         Err(error) => {
             tracing::warn!(%error, "status not written, trying again");
-            lock(&context.unreadable).remove(&(kind, key));
+            lock(&context.states.unreadable).remove(&(kind, key));
             return Action::requeue(crate::reconcile::retry::backoff(2, fastrand::f64()));
         }
     }

@@ -10,9 +10,9 @@ use kube::runtime::watcher::Event;
 use serde::de::DeserializeOwned;
 
 use super::context::Context;
-use super::stores::Guarded;
 use super::{schema, schema_registry, subject_config, watches};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::resources::Guarded;
 use crate::reconcile::schema::status::is_converged;
 use crate::reconcile::subject_config::readiness;
 
@@ -37,7 +37,7 @@ impl Kind for SchemaRegistry {
     }
 
     fn on_listed_anew(context: &Context) {
-        context.wake_registries.wake_all(context.registries.keys_where(|_| true));
+        context.queues.registries.wake_all(context.cluster.registries.keys_where(|_| true));
     }
 
     async fn look(&self, context: &Arc<Context>) -> Action {
@@ -51,9 +51,9 @@ impl Kind for SubjectConfig {
     }
 
     fn on_listed_anew(context: &Context) {
-        context.wake_configs.wake_all(context.configs.keys_where(|config| !readiness::is_converged(config)));
+        context.queues.configs.wake_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
         // They may have waited for one that is gone.
-        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !is_converged(schema)));
+        context.queues.schemas.wake_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
     async fn look(&self, context: &Arc<Context>) -> Action {
@@ -67,7 +67,7 @@ impl Kind for Schema {
     }
 
     fn on_listed_anew(context: &Context) {
-        context.wake_schemas.wake_all(context.schemas.keys_where(|schema| !is_converged(schema)));
+        context.queues.schemas.wake_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
     async fn look(&self, context: &Arc<Context>) -> Action {

@@ -3,14 +3,16 @@
 //! May use `api`, `schema` and `registry`. Everything that talks to the API server is here.
 
 mod api_reads;
+mod cluster;
+mod config_map_watch;
 mod config_maps;
-pub(crate) mod context;
+mod context;
 mod events;
 mod holds;
 mod invalid_object;
 mod kind;
 mod monitor;
-mod pool;
+mod registry_state;
 mod released;
 mod run;
 pub mod schema;

@@ -24,9 +24,9 @@ use crate::reconcile::references::tracks_latest;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::status::is_converged as schema_is_converged;
 use crate::reconcile::subject_config::readiness::{is_converged as config_is_converged, tells_what_to_do};
-use crate::reconcile::sync::lock;
 use crate::registry::Priority;
 use crate::schema::{Subject, Version};
+use crate::sync::lock;
 
 /// Every so many ticks a converged subject is looked at in full.
 const FULL_LOOK_TICKS: u64 = 6;
@@ -41,7 +41,7 @@ const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
 /// Monitors the registry and its credentials for as long as the connection exists.
 pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context: Arc<Context>) {
-    let mut loader = CredentialLoader::new(&context.client, &connection, &spec);
+    let mut loader = CredentialLoader::new(&context.cluster.client, &connection, &spec);
     loader.load().await;
     let rotate = async {
         loop {
@@ -64,7 +64,7 @@ async fn on_new_credentials(connection: &Connection, context: &Context) {
     if let Err(error) = probe_again(connection, context).await {
         connection.set_global_failed(error);
     }
-    context.wake_registries.wake(connection.registry.clone());
+    context.queues.registries.wake(connection.registry.clone());
     context.wake_dependents(&connection.registry);
 }
 
@@ -80,7 +80,7 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
             probed = Instant::now();
         }
         tokio::select! {
-            () = connection.opened.notified() => context.wake_registries.wake(connection.registry.clone()),
+            () = connection.opened.notified() => context.queues.registries.wake(connection.registry.clone()),
             () = connection.doubted.notified() => {
                 sweep.look_at_global().await;
                 asked = Instant::now();
@@ -111,11 +111,11 @@ async fn first_probe(connection: &Connection, context: &Context) {
         while is_left_alone(connection, context) {
             sleep(LOOK_AGAIN).await;
         }
-        let before = context.identity(&connection.registry);
+        let before = context.env.identity(&connection.registry);
         let found = connection.probe().await;
-        context.wake_registries.wake(connection.registry.clone());
+        context.queues.registries.wake(connection.registry.clone());
         if found.is_ok() {
-            if before != context.identity(&connection.registry) {
+            if before != context.env.identity(&connection.registry) {
                 context.wake_contested();
             }
             // Whoever looked during the first try waited for its end.
@@ -148,19 +148,19 @@ async fn ask_whether_it_is_there(connection: &Connection, context: &Context) {
 
 /// Whether the registry resource is paused.
 fn is_left_alone(connection: &Connection, context: &Context) -> bool {
-    context.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
+    context.cluster.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
 }
 
 /// Tries the registry, with pauses, until it answers.
 async fn recover(connection: &Connection, context: &Context) {
-    context.wake_registries.wake(connection.registry.clone());
+    context.queues.registries.wake(connection.registry.clone());
     while connection.is_open() {
         if let Some(trial) = connection.next_trial() {
             tokio::select! {
                 () = sleep_until(Instant::from_std(trial)) => {}
                 // Should it have been closed for a moment, that is what the registry resource shows.
                 () = connection.opened.notified() => {
-                    context.wake_registries.wake(connection.registry.clone());
+                    context.queues.registries.wake(connection.registry.clone());
                     continue;
                 }
             }
@@ -179,7 +179,7 @@ async fn recover(connection: &Connection, context: &Context) {
     }
     tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is back");
     let _ = probe_again(connection, context).await;
-    context.wake_registries.wake(connection.registry.clone());
+    context.queues.registries.wake(connection.registry.clone());
     context.wake_dependents(&connection.registry);
 }
 
@@ -187,18 +187,18 @@ async fn recover(connection: &Connection, context: &Context) {
 async fn probe_again(connection: &Connection, context: &Context) -> Result<(), Trouble> {
     let (identity, before) = (connection.identity(), connection.known_facts());
     let now = connection.probe().await?;
-    context.wake_registries.wake(connection.registry.clone());
+    context.queues.registries.wake(connection.registry.clone());
     if connection.identity() != identity {
         context.wake_contested();
         context.wake_dependents(&connection.registry);
     }
     if before.is_some_and(|before| (before.implementation, &before.version) != (now.implementation, &now.version)) {
-        let refused = context.schemas.keys_where(|schema| !schema_is_converged(schema));
-        let claims = lock(&context.schema_claims)
+        let refused = context.cluster.schemas.keys_where(|schema| !schema_is_converged(schema));
+        let claims = lock(&context.env.schema_claims)
             .of_registry(&connection.registry)
             .map(|c| c.object.clone())
             .collect::<HashSet<_>>();
-        context.wake_schemas.wake_all(refused.into_iter().filter(|schema| claims.contains(schema)));
+        context.queues.schemas.wake_all(refused.into_iter().filter(|schema| claims.contains(schema)));
     }
     Ok(())
 }
@@ -227,9 +227,9 @@ impl Sweep {
         self.ticks += 1;
         self.look_at_global().await;
         let lanes = self.connection.drift_lanes();
-        let configs = self.claims(&self.context.config_claims);
+        let configs = self.claims(&self.context.env.config_claims);
         stream::iter(configs).for_each_concurrent(lanes, |config| self.look_at_config(config)).await;
-        let schemas = self.claims(&self.context.schema_claims);
+        let schemas = self.claims(&self.context.env.schema_claims);
         let looks = stream::iter(schemas).map(|schema| self.look_at_schema(schema)).buffer_unordered(lanes);
         let seen: Vec<_> = looks.filter_map(std::future::ready).collect().await;
         // What is not there any more is forgotten.
@@ -254,13 +254,13 @@ impl Sweep {
         match self.connection.track(self.connection.client.global().await) {
             Ok(global) => {
                 if self.connection.set_global(global) || was_refused {
-                    self.context.wake_registries.wake(registry.clone());
+                    self.context.queues.registries.wake(registry.clone());
                     self.context.wake_dependents(registry);
                 }
             }
             Err(trouble) => {
                 if self.connection.set_global_failed(trouble) {
-                    self.context.wake_registries.wake(registry.clone());
+                    self.context.queues.registries.wake(registry.clone());
                 }
             }
         }
@@ -268,12 +268,12 @@ impl Sweep {
 
     /// Looks at the list of versions. Returns it, where the subject is converged and was read.
     async fn look_at_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
-        let object = self.context.schemas.get(&key)?;
+        let object = self.context.cluster.schemas.get(&key)?;
         let schema = object.0.as_ref().ok()?;
         // The list of versions does not show a changed level or a newer referenced version.
         let needs_more = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
         if !schema_is_converged(schema) || needs_more || self.is_due_in_full(&key) {
-            self.context.wake_schemas.wake(key);
+            self.context.queues.schemas.wake(key);
             return None;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
@@ -285,27 +285,27 @@ impl Sweep {
             Ok(versions) => versions,
             Err(trouble) => {
                 if self.connection.as_shown(trouble).await.is_of_subject {
-                    self.context.wake_schemas.wake(key);
+                    self.context.queues.schemas.wake(key);
                 }
                 return None;
             }
         };
         if moved(self.versions.get(&key), &versions, latest_of(schema)) {
-            self.context.wake_schemas.wake(key.clone());
-            self.context.wake_configs.wake_all(self.context.config_of(&key));
+            self.context.queues.schemas.wake(key.clone());
+            self.context.queues.configs.wake_all(self.context.env.config_of(&key));
         }
         Some((key, versions))
     }
 
     /// Looks at the level in force.
     async fn look_at_config(&self, key: ObjectKey) {
-        let Some(object) = self.context.configs.get(&key) else { return };
+        let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
         // Whoever does what it says is to see that at once.
         let has_settings =
             config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
         if !config_is_converged(config) || has_settings || tells_what_to_do(config) || self.is_due_in_full(&key) {
-            self.context.wake_configs.wake(key);
+            self.context.queues.configs.wake(key);
             return;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
@@ -319,7 +319,7 @@ impl Sweep {
             Err(trouble) => self.connection.as_shown(trouble).await.is_of_subject,
         };
         if is_to_be_told {
-            self.context.wake_configs.wake(key);
+            self.context.queues.configs.wake(key);
         }
     }
 

@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use futures::future::{BoxFuture, join_all};
@@ -18,28 +18,25 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::watch;
 use tracing::Instrument;
 
-use super::config_maps::{self, ConfigMaps};
-use super::context::{Context, Options};
+use super::cluster::Cluster;
+use super::config_maps::ConfigMaps;
+use super::context::{Context, Options, Queues, States};
 use super::events::Events;
-use super::invalid_object;
 use super::kind::Kind;
-use super::pool::Connections;
-use super::stores::{Guarded, Scope, Stores, watch_kind};
+use super::stores::{Scope, Stores, watch_kind};
 use super::triggers::{Wakes, as_triggers};
+use super::{config_map_watch, invalid_object, monitor};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::Connection;
+use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::object::{ObjectKey, key_of};
-use crate::reconcile::state::Memories;
-use crate::reconcile::subject_lock::Turns;
+use crate::reconcile::pool::Connections;
+use crate::reconcile::resources::Guarded;
 use crate::registry::CallCount;
 use crate::telemetry::{Metrics, RegistryFigures};
 
 /// After a mistake of ours the object is left alone for a while.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
-
-/// How many schema texts are parsed or compared at once. Of one registry it is one, so that one with hard schemas leaves
-/// room for the others; and this bounds memory.
-const PARSERS: usize = 8;
 
 /// What to watch.
 #[derive(Clone, Debug)]
@@ -83,29 +80,23 @@ pub(crate) async fn run_with(
     let (registries, registry_ends) = ends::<SchemaRegistry>(scopes);
     let (configs, config_ends) = ends::<SubjectConfig>(scopes);
     let (schemas, schema_ends) = ends::<Schema>(scopes);
-    let context = Arc::new(Context {
-        options,
-        dependencies: Mutex::default(),
-        config_maps: ConfigMaps::default(),
-        registries: registries.0,
-        schemas: schemas.0,
-        configs: configs.0,
-        connections: Connections::default(),
-        schema_claims: Mutex::default(),
-        config_claims: Mutex::default(),
-        registry_specs: Mutex::default(),
-        wake_registries: registries.1,
-        wake_schemas: schemas.1,
-        wake_configs: configs.1,
-        schema_memories: Memories::default(),
-        config_memories: Memories::default(),
-        registry_memories: Memories::default(),
-        unreadable: Mutex::default(),
-        events: Events::new(client.clone()),
-        metrics,
-        turns: Turns::default(),
-        parsers: tokio::sync::Semaphore::new(PARSERS),
+    let events = Events::new(client.clone());
+    let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
+    let cluster = Arc::new(Cluster {
         client,
+        registries: registries.0,
+        configs: configs.0,
+        schemas: schemas.0,
+        config_maps: ConfigMaps::default(),
+    });
+    let context = Arc::new_cyclic(|context: &Weak<Context>| {
+        let context = context.clone();
+        let connections = Connections::new(options.allow_link_local, move |connection, spec| match context.upgrade() {
+            Some(context) => monitor::run(connection, spec, context).boxed(),
+            None => std::future::ready(()).boxed(),
+        });
+        let env = Arc::new(Env::new(cluster.clone(), connections, RunMode::Continuous));
+        Context { cluster, env, queues, states: States::default(), events, metrics }
     });
     let of_context = Arc::downgrade(&context);
     context
@@ -114,7 +105,7 @@ pub(crate) async fn run_with(
     let mut all = controllers(&context, registry_ends, &stop);
     all.extend(controllers(&context, config_ends, &stop));
     all.extend(controllers(&context, schema_ends, &stop));
-    let watching = futures::future::select(join_all(all), config_maps::watch(&context, scopes).boxed());
+    let watching = futures::future::select(join_all(all), config_map_watch::watch(&context, scopes).boxed());
     tokio::pin!(watching);
     tokio::select! {
         _ = &mut watching => return,
@@ -135,7 +126,7 @@ fn figures(context: &Context) -> Vec<RegistryFigures> {
         is_up: connection.trouble().is_none(),
         calls: connection.client.counts().snapshot().into_iter().map(call_figures).collect(),
     };
-    context.connections.all().iter().map(figures).collect()
+    context.env.connections.all().iter().map(figures).collect()
 }
 
 fn call_figures(call: CallCount) -> (&'static str, &'static str, &'static str, u64) {
@@ -145,7 +136,9 @@ fn call_figures(call: CallCount) -> (&'static str, &'static str, &'static str, u
 /// Nothing is decided before everything was listed: who owns what is not known before. False where the operator is ended
 /// before that.
 async fn filled(context: &Context) -> bool {
-    context.registries.filled().await && context.configs.filled().await && context.schemas.filled().await
+    context.cluster.registries.filled().await
+        && context.cluster.configs.filled().await
+        && context.cluster.schemas.filled().await
 }
 
 /// What a controller of one kind and scope needs of its own.
@@ -181,7 +174,7 @@ fn controllers<K: Kind>(
 async fn controller<K: Kind>(context: Arc<Context>, end: End<K>, mut stop: watch::Receiver<bool>) {
     let seen = context.clone();
     let filled = end.filled;
-    let stream = watch_kind(&context.client, &end.scope, end.writer, move |event| {
+    let stream = watch_kind(&context.cluster.client, &end.scope, end.writer, move |event| {
         K::on_event(&seen, event);
         let was_filled = matches!(event, Event::InitDone) && filled.send_replace(true);
         if was_filled {

@@ -11,6 +11,7 @@ use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
 use crate::reconcile::connection::Connection;
 use crate::reconcile::credentials::{self, CredentialsError, Object, Objects};
 use crate::reconcile::error::Trouble;
+use crate::reconcile::resources::entries;
 use crate::reconcile::timeouts::MISSING_PATIENCE;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
@@ -91,7 +92,7 @@ impl<'a> CredentialLoader<'a> {
             }),
             DataKind::ConfigMap => {
                 let found = api_reads::get(self.client, namespace, name).await?;
-                found.map(|config_map| Object { is_labelled: false, data: api_reads::entries(config_map) })
+                found.map(|config_map| Object { is_labelled: false, data: entries(config_map) })
             }
         })
     }

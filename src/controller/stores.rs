@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
-use kube::core::DeserializeGuard;
 use kube::runtime::WatchStreamExt;
 use kube::runtime::reflector::{self, ObjectRef, Store};
 use kube::runtime::utils::Backoff;
@@ -17,9 +16,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
 use crate::reconcile::object::{ObjectKey, key_of};
-
-/// An object as watched: decoded, or what could be read of it.
-pub type Guarded<K> = DeserializeGuard<K>;
+use crate::reconcile::resources::Guarded;
 
 /// What one installation looks at.
 #[derive(Clone, Debug, PartialEq, Eq)]

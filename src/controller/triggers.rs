@@ -5,8 +5,9 @@ use kube::Resource;
 use kube::runtime::reflector::ObjectRef;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
-use super::stores::{Guarded, Scope};
+use super::stores::Scope;
 use crate::reconcile::object::ObjectKey;
+use crate::reconcile::resources::Guarded;
 
 /// The senders of one kind, one a scope. What is sent twice before it is looked at is looked at once.
 pub struct Wakes(Vec<(Scope, UnboundedSender<ObjectKey>)>);

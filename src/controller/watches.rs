@@ -4,13 +4,13 @@ use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
 use super::context::Context;
-use super::stores::Guarded;
 use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 use crate::reconcile::dependencies::Dependency;
 use crate::reconcile::object::{ObjectKey, is_paused, key_of};
 use crate::reconcile::ownership::claimant;
+use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
-use crate::reconcile::sync::lock;
+use crate::sync::lock;
 
 /// A Schema came, changed or went.
 pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
@@ -20,11 +20,11 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             let rivals = match &object.0 {
                 Ok(schema) => {
                     let claim = claimant(schema, &schema.spec.registry_ref, schema.spec.subject.as_deref());
-                    lock(&context.schema_claims).set(claim)
+                    lock(&context.env.schema_claims).set(claim)
                 }
-                Err(_) => lock(&context.schema_claims).remove(&key),
+                Err(_) => lock(&context.env.schema_claims).remove(&key),
             };
-            context.wake_schemas.wake_all(rivals);
+            context.queues.schemas.wake_all(rivals);
             match &object.0 {
                 Ok(schema) => {
                     update_dependencies(context, schema);
@@ -34,7 +34,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
                         .as_ref()
                         .is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != schema.uid())
                     {
-                        context.wake_schemas.wake(key.clone());
+                        context.queues.schemas.wake(key.clone());
                     }
                 }
                 Err(_) => remove_dependencies(context, &key),
@@ -43,36 +43,36 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
         }
         Event::Delete(object) => {
             let key = key_of(object);
-            let rivals = lock(&context.schema_claims).remove(&key);
-            context.wake_schemas.wake_all(rivals);
-            context.schema_memories.forget(&key);
+            let rivals = lock(&context.env.schema_claims).remove(&key);
+            context.queues.schemas.wake_all(rivals);
+            context.states.schemas.forget(&key);
             remove_dependencies(context, &key);
             forget_unreadable::<Schema>(context, |known| *known != key);
         }
         Event::Init => {}
         Event::InitDone => {
-            let is_there = |key: &ObjectKey| context.schemas.get(key).is_some();
-            let rivals = lock(&context.schema_claims).retain(is_there);
-            context.schema_memories.retain(is_there);
-            let indexed = lock(&context.dependencies).keys();
+            let is_there = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
+            let rivals = lock(&context.env.schema_claims).retain(is_there);
+            context.states.schemas.retain(is_there);
+            let indexed = lock(&context.env.dependencies).keys();
             indexed.iter().filter(|key| !is_there(key)).for_each(|key| remove_dependencies(context, key));
             forget_unreadable::<Schema>(context, is_there);
-            context.wake_schemas.wake_all(rivals);
+            context.queues.schemas.wake_all(rivals);
         }
     }
 }
 
 fn update_dependencies(context: &Context, schema: &Schema) {
-    let used = lock(&context.dependencies).set(schema);
+    let used = lock(&context.env.dependencies).set(schema);
     if context.is_listed() {
-        context.wake_schemas.wake_all(lock(&context.dependencies).dependents(schema));
+        context.queues.schemas.wake_all(lock(&context.env.dependencies).dependents(schema));
         wake_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
     }
 }
 
 fn remove_dependencies(context: &Context, key: &ObjectKey) {
-    let used = lock(&context.dependencies).remove(key);
-    context.wake_schemas.wake_all(lock(&context.dependencies).users(&Dependency::Schema(key.clone())));
+    let used = lock(&context.env.dependencies).remove(key);
+    context.queues.schemas.wake_all(lock(&context.env.dependencies).users(&Dependency::Schema(key.clone())));
     wake_referenced(context, used, &[]);
 }
 
@@ -80,7 +80,7 @@ fn remove_dependencies(context: &Context, key: &ObjectKey) {
 fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
     let keys = used.into_iter().flat_map(|dependency| match dependency {
         Dependency::Schema(key) => vec![key],
-        Dependency::Subject(subject) => lock(&context.schema_claims).of_subject(&subject),
+        Dependency::Subject(subject) => lock(&context.env.schema_claims).of_subject(&subject),
         Dependency::ConfigMap(_) => Vec::new(),
     });
     let is_affected = |status: &SchemaStatus| {
@@ -88,8 +88,8 @@ fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[Refer
         !status.broken_dependents.is_empty() || !(is_current || references.is_empty())
     };
     let affected =
-        |key: &ObjectKey| context.schemas.with(key, |schema| schema.status.as_ref().is_some_and(is_affected));
-    context.wake_schemas.wake_all(keys.filter(|key| affected(key) == Some(true)));
+        |key: &ObjectKey| context.cluster.schemas.with(key, |schema| schema.status.as_ref().is_some_and(is_affected));
+    context.queues.schemas.wake_all(keys.filter(|key| affected(key) == Some(true)));
 }
 
 /// A SubjectConfig came, changed or went.
@@ -100,32 +100,32 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
             let rivals = match &object.0 {
                 Ok(config) => {
                     let claim = claimant(config, &config.spec.registry_ref, config.spec.subject.as_deref());
-                    lock(&context.config_claims).set(claim)
+                    lock(&context.env.config_claims).set(claim)
                 }
-                Err(_) => lock(&context.config_claims).remove(&key),
+                Err(_) => lock(&context.env.config_claims).remove(&key),
             };
-            context.wake_configs.wake_all(rivals);
-            let settled = object.0.as_ref().is_ok_and(|config| !is_unsettled(config, context));
+            context.queues.configs.wake_all(rivals);
+            let settled = object.0.as_ref().is_ok_and(|config| !is_unsettled(config, &context.env));
             if settled {
-                context.wake_schemas.wake_all(context.schema_of(&key));
+                context.queues.schemas.wake_all(context.env.schema_of(&key));
             }
         }
         Event::Delete(object) => {
             let key = key_of(object);
-            let schema = context.schema_of(&key);
-            let rivals = lock(&context.config_claims).remove(&key);
-            context.wake_configs.wake_all(rivals);
-            context.wake_schemas.wake_all(schema);
-            context.config_memories.forget(&key);
+            let schema = context.env.schema_of(&key);
+            let rivals = lock(&context.env.config_claims).remove(&key);
+            context.queues.configs.wake_all(rivals);
+            context.queues.schemas.wake_all(schema);
+            context.states.configs.forget(&key);
             forget_unreadable::<SubjectConfig>(context, |known| *known != key);
         }
         Event::Init => {}
         Event::InitDone => {
-            let is_there = |key: &ObjectKey| context.configs.get(key).is_some();
-            let rivals = lock(&context.config_claims).retain(is_there);
-            context.config_memories.retain(is_there);
+            let is_there = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
+            let rivals = lock(&context.env.config_claims).retain(is_there);
+            context.states.configs.retain(is_there);
             forget_unreadable::<SubjectConfig>(context, is_there);
-            context.wake_configs.wake_all(rivals);
+            context.queues.configs.wake_all(rivals);
         }
     }
 }
@@ -138,16 +138,16 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
         // The store holds what was listed only at the end, and who is woken looks there.
         Event::Init | Event::InitApply(_) => {}
         Event::InitDone => {
-            context.registries.all().iter().for_each(|object| came(context, object));
-            let known: Vec<_> = lock(&context.registry_specs).keys().cloned().collect();
-            known.iter().filter(|key| context.registries.get(key).is_none()).for_each(|key| gone(context, key));
+            context.cluster.registries.all().iter().for_each(|object| came(context, object));
+            let known: Vec<_> = lock(&context.states.registry_specs).keys().cloned().collect();
+            known.iter().filter(|key| context.cluster.registries.get(key).is_none()).for_each(|key| gone(context, key));
         }
     }
 }
 
 fn came(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let (key, stamp) = (key_of(registry), ((registry.uid(), registry.meta().generation), is_paused(registry)));
-    let before = lock(&context.registry_specs).insert(key.clone(), stamp.clone());
+    let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
     // Before everything is listed no look has got further than to wait for that.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
         context.wake_dependents(&key);
@@ -159,9 +159,9 @@ fn came(context: &Context, registry: &Guarded<SchemaRegistry>) {
 }
 
 fn gone(context: &Context, registry: &ObjectKey) {
-    lock(&context.registry_specs).remove(registry);
-    context.connections.remove(registry);
-    context.registry_memories.forget(registry);
+    lock(&context.states.registry_specs).remove(registry);
+    context.env.connections.remove(registry);
+    context.states.registries.forget(registry);
     context.metrics.forget_registry(&registry.namespace, &registry.name);
     forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
     context.wake_dependents(registry);
@@ -170,7 +170,7 @@ fn gone(context: &Context, registry: &ObjectKey) {
 /// Forgets that objects of a kind were reported as unreadable, but for these.
 fn forget_unreadable<K: Resource<DynamicType = ()>>(context: &Context, keep: impl Fn(&ObjectKey) -> bool) {
     let kind = K::kind(&());
-    lock(&context.unreadable).retain(|(known, key), _| *known != kind || keep(key));
+    lock(&context.states.unreadable).retain(|(known, key), _| *known != kind || keep(key));
 }
 
 fn has_version(schema: &Schema) -> bool {
@@ -180,9 +180,9 @@ fn has_version(schema: &Schema) -> bool {
 /// A level that the registry takes only after the first version is set when there is one; and one that was set before is
 /// held to it.
 fn wake_waiting_config(context: &Context, schema: &ObjectKey, has_version: bool) {
-    let Some(key) = context.config_of(schema) else { return };
-    let Some(config) = context.configs.get(&key) else { return };
+    let Some(key) = context.env.config_of(schema) else { return };
+    let Some(config) = context.cluster.configs.get(&key) else { return };
     if config.0.as_ref().is_ok_and(|config| waits_for_schema(config) || (has_version && waits_for_history(config))) {
-        context.wake_configs.wake(key);
+        context.queues.configs.wake(key);
     }
 }

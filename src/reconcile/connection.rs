@@ -1,7 +1,7 @@
 //! One registry: client, limits, circuit breaker and what was learnt. One resource is one connection, until its spec
 //! changes.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use kube::ResourceExt;
@@ -20,6 +20,7 @@ use crate::registry::{
     BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings,
     Implementation, Permits, RegistryError,
 };
+use crate::sync::lock;
 
 /// Enough attempts for the request rate to fall below Confluent Cloud's limits.
 const RATE_LIMIT_RETRIES: u32 = 4;
@@ -353,7 +354,7 @@ impl Connection {
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.state)
     }
 }
 

@@ -7,35 +7,35 @@ use kube::ResourceExt;
 use super::conditions::one_line;
 use super::connection::Connection;
 use super::dependencies::subject_of;
+use super::env::Env;
 use super::error::Trouble;
 use super::hold::Evidence;
 use super::object::{ObjectKey, is_paused};
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Schema, SchemaType};
-use crate::controller::context::Context;
 use crate::schema::{Form, SchemaId, Version};
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
 pub const CONCLUSIVE: usize = 2;
 
 /// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
-pub fn epoch(context: &Context, registry: &ObjectKey) -> Option<String> {
-    context.registries.get(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
+pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
+    env.resources.registry(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
 }
 
 /// Checks the highest ids recorded through any connection to the same URL. A restore from a backup loses those.
-pub async fn gather(connection: &Connection, context: &Context) -> Result<Evidence, Trouble> {
-    let is_accepted = epoch(context, &connection.registry).is_some();
-    let mut peers = context.connections.all();
+pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Trouble> {
+    let is_accepted = epoch(env, &connection.registry).is_some();
+    let mut peers = env.connections.all();
     peers.retain(|other| {
         !is_accepted
             && other.url_identity == connection.url_identity
             && !other.is_open()
-            && context.registries.get(&other.registry).is_some_and(|registry| !is_paused(&*registry))
+            && env.resources.registry(&other.registry).is_some_and(|registry| !is_paused(&*registry))
     });
     let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
-        .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(context, &it.registry))))
+        .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(env, &it.registry))))
         .collect();
-    let all = context.schemas.all();
+    let all = env.resources.schemas();
     let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
         let (source, epoch) = sources.get(&(schema.metadata.namespace.as_deref()?, &*schema.spec.registry_ref.name))?;
         let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;

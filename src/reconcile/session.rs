@@ -6,13 +6,13 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::connection::Connection;
+use super::env::{Env, RunMode};
 use super::error::Trouble;
 use super::inheritance::Inheritance;
 use super::messages::without_values;
 use super::state::Memory;
 use super::trust;
 use crate::api::{Reason, RegistryRef};
-use crate::controller::context::Context;
 use crate::registry::settings::Settings;
 use crate::registry::{Facts, Permit, Priority};
 use crate::schema::Subject;
@@ -24,7 +24,7 @@ pub struct Session {
     /// What was learnt about it.
     pub facts: Arc<Facts>,
     /// What all controllers share.
-    pub context: Arc<Context>,
+    pub env: Arc<Env>,
     _permit: Permit,
 }
 
@@ -46,15 +46,19 @@ impl Session {
 
     /// Must pass before every write: the registry is ready, and still has the versions that were recorded.
     pub async fn check_writable(&self) -> Result<(), Trouble> {
+        if self.env.mode == RunMode::OneShot {
+            let message = "a dry run cannot write to the registry".to_owned();
+            return Err(Trouble { reason: Reason::RegistryReadOnly, message, passes: false, is_of_subject: false });
+        }
         trust::check_ready(&self.connection).await?;
-        trust::check_identity(&self.connection, &self.context, 1).await
+        trust::check_identity(&self.connection, &self.env, 1).await
     }
 
     /// Does work that is bounded, but not short enough for a thread that others wait for: one piece a registry, and few of
     /// all. None where it panicked.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let _own = self.connection.comparing.acquire().await;
-        let _few_at_once = self.context.parsers.acquire().await;
+        let _few_at_once = self.env.parsers.acquire().await;
         tokio::task::spawn_blocking(work).await.ok()
     }
 }
@@ -72,23 +76,23 @@ pub enum NoSession {
 
 /// Begins a look.
 pub async fn begin<M>(
-    context: &Arc<Context>,
+    env: &Arc<Env>,
     namespace: &str,
     reference: &RegistryRef,
     priority: Priority,
     memory: &mut Memory<M>,
 ) -> Result<Session, NoSession> {
-    let Some(resource) = context.registry(namespace, reference) else {
-        return Err(NoSession::NotFound { missed_for: memory.missed_for(Instant::now()) });
+    let Some(resource) = env.registry(namespace, reference) else {
+        return Err(NoSession::NotFound { missed_for: memory.missed_for(Instant::now(), env.mode) });
     };
     memory.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
         let message = format!("SchemaRegistry {} cannot be read: {}", reference.name, without_values(&invalid.error));
         NoSession::Away(Trouble { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
     })?;
-    let connection = context.connections.get(resource, context).map_err(NoSession::Away)?;
+    let connection = env.connect(resource).map_err(NoSession::Away)?;
     let permit = connection.permits.acquire(priority).await;
     let facts = connection.facts().await.map_err(NoSession::Away)?;
     trust::check_ready(&connection).await.map_err(NoSession::Away)?;
-    Ok(Session { connection, facts, context: context.clone(), _permit: permit })
+    Ok(Session { connection, facts, env: env.clone(), _permit: permit })
 }

@@ -2,22 +2,23 @@
 //! calls, bridges a cache that lags behind our own writes, and times what is timed from when this process first saw it.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::SignedDuration;
 use tokio::time::Instant;
 
+use super::env::RunMode;
 use super::object::ObjectKey;
-use super::retry::backoff;
 use crate::api::RECONCILE_ANNOTATION;
+use crate::sync::lock;
 
 /// Memories of all objects of one kind. `M` is what the kind remembers.
 pub struct Memories<M>(Mutex<HashMap<ObjectKey, Memory<M>>>);
 
 /// What is remembered of one object.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Memory<M> {
     uid: String,
     generation: Option<i64>,
@@ -50,16 +51,7 @@ impl<M: Default> Memories<M> {
             memory.asked = asked;
             return memory;
         }
-        Memory {
-            uid,
-            asked,
-            is_asked_anew: false,
-            generation: None,
-            generation_since: None,
-            waits: 0,
-            missed_since: None,
-            own: M::default(),
-        }
+        Memory { uid, asked, ..Memory::default() }
     }
 
     /// Puts it back, unless the object went meanwhile.
@@ -82,7 +74,7 @@ impl<M: Default> Memories<M> {
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Memory<M>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 
@@ -102,7 +94,10 @@ impl<M> Memory<M> {
     }
 
     /// How long the registry resource has been missed, from now on if it is the first time.
-    pub fn missed_for(&mut self, now: Instant) -> Duration {
+    pub fn missed_for(&mut self, now: Instant, mode: RunMode) -> Duration {
+        if mode == RunMode::OneShot {
+            return Duration::MAX;
+        }
         now.duration_since(*self.missed_since.get_or_insert(now))
     }
 }
@@ -122,6 +117,7 @@ pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) ->
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::reconcile::retry::backoff;
 
     #[test]
     fn waiting_grows_to_twenty_seconds() {

@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 
 use tokio::sync::OwnedMutexGuard;
 
-use super::sync::lock;
 use crate::schema::Subject;
+use crate::sync::lock;
 
 /// A registry's identity, and a subject without the default context.
 type Key = (String, String);

@@ -3,10 +3,10 @@
 use tokio::time::Instant;
 
 use super::connection::Connection;
+use super::env::Env;
 use super::error::Trouble;
 use super::hold::{Evidence, Hold};
 use super::identity;
-use crate::controller::context::Context;
 
 /// Fails, and suspends the connection, if the registry is loading.
 pub async fn check_ready(connection: &Connection) -> Result<(), Trouble> {
@@ -18,9 +18,9 @@ pub async fn check_ready(connection: &Connection) -> Result<(), Trouble> {
 }
 
 /// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.
-pub async fn check_identity(connection: &Connection, context: &Context, threshold: usize) -> Result<(), Trouble> {
-    let epoch = identity::epoch(context, &connection.registry);
-    match identity::gather(connection, context).await? {
+pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<(), Trouble> {
+    let epoch = identity::epoch(env, &connection.registry);
+    match identity::gather(connection, env).await? {
         Evidence::Lost(lost) if lost >= threshold => {
             Err(connection.suspend(Hold::Suspect { since: Instant::now(), epoch }))
         }

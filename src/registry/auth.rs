@@ -1,7 +1,7 @@
 //! Resolved credentials, and the state that lasts until they are rotated. Knows nothing of Kubernetes Secrets.
 
 use std::fmt;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use reqwest::header::HeaderMap;
@@ -12,6 +12,7 @@ use super::error::RegistryError;
 use super::network::http_client;
 use super::oauth::{ClientCredentials, TokenSource};
 use super::tls::TlsSettings;
+use crate::sync::lock;
 
 /// Rejected credentials are not sent for this long, because repeated failures lock accounts. Doubles each time.
 const FIRST_SUSPENSION: Duration = Duration::from_secs(30);
@@ -64,7 +65,7 @@ impl Channel {
     }
 
     pub fn suspension(&self) -> MutexGuard<'_, Suspension> {
-        self.suspension.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.suspension)
     }
 
     /// Removes credentials from an error body, whose message ends up in status. Only JSON bodies are ever quoted.

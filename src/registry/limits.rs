@@ -1,10 +1,12 @@
 //! How fast, and how much at once, a registry is asked.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 use tokio::time::Instant;
+
+use crate::sync::lock;
 
 /// The longest that a registry is left alone because it asked for it.
 const LONGEST_REST: Duration = Duration::from_secs(60);
@@ -64,7 +66,7 @@ impl Bucket {
         let mut tokens = self.tokens.lock().await;
         loop {
             let now = Instant::now();
-            tokens.interval = tokens.burst / self.throttle.lock().unwrap_or_else(PoisonError::into_inner).rate(now);
+            tokens.interval = tokens.burst / lock(&self.throttle).rate(now);
             let wait = tokens.wait(now).max(self.rest_left(now));
             if wait.is_zero() {
                 return tokens.take(now);
@@ -76,17 +78,17 @@ impl Bucket {
     /// Gives no token for a time, a minute at most: the registry asked to be left alone.
     pub fn rest(&self, time: Duration, now: Instant) {
         let until = now + time.min(LONGEST_REST);
-        let mut not_before = self.not_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut not_before = lock(&self.not_before);
         *not_before = Some(not_before.map_or(until, |known| known.max(until)));
     }
 
     /// Lowers the rate for a while: the registry answered HTTP 429.
     pub(super) fn slow_down(&self, now: Instant) {
-        self.throttle.lock().unwrap_or_else(PoisonError::into_inner).slow_down(now);
+        lock(&self.throttle).slow_down(now);
     }
 
     fn rest_left(&self, now: Instant) -> Duration {
-        let not_before = *self.not_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let not_before = *lock(&self.not_before);
         not_before.map_or(Duration::ZERO, |until| until.saturating_duration_since(now))
     }
 }

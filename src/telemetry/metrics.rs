@@ -2,7 +2,7 @@
 //! registry resources.
 
 use std::fmt;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use prometheus_client::collector::Collector;
@@ -13,6 +13,8 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::registry::Registry;
+
+use crate::sync::lock;
 
 /// One look took from a millisecond to half a minute.
 fn seconds() -> Histogram {
@@ -125,13 +127,13 @@ impl Metrics {
     /// Has the registries told of at each scrape.
     pub fn collect_registries(&self, figures: impl Fn() -> Vec<RegistryFigures> + Send + Sync + 'static) {
         let collector = Registries(Box::new(figures));
-        self.registry.lock().unwrap_or_else(PoisonError::into_inner).register_collector(Box::new(collector));
+        lock(&self.registry).register_collector(Box::new(collector));
     }
 
     /// Everything, in the Prometheus text format.
     pub fn render(&self) -> Result<String, fmt::Error> {
         let mut out = String::new();
-        text::encode(&mut out, &self.registry.lock().unwrap_or_else(PoisonError::into_inner))?;
+        text::encode(&mut out, &lock(&self.registry))?;
         Ok(out)
     }
 }

@@ -12,6 +12,7 @@ mod calls;
 mod faults;
 mod flavours;
 mod levels;
+mod one_shot;
 mod recordings;
 mod refusals;
 mod support;

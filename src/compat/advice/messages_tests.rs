@@ -4,8 +4,8 @@ use rstest::rstest;
 
 use super::notation::{Case, read};
 use super::*;
-use crate::api::SchemaType;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::api::{Level, SchemaType};
+use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 

@@ -34,8 +34,6 @@ mod protobuf;
 mod references;
 
 use super::formats::Parsed;
-use super::model::profile::Policy;
-use crate::api::Level;
 use comparison::Compared;
 
 pub use code::{Code, UnknownCode};

@@ -13,9 +13,6 @@ use std::cmp::Reverse;
 
 use super::model::budget::Effort;
 use super::model::levels::Violation;
-use super::model::profile::Policy;
-use crate::api::{Level, SchemaType};
-use crate::schema::Version;
 use verify::{Trials, Tried};
 
 pub use model::{Candidate, Older, Terms};

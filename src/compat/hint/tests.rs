@@ -3,13 +3,14 @@
 use rstest::rstest;
 
 use super::*;
-use crate::api::SchemaType::{Avro, Json, Protobuf};
+use crate::api::Level;
+use crate::api::SchemaType::{self, Avro, Json, Protobuf};
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::Verdict;
-use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::{Past, judge_candidate};
-use crate::schema::Reading;
+use crate::schema::{Reading, Version};
 
 /// The hints at all that breaks in a direction, in the order of the differences; `-` where there is none.
 fn hints_one_way(schema_type: SchemaType, old: &str, new: &str, direction: Direction) -> String {

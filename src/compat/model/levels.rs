@@ -4,7 +4,7 @@
 //! (compat.md §4.1). BACKWARD: the new schema reads what the old one wrote; FORWARD: the old one reads what the new one
 //! writes; FULL: both, forward told first. NONE compares nothing.
 
-use super::direction::{Direction, UpgradeOrder, upgrade_order};
+use super::direction::Direction;
 use super::finding::{Difference, Failure};
 use crate::api::Level;
 use crate::schema::Version;
@@ -92,6 +92,7 @@ fn broken(all: &[Difference], version: Version, direction: Direction) -> impl It
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::compat::model::direction::{UpgradeOrder, upgrade_order};
     use crate::compat::model::finding::Facts;
     use crate::compat::model::rule;
     use rstest::rstest;

@@ -78,7 +78,7 @@ async fn write(
     context: &Arc<Context>,
     memory: &mut Memory<SchemaMemory>,
 ) -> Result<bool, StatusError> {
-    let api: Api<Schema> = Api::namespaced(context.client.clone(), &schema.namespace().unwrap_or_default());
+    let api: Api<Schema> = Api::namespaced(context.cluster.client.clone(), &schema.namespace().unwrap_or_default());
     if is_restored {
         status_write::clear(&api, &schema.metadata).await?;
     }

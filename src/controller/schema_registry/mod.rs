@@ -19,13 +19,13 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
         return Action::await_change();
     }
     let key = key_of(registry);
-    let mut memory = context.registry_memories.take(&key, &registry.metadata);
+    let mut memory = context.states.registries.take(&key, &registry.metadata);
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, memory.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     let seen = observe(registry, context, memory.is_asked_anew).await;
     let action = report::report(registry, &before, &seen, context, &mut memory).await;
-    context.registry_memories.put(key, memory, |key| context.registries.get(key).is_some());
+    context.states.registries.put(key, memory, |key| context.cluster.registries.get(key).is_some());
     action
 }
 
@@ -33,7 +33,7 @@ async fn observe(registry: &SchemaRegistry, context: &Arc<Context>, reconnect: b
     if is_paused(registry) {
         return Seen::Paused;
     }
-    let connection = match context.connections.get(registry, context) {
+    let connection = match context.env.connect(registry) {
         Ok(connection) => connection,
         Err(trouble) => return Seen::Trouble(trouble),
     };

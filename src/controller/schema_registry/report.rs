@@ -9,9 +9,9 @@ use super::status::{Seen, status, verdict};
 use crate::api::{SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
+use crate::controller::registry_state::RegistryMemory;
 use crate::controller::status_write::{self, Importance};
 use crate::reconcile::conditions::{Truth, Verdict};
-use crate::reconcile::registry_state::RegistryMemory;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::state::Memory;
 
@@ -23,10 +23,10 @@ pub async fn report(
     context: &Arc<Context>,
     memory: &mut Memory<RegistryMemory>,
 ) -> Action {
-    let next = status(registry, seen, before, &context.now());
+    let next = status(registry, seen, before, &context.env.now());
     if next != *before {
         let api: Api<SchemaRegistry> =
-            Api::namespaced(context.client.clone(), &registry.namespace().unwrap_or_default());
+            Api::namespaced(context.cluster.client.clone(), &registry.namespace().unwrap_or_default());
         match status_write::write(&api, &registry.metadata, memory.own.written.as_ref(), next, Importance::Current)
             .await
         {

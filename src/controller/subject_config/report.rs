@@ -54,7 +54,8 @@ async fn write(
     context: &Context,
     memory: &mut Memory<ConfigMemory>,
 ) -> Result<bool, StatusError> {
-    let api: Api<SubjectConfig> = Api::namespaced(context.client.clone(), &config.namespace().unwrap_or_default());
+    let api: Api<SubjectConfig> =
+        Api::namespaced(context.cluster.client.clone(), &config.namespace().unwrap_or_default());
     let importance = if set.is_some() { Importance::ReportsWrite } else { Importance::Current };
     let written = status_write::write(&api, &config.metadata, memory.own.written.as_ref(), status, importance).await?;
     let Some(written) = written else { return Ok(false) };

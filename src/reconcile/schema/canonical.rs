@@ -8,7 +8,7 @@ use tokio::time::Instant;
 use super::state::{ReadForm, SchemaMemory};
 use super::target::Target;
 use crate::api::{ReferenceStatus, SchemaType};
-use crate::controller::context::Context;
+use crate::reconcile::env::Env;
 use crate::reconcile::state::Memory;
 use crate::registry::Stored;
 use crate::schema::{Form, Subject, TextError, Version, is_plainly_another_type};
@@ -21,7 +21,7 @@ pub async fn form_of(
     schema_type: SchemaType,
     text: &str,
     generation: i64,
-    context: &Context,
+    env: &Env,
     memory: &mut Memory<SchemaMemory>,
 ) -> ReadForm {
     let digest = Sha256::digest(text).into();
@@ -31,7 +31,7 @@ pub async fn form_of(
         Some(_) => memory.mark_edited(Instant::now()),
         None => {}
     }
-    let form = read_form(schema_type, text, context).await;
+    let form = read_form(schema_type, text, env).await;
     let form = form.map_err(|error| is_plainly_another_type(schema_type, text).unwrap_or(error)).map(|form| {
         let fingerprint = form.fingerprint();
         (Arc::new(form), fingerprint)
@@ -40,11 +40,11 @@ pub async fn form_of(
     form
 }
 
-async fn read_form(schema_type: SchemaType, text: &str, context: &Context) -> Result<Form, TextError> {
+async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<Form, TextError> {
     if text.len() <= PARSE_IN_PLACE {
         return Form::read(schema_type, text);
     }
-    let _few_at_once = context.parsers.acquire().await;
+    let _few_at_once = env.parsers.acquire().await;
     let owned = text.to_owned();
     let parsed = tokio::task::spawn_blocking(move || Form::read(schema_type, &owned)).await;
     // A parser that panicked is asked again here, where the panic is caught with the object's name.
@@ -53,7 +53,7 @@ async fn read_form(schema_type: SchemaType, text: &str, context: &Context) -> Re
 
 /// The form of what the registry holds, where it can be read.
 pub async fn form_in(target: &Target, stored: &Stored) -> Option<Form> {
-    let form = read_form(stored.schema_type, &stored.text, &target.session.context).await.ok()?;
+    let form = read_form(stored.schema_type, &stored.text, &target.session.env).await.ok()?;
     Some(with_references(form, &target.subject, &references_of(stored)))
 }
 

@@ -11,9 +11,9 @@ use crate::reconcile::dependencies::subject_of;
 use crate::reconcile::error::Trouble;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::object::key_of;
-use crate::reconcile::sync::lock;
 use crate::registry::Stored;
 use crate::schema::{SchemaId, Version};
+use crate::sync::lock;
 
 /// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
 pub async fn broken(
@@ -22,13 +22,13 @@ pub async fn broken(
     target: &Target,
     cache: &mut Cache,
 ) -> Result<Vec<BrokenDependent>, Trouble> {
-    let context = &target.session.context;
-    let dependents = lock(&context.dependencies).dependents(schema);
+    let env = &target.session.env;
+    let dependents = lock(&env.dependencies).dependents(schema);
     let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
     for key in dependents {
         let query_for =
-            |dependent: &Schema| query(dependent, seen, target).filter(|_| share_registry(schema, dependent, context));
-        let Some(query) = context.schemas.with(&key, query_for).flatten() else { continue };
+            |dependent: &Schema| query(dependent, seen, target).filter(|_| share_registry(schema, dependent, env));
+        let Some(query) = env.with_schema(&key, query_for).flatten() else { continue };
         let violation = match previous.remove(&query) {
             Some(cached) => cached,
             None => evaluate(&query, target).await?,

@@ -18,7 +18,7 @@ use crate::reconcile::profile::choose;
 use crate::reconcile::state::Memory;
 use crate::registry::{Implementation, Stored};
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
-use crate::schema::{Reading, SchemaId, Version, is_plainly_another_type, json};
+use crate::schema::{Reading, Version, is_plainly_another_type, json};
 
 /// For so many violations a hint is tried out; status lists fewer.
 const MAX_HINTS: usize = 20;
@@ -290,6 +290,7 @@ mod tests {
     use super::*;
     use crate::compat::model::direction::UpgradeOrder;
     use crate::compat::model::profile::APICURIO_3;
+    use crate::schema::SchemaId;
 
     #[rstest]
     #[case::recursive("draft/2020-12", "#", EngineAnswer::Unknown)]

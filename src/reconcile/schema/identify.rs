@@ -5,6 +5,7 @@ use super::observed::{Applied, Observed};
 use super::state::SchemaMemory;
 use super::target::Target;
 use crate::api::DriftPolicy;
+use crate::reconcile::env::RunMode;
 use crate::reconcile::error::Trouble;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::registry::Stored;
@@ -54,6 +55,15 @@ pub async fn recover_applied(
         let fingerprint = target.form.fingerprint();
         let other = form_in(target, &stored).await.map(|form| form.fingerprint()).filter(|it| *it != fingerprint);
         seen.last_applied = Some(Applied { fingerprint, version, id: stored.id, stored: other });
+    }
+    // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
+    if seen.last_applied.is_none()
+        && target.session.env.mode == RunMode::OneShot
+        && let Some(stored) = target.version(latest).await?
+        && let Some(form) = form_in(target, &stored).await
+    {
+        seen.last_applied =
+            Some(Applied { fingerprint: form.fingerprint(), version: latest, id: stored.id, stored: None });
     }
     Ok(())
 }

@@ -12,8 +12,8 @@ use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::object::key_of;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
 use crate::reconcile::subject_config::readiness::demanded_level;
-use crate::reconcile::sync::lock;
 use crate::registry::{LevelSource, SetLevel};
+use crate::sync::lock;
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
 pub async fn observe(
@@ -23,11 +23,10 @@ pub async fn observe(
     target: &Target,
     memory: &mut SchemaMemory,
 ) -> Result<(), Trouble> {
-    let (context, key) = (&target.session.context, key_of(schema));
+    let (env, key) = (&target.session.env, key_of(schema));
     let (RegistrySeen::Read(reading), settings) = (&mut seen.registry, &mut seen.settings) else { return Ok(()) };
-    let sets_level =
-        |config: &_| context.configs.with(config, |config| config.spec.compatibility.is_some()) == Some(true);
-    let owner = context.config_of(&key);
+    let sets_level = |config: &_| env.with_config(config, |config| config.spec.compatibility.is_some()) == Some(true);
+    let owner = env.config_of(&key);
     settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);
     match schema.spec.compatibility {
         Some(level) if settings.owner.is_none() && reading.level_is_known => {
@@ -52,15 +51,15 @@ pub async fn observe(
     }
     // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
     let owner = owner.filter(|owner| owner.namespace != key.namespace);
-    let mut rivals = lock(&context.config_claims).of_subject(target.subject.without_default_context());
+    let mut rivals = lock(&env.config_claims).of_subject(target.subject.without_default_context());
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {
-        let identity = context.identity(&key.sibling(&config.spec.registry_ref.name))?;
-        demanded_level(config, context).filter(|_| identity == target.session.connection.identity())
+        let identity = env.identity(&key.sibling(&config.spec.registry_ref.name))?;
+        demanded_level(config, env).filter(|_| identity == target.session.connection.identity())
     };
-    settings.required.extend(
-        rivals.into_iter().filter_map(|it| Some((context.configs.with(&it, declared)??, Declarer::Config(it)))),
-    );
+    settings
+        .required
+        .extend(rivals.into_iter().filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
     Ok(())
 }
 

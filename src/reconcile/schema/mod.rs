@@ -5,6 +5,7 @@ pub mod apply;
 pub mod canonical;
 pub mod decision;
 pub mod dependents;
+pub mod drive;
 pub mod evaluate;
 pub mod identify;
 pub mod levels;

@@ -15,7 +15,7 @@ use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
 use super::{advice, evaluate, levels, normalize, referents};
 use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, VerdictChoice};
-use crate::controller::context::Context;
+use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::Trouble;
 use crate::reconcile::identity;
 use crate::reconcile::input_error::InputError;
@@ -41,32 +41,33 @@ pub struct Look {
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
-    context: &Arc<Context>,
+    env: &Arc<Env>,
     memory: &mut Memory<SchemaMemory>,
 ) -> Look {
     let key = key_of(schema);
     let generation = schema.metadata.generation.unwrap_or_default();
-    let (text, mut inputs) = read_text(schema, context).await;
+    let (text, mut inputs) = read_text(schema, env).await;
     if schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text) {
         inputs.error = Some(InputError::FoldedComment);
     }
-    let form = form_of(schema.spec.schema_type, &text, generation, context, memory).await;
+    let form = form_of(schema.spec.schema_type, &text, generation, env, memory).await;
     let now = Instant::now();
-    let age = memory.generation_age(generation, before.observed_generation, now);
-    let provenance = provenance(schema, before, context, &memory.own);
+    let age =
+        memory.generation_age(generation, before.observed_generation, now).filter(|_| env.mode == RunMode::Continuous);
+    let provenance = provenance(schema, before, env, &memory.own);
     memory.own.has_pending_edit |=
         before.last_applied.is_some() && before.observed_generation != Some(generation) && !provenance.is_restored;
     let mut seen = Observed {
         generation,
-        now: context.now(),
-        paused_by: context.paused_by(schema, &schema.spec.registry_ref),
-        claim: context.schema_claim(&key),
+        now: env.now(),
+        paused_by: env.paused_by(schema, &schema.spec.registry_ref),
+        claim: env.schema_claim(&key),
         spec: spec(&schema.spec, &schema.name_any(), &form),
         last_applied: memory.own.unreported.clone().or_else(|| applied_from(before)),
         unsettled_before: provenance.is_restored
             || is_unsettled_status(before)
             || before.observed_generation != Some(generation),
-        reverts: within_the_hour(before.reverts.iter().chain(&memory.own.reverts), &context.now()),
+        reverts: within_the_hour(before.reverts.iter().chain(&memory.own.reverts), &env.now()),
         registry_name: schema.spec.registry_ref.name.clone(),
         registry: RegistrySeen::NotLooked,
         may_be_tightened: age.and_then(|age| GRACE.checked_sub(age)),
@@ -87,8 +88,8 @@ pub async fn observe(
         return Look { seen, target: None };
     }
     let namespace = schema.namespace().unwrap_or_default();
-    if context.registry(&namespace, &schema.spec.registry_ref).is_none() {
-        seen.registry = RegistrySeen::NotFound { missed_for: memory.missed_for(now) };
+    if env.registry(&namespace, &schema.spec.registry_ref).is_none() {
+        seen.registry = RegistrySeen::NotFound { missed_for: memory.missed_for(now, env.mode) };
         return Look { seen, target: None };
     }
     memory.missed_since = None;
@@ -101,7 +102,7 @@ pub async fn observe(
     {
         applied.fingerprint = form.fingerprint();
     }
-    match referents::declared(schema, &subject, context) {
+    match referents::declared(schema, &subject, env) {
         Ok(declared) => seen.inputs.declared = declared,
         Err(error) => {
             seen.spec.fingerprint = Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
@@ -111,7 +112,7 @@ pub async fn observe(
     }
     resolve::estimate_fingerprint(&mut seen, &subject, &form, &before.references);
     let priority = if seen.is_pending() { Priority::Change } else { Priority::Drift };
-    let session = match session::begin(context, &namespace, &schema.spec.registry_ref, priority, memory).await {
+    let session = match session::begin(env, &namespace, &schema.spec.registry_ref, priority, memory).await {
         Ok(session) => session,
         Err(NoSession::NotFound { missed_for }) => {
             seen.registry = RegistrySeen::NotFound { missed_for };
@@ -126,14 +127,19 @@ pub async fn observe(
     memory.own.failures.begin(&session.connection, memory.is_asked_anew);
     memory.own.level_failures.begin(&session.connection, memory.is_asked_anew);
     memory.own.rejection.take_if(|_| memory.is_asked_anew);
-    let turn = context.turns.take(&session.connection.identity(), &subject).await;
+    let turn = env.turns.take(&session.connection.identity(), &subject).await;
     // All this may have taken long.
-    if !context.is_still_asked_for(&context.schemas, schema, &schema.spec.registry_ref, &session.connection) {
+    if !env.is_still_asked_for(
+        env.resources.schema(&key_of(schema)),
+        schema,
+        &schema.spec.registry_ref,
+        &session.connection,
+    ) {
         return Look { seen, target: None };
     }
     // Which registry this is may only be known since its first probe, which was waited for; and whoever had the turn
     // before may have given the subject up.
-    seen.claim = context.schema_claim(&key);
+    seen.claim = env.schema_claim(&key);
     if seen.claim != Claim::Owner {
         return Look { seen, target: None };
     }
@@ -151,7 +157,7 @@ pub async fn observe(
     }
     read(&mut seen, &target, memory).await;
     // Asked last: the status of a SubjectConfig that settled meanwhile is the fresher one.
-    let config = context.config_of(&key).and_then(|key| context.configs.get(&key));
+    let config = env.config_of(&key).and_then(|key| env.resources.config(&key));
     if let Some(config) = config.as_ref().and_then(|config| config.0.as_ref().ok()) {
         take_in_config(&mut seen, config, &target, memory).await;
     }
@@ -177,25 +183,25 @@ async fn observe_settings(
 }
 
 /// A status of release 0.1.0 has no UID. It is trusted, unless it replaced one that this process wrote.
-fn provenance(schema: &Schema, before: &SchemaStatus, context: &Context, memory: &SchemaMemory) -> Provenance {
+fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, memory: &SchemaMemory) -> Provenance {
     let is_replaced = memory.unreported.is_none()
         && memory.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
     Provenance {
         uid: schema.uid(),
         is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
-        epoch: identity::epoch(context, &key_of(schema).sibling(&schema.spec.registry_ref.name)),
+        epoch: identity::epoch(env, &key_of(schema).sibling(&schema.spec.registry_ref.name)),
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
     }
 }
 
 /// The schema text, inline or from the ConfigMap. Empty if the ConfigMap cannot be read.
-async fn read_text(schema: &Schema, context: &Context) -> (Arc<str>, Inputs) {
+async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Inputs) {
     let Some(source) = &schema.spec.schema_from else {
         return (schema.spec.schema.trim_start_matches('\u{feff}').into(), Inputs::default());
     };
-    match context.config_maps.read(&context.client, &key_of(schema).namespace, &source.config_map_key_ref).await {
+    match env.resources.schema_text(&key_of(schema).namespace, &source.config_map_key_ref).await {
         Ok((text, config_map_version)) => (text.into(), Inputs { config_map_version, ..Inputs::default() }),
         Err(error) => ("".into(), Inputs { error: Some(error), ..Inputs::default() }),
     }
@@ -209,12 +215,12 @@ async fn take_in_config(
     target: &Target,
     memory: &mut Memory<SchemaMemory>,
 ) {
-    let context = &target.session.context;
-    if is_unsettled(config, context) {
+    let env = &target.session.env;
+    if is_unsettled(config, env) {
         seen.config = ConfigSeen::Unsettled;
         return;
     }
-    let Some(demanded) = demanded_level(config, context) else { return };
+    let Some(demanded) = demanded_level(config, env) else { return };
     if seen.reading().is_some_and(|reading| !reading.level_is_known) {
         // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
         if !is_converged(config) {

@@ -10,7 +10,7 @@ use crate::compat::diff::Changes;
 use crate::reconcile::error::Trouble;
 use crate::reconcile::ownership::Claim;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::timeouts::{MISSING_PATIENCE, READBACK_PATIENCE, until_more_is_said};
+use crate::reconcile::timeouts::{MISSING_PATIENCE, READBACK_PATIENCE};
 use crate::registry::Refusal;
 use crate::schema::Version;
 

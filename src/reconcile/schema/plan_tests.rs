@@ -14,6 +14,7 @@ use super::*;
 use crate::api::{LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Judged, Spec};
 use crate::reconcile::schema::status::status;
+use crate::reconcile::timeouts::until_more_is_said;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{Fingerprint, Form, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
 use Text::{A, B, C};

@@ -80,7 +80,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         .zip(stored.as_ref())
         .is_some_and(|(applied, latest)| latest.version <= applied.version && latest.id != applied.id);
     if !applied_is_there || has_other_id {
-        trust::check_identity(connection, &session.context, identity::CONCLUSIVE).await?;
+        trust::check_identity(connection, &session.env, identity::CONCLUSIVE).await?;
     }
     // What was read before a write of this look holds for it: level and mode are not read twice.
     let known = seen.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));

@@ -2,6 +2,7 @@
 
 pub mod apply;
 pub mod audit_history;
+pub mod drive;
 pub mod observe;
 pub mod plan;
 pub mod readiness;

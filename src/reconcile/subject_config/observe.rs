@@ -10,7 +10,7 @@ use super::plan::{Observed, RegistrySeen};
 use super::readiness::is_in_sync;
 use super::state::ConfigMemory;
 use crate::api::{Level, Mode, SubjectConfig, SubjectConfigStatus};
-use crate::controller::context::Context;
+use crate::reconcile::env::Env;
 use crate::reconcile::error::Trouble;
 use crate::reconcile::object::key_of;
 use crate::reconcile::ownership::Claim;
@@ -23,19 +23,19 @@ use crate::schema::Subject;
 pub async fn observe(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
-    context: &Arc<Context>,
+    env: &Arc<Env>,
     memory: &mut Memory<ConfigMemory>,
 ) -> (Observed, Option<Session>) {
     let mut seen = Observed {
         generation: config.metadata.generation.unwrap_or_default(),
-        now: context.now(),
-        paused_by: context.paused_by(config, &config.spec.registry_ref),
-        claim: context.config_claim(&key_of(config)),
+        now: env.now(),
+        paused_by: env.paused_by(config, &config.spec.registry_ref),
+        claim: env.config_claim(&key_of(config)),
         subject: Subject::parse(config.spec.subject.as_deref().unwrap_or(&config.name_any())),
         wanted: config.spec.compatibility,
         was_in_sync: is_in_sync(config, before),
         was_held: memory.own.held_at.is_some() && memory.own.held_at == config.metadata.generation,
-        put_backs: put_backs(config, before, memory, &context.now()),
+        put_backs: put_backs(config, before, memory, &env.now()),
         registry_name: config.spec.registry_ref.name.clone(),
         registry: RegistrySeen::NotLooked,
         unread: None,
@@ -50,14 +50,19 @@ pub async fn observe(
     };
     let priority = if seen.was_in_sync { Priority::Drift } else { Priority::Change };
     let namespace = config.namespace().unwrap_or_default();
-    match session::begin(context, &namespace, &config.spec.registry_ref, priority, memory).await {
+    match session::begin(env, &namespace, &config.spec.registry_ref, priority, memory).await {
         Ok(session) => {
             // All this may have taken long.
-            if !context.is_still_asked_for(&context.configs, config, &config.spec.registry_ref, &session.connection) {
+            if !env.is_still_asked_for(
+                env.resources.config(&key_of(config)),
+                config,
+                &config.spec.registry_ref,
+                &session.connection,
+            ) {
                 return (seen, None);
             }
             // Which registry this is may only be known since its first probe, which was waited for.
-            seen.claim = context.config_claim(&key_of(config));
+            seen.claim = env.config_claim(&key_of(config));
             if seen.claim != Claim::Owner {
                 return (seen, None);
             }

@@ -4,7 +4,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::ResourceExt;
 
 use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
-use crate::controller::context::Context;
+use crate::reconcile::env::Env;
 
 /// Whether nothing is left to do or to tell about it.
 pub fn is_converged(config: &SubjectConfig) -> bool {
@@ -13,11 +13,11 @@ pub fn is_converged(config: &SubjectConfig) -> bool {
 
 /// Whether a Schema of the subject has to wait for it: not looked at yet as things now are, or being worked on. It does
 /// not wait for a level that in turn waits for the first version, nor for one that is paused or on its way out.
-pub fn is_unsettled(config: &SubjectConfig, context: &Context) -> bool {
+pub fn is_unsettled(config: &SubjectConfig, env: &Env) -> bool {
     let reference = &config.spec.registry_ref;
-    let registry = context.registry(&config.namespace().unwrap_or_default(), reference);
+    let registry = env.registry(&config.namespace().unwrap_or_default(), reference);
     let management = registry.and_then(|registry| registry.0.as_ref().ok().map(|registry| registry.spec.management));
-    is_unsettled_where(config, context.paused_by(config, reference).is_some(), management)
+    is_unsettled_where(config, env.paused_by(config, reference).is_some(), management)
 }
 
 pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, management: Option<Management>) -> bool {
@@ -37,9 +37,9 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
 }
 
 /// The level that it demands; none where the level is not managed, or nobody minds it: paused, or on its way out.
-pub fn demanded_level(config: &SubjectConfig, context: &Context) -> Option<Level> {
+pub fn demanded_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
     let is_minded =
-        config.metadata.deletion_timestamp.is_none() && context.paused_by(config, &config.spec.registry_ref).is_none();
+        config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
     config.spec.compatibility.filter(|_| is_minded)
 }
 

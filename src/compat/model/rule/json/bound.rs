@@ -64,7 +64,7 @@ impl Bound {
         if grew == self.is_least() { Change::Tightened } else { Change::Loosened }
     }
 
-    pub(crate) fn name(self, change: Change) -> &'static str {
+    pub(super) fn name(self, change: Change) -> &'static str {
         let (_, [added, removed, tightened, loosened]) = self.row();
         match change {
             Change::Added => added,
@@ -109,7 +109,7 @@ impl Bound {
 }
 
 impl Change {
-    pub(crate) fn verdict(self) -> Verdict {
+    pub(super) fn verdict(self) -> Verdict {
         match self {
             Change::Added | Change::Tightened => Breaks,
             Change::Removed | Change::Loosened => Harmless,

@@ -48,7 +48,7 @@ pub enum Opening {
 
 impl Listing {
     #[rustfmt::skip]
-    pub(crate) fn of_property(self) -> (&'static str, Verdict) {
+    pub(super) fn of_property(self) -> (&'static str, Verdict) {
         match self {
             Listing::AnythingAddedToOpen => ("PROPERTY_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL", Harmless),
             Listing::AddedToOpen => ("PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL", Breaks),
@@ -67,7 +67,7 @@ impl Listing {
         }
     }
 
-    pub(crate) fn of_item(self) -> (&'static str, Verdict) {
+    pub(super) fn of_item(self) -> (&'static str, Verdict) {
         match self {
             Listing::AnythingAddedToOpen => ("ITEM_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL", Harmless),
             Listing::AddedToOpen => ("ITEM_ADDED_TO_OPEN_CONTENT_MODEL", Breaks),
@@ -97,7 +97,7 @@ impl Rest {
         }
     }
 
-    pub(crate) fn name(self, opening: Opening) -> &'static str {
+    pub(super) fn name(self, opening: Opening) -> &'static str {
         let (_, [added, removed, extended, narrowed]) = self.row();
         match opening {
             Opening::Added => added,
@@ -124,7 +124,7 @@ impl Rest {
 }
 
 impl Opening {
-    pub(crate) fn verdict(self, part: Part) -> Verdict {
+    pub(super) fn verdict(self, part: Part) -> Verdict {
         match (self, part) {
             (Opening::Added | Opening::Extended, _) => Harmless,
             (Opening::Removed | Opening::Narrowed, Part::Property) => BreaksUnlessLenient,

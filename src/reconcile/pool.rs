@@ -2,20 +2,26 @@
 //! ended when it goes.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
+use futures::future::BoxFuture;
 use kube::ResourceExt;
 
-use super::context::Context;
-use super::monitor;
-use crate::api::SchemaRegistry;
-use crate::reconcile::connection::{Connection, url_identity};
-use crate::reconcile::error::Trouble;
-use crate::reconcile::object::{ObjectKey, key_of};
+use super::connection::{Connection, url_identity};
+use super::error::Trouble;
+use super::object::{ObjectKey, key_of};
+use crate::api::{SchemaRegistry, SchemaRegistrySpec};
+use crate::sync::lock;
 
 /// All connections.
-#[derive(Default)]
-pub struct Connections(Mutex<HashMap<ObjectKey, Kept>>);
+pub struct Connections {
+    open: Mutex<HashMap<ObjectKey, Kept>>,
+    allow_link_local: bool,
+    monitor: Box<Monitor>,
+}
+
+/// Creates a connection's background task. It must probe the registry, and is aborted when the connection closes.
+type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
 
 /// A connection, the spec that it was made of, and the task that minds it.
 struct Kept {
@@ -33,9 +39,16 @@ impl Drop for Kept {
 }
 
 impl Connections {
+    pub fn new(
+        allow_link_local: bool,
+        monitor: impl Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync + 'static,
+    ) -> Connections {
+        Connections { open: Mutex::default(), allow_link_local, monitor: Box::new(monitor) }
+    }
+
     /// The connection of a registry resource as it now stands. Who comes with an older state of the resource gets the
     /// newer connection.
-    pub fn get(&self, resource: &SchemaRegistry, context: &Arc<Context>) -> Result<Arc<Connection>, Trouble> {
+    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, Trouble> {
         let key = key_of(resource);
         let mut all = self.lock();
         let kept = all.get(&key);
@@ -45,16 +58,11 @@ impl Connections {
             return Ok(kept.connection.clone());
         }
         all.remove(&key);
-        let connection = Arc::new(Connection::new(resource, context.options.allow_link_local)?);
-        let task =
-            tokio::spawn(monitor::run(connection.clone(), resource.spec.clone(), context.clone())).abort_handle();
+        let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
+        let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
         let (uid, generation) = (resource.uid(), resource.metadata.generation);
-        all.insert(key.clone(), Kept { uid, generation, connection: connection.clone(), task });
-        drop(all);
-        // A resource that went just now was told of before there was anything to end.
-        if context.registries.get(&key).is_none() {
-            self.remove(&key);
-        }
+        all.insert(key, Kept { uid, generation, connection: connection.clone(), task });
+
         Ok(connection)
     }
 
@@ -80,6 +88,6 @@ impl Connections {
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Kept>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.open)
     }
 }

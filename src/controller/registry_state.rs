@@ -1,7 +1,7 @@
 //! The in-memory state of one SchemaRegistry between reconciles.
 
-use super::written::Written;
 use crate::api::SchemaRegistryStatus;
+use crate::reconcile::written::Written;
 
 /// What this process remembers of one SchemaRegistry.
 #[derive(Debug, Default)]

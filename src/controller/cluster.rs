@@ -1,0 +1,51 @@
+//! The operator's view of the cluster: its API client and watch caches.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use kube::Client;
+
+use super::config_maps::ConfigMaps;
+use super::stores::Stores;
+use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::input_error::InputError;
+use crate::reconcile::object::ObjectKey;
+use crate::reconcile::resources::{Guarded, Resources, SchemaText};
+
+pub struct Cluster {
+    pub client: Client,
+    pub registries: Stores<SchemaRegistry>,
+    pub configs: Stores<SubjectConfig>,
+    pub schemas: Stores<Schema>,
+    pub config_maps: ConfigMaps,
+}
+
+impl Resources for Cluster {
+    fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
+        self.registries.get(key)
+    }
+
+    fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {
+        self.configs.get(key)
+    }
+
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>> {
+        self.schemas.get(key)
+    }
+
+    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>> {
+        self.schemas.all()
+    }
+
+    fn schema_text<'a>(
+        &'a self,
+        namespace: &'a str,
+        source: &'a KeyRef,
+    ) -> BoxFuture<'a, Result<SchemaText, InputError>> {
+        Box::pin(self.config_maps.read(&self.client, namespace, source))
+    }
+
+    fn is_config_map_current(&self, key: &ObjectKey, version: Option<&str>) -> bool {
+        self.config_maps.is_current(key, version)
+    }
+}

@@ -1,0 +1,50 @@
+//! The resources that a reconcile reads: watch caches in the operator, manifests in a one-shot run.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use k8s_openapi::api::core::v1::ConfigMap;
+use kube::core::DeserializeGuard;
+
+use super::input_error::InputError;
+use super::object::ObjectKey;
+use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::schema::encoding::decode;
+
+/// The entries of `data` and `binaryData`.
+pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
+    let text = config_map.data.into_iter().flatten().map(|(key, value)| (key, value.into_bytes()));
+    text.chain(config_map.binary_data.into_iter().flatten().map(|(key, value)| (key, value.0))).collect()
+}
+
+/// An object as watched: decoded, or what could be read of it.
+pub type Guarded<K> = DeserializeGuard<K>;
+
+/// A read-only, live view of the resources. A reconcile reads them again after it has waited.
+pub trait Resources: Send + Sync {
+    fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>>;
+    fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>>;
+    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>>;
+    /// Reads the text that `spec.schemaFrom` names.
+    fn schema_text<'a>(
+        &'a self,
+        namespace: &'a str,
+        source: &'a KeyRef,
+    ) -> BoxFuture<'a, Result<SchemaText, InputError>>;
+    /// Whether `version` is known to be the newest resourceVersion of a ConfigMap.
+    fn is_config_map_current(&self, key: &ObjectKey, version: Option<&str>) -> bool;
+}
+
+/// A schema's text, and the resourceVersion of the ConfigMap that holds it.
+pub type SchemaText = (String, Option<String>);
+
+/// Extracts a schema's text from a ConfigMap.
+pub fn schema_text(config_map: Option<ConfigMap>, source: &KeyRef) -> Result<SchemaText, InputError> {
+    let KeyRef { name, key } = source.clone();
+    let Some(config_map) = config_map else { return Err(InputError::ConfigMapNotFound(name)) };
+    let version = config_map.metadata.resource_version.clone();
+    let Some(bytes) = entries(config_map).remove(&key) else { return Err(InputError::KeyNotFound { name, key }) };
+    Ok((decode(&bytes).ok_or(InputError::NotText { name, key })?, version))
+}
