@@ -9,12 +9,12 @@ use futures::stream::BoxStream;
 use futures::{StreamExt, TryStreamExt};
 use kube::runtime::WatchStreamExt;
 use kube::runtime::reflector::{self, ObjectRef, Store};
-use kube::runtime::utils::Backoff;
 use kube::runtime::watcher::{self, watcher};
 use kube::{Api, Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
+use crate::backoff::Backoff;
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 
@@ -159,13 +159,14 @@ impl Iterator for WatchBackoff {
     type Item = Duration;
 
     fn next(&mut self) -> Option<Duration> {
-        let full = Duration::from_millis(800 << self.failures.min(4)).min(Duration::from_secs(5));
+        const DELAY: Backoff =
+            Backoff { first: Duration::from_millis(800), longest: Duration::from_secs(5), jitter: 0.35 };
         self.failures = self.failures.saturating_add(1);
-        Some(full.mul_f64(1.0 - 0.35 * fastrand::f64()))
+        Some(DELAY.delay(self.failures - 1, fastrand::f64()))
     }
 }
 
-impl Backoff for WatchBackoff {
+impl kube::runtime::utils::Backoff for WatchBackoff {
     fn reset(&mut self) {
         self.failures = 0;
     }

@@ -6,11 +6,13 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::connection::Connection;
+use crate::backoff::Backoff;
 
 /// How often in a row a registry may fail over the same thing before a person is asked.
 pub const FAILURE_TRIES: u32 = 3;
 /// The longest pause between two tries. An outage of the registry as a whole is noticed otherwise.
-const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+const AFTER_FAILURE: Backoff =
+    Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(600), jitter: 0.25 };
 
 /// The failures in a row over one thing, at one connection.
 #[derive(Debug)]
@@ -57,7 +59,7 @@ impl<T: PartialEq> Failures<T> {
     /// It failed once more. `jitter`, from 0 to 1, takes off up to a quarter of the pause.
     pub fn add(&mut self, of: T, message: String, now: Instant, jitter: f64) {
         let before = self.last.take().filter(|kept| kept.of == of).map_or(0, |kept| kept.times);
-        let next = now + doubled(before, LONGEST_PAUSE, jitter);
+        let next = now + AFTER_FAILURE.delay(before, jitter);
         self.last = Some(Kept { of, times: before + 1, message, next });
     }
 
@@ -76,18 +78,13 @@ impl<T: PartialEq> Failures<T> {
 
 /// The longest wait for something that should change by itself. Short enough for everything to be as it should be half a minute after
 /// an outage, however long that was.
-pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(20);
+pub(crate) const WHILE_WAITING: Backoff =
+    Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(20), jitter: 0.25 };
 
 /// The time to wait before look number `tries` at something that should change by itself: 1 s, doubling to 20 s, with
 /// `jitter` (0 to 1) taking off up to a quarter.
 pub fn backoff(tries: u32, jitter: f64) -> Duration {
-    doubled(tries, LONGEST_WAIT, jitter)
-}
-
-/// 1 s, doubled `times` times, up to `longest`, with `jitter` (0 to 1) taking off up to a quarter.
-pub fn doubled(times: u32, longest: Duration, jitter: f64) -> Duration {
-    let full = Duration::from_secs(1).saturating_mul(1 << times.min(16)).min(longest);
-    full.mul_f64(1.0 - 0.25 * jitter.clamp(0.0, 1.0))
+    WHILE_WAITING.delay(tries, jitter)
 }
 
 #[cfg(test)]
@@ -105,7 +102,7 @@ mod tests {
             pauses.push(failed.rest.unwrap().as_secs());
         }
         assert_eq!(pauses, [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 600, 600]);
-        assert_eq!(failures.of(&"a", now + LONGEST_PAUSE).unwrap().rest, None, "the next try is due");
+        assert_eq!(failures.of(&"a", now + AFTER_FAILURE.longest).unwrap().rest, None, "the next try is due");
         assert_eq!(failures.of(&"b", now), None);
         failures.add("b", "500".to_owned(), now, 0.0);
         assert_eq!(failures.of(&"b", now).unwrap().times, 1, "another thing");

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
+use crate::backoff::Backoff;
+
 /// So many failures in a row open the breaker.
 const FAILURES: u32 = 3;
-/// The first pause; it doubles with each failed trial.
-const FIRST_PAUSE: Duration = Duration::from_secs(1);
-/// The longest pause.
-const LONGEST_PAUSE: Duration = Duration::from_secs(10);
+/// The delay before each trial request.
+const PAUSE: Backoff = Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(10), jitter: 0.5 };
 /// A trial that reports nothing for so long is given up, so that one that was dropped does not keep the breaker open.
 const TRIAL: Duration = Duration::from_secs(60);
 
@@ -22,8 +22,8 @@ pub struct Breaker(State);
 #[derive(Clone, Copy, Debug)]
 enum State {
     Closed { failures: u32 },
-    Open { pause: Duration, until: Instant },
-    Trial { pause: Duration, until: Instant },
+    Open { trials: u32, until: Instant },
+    Trial { trials: u32, until: Instant },
 }
 
 impl Default for Breaker {
@@ -51,16 +51,16 @@ impl Breaker {
     ///
     /// [`RegistryError::hits_breaker`]: crate::registry::RegistryError::hits_breaker
     pub fn on_failure(&mut self, now: Instant, jitter: f64) {
-        let pause = match self.0 {
+        let trials = match self.0 {
             State::Closed { failures } if failures + 1 < FAILURES => {
                 self.0 = State::Closed { failures: failures + 1 };
                 return;
             }
-            State::Closed { .. } => FIRST_PAUSE,
+            State::Closed { .. } => 0,
             State::Open { .. } => return,
-            State::Trial { pause, .. } => (pause * 2).min(LONGEST_PAUSE),
+            State::Trial { trials, .. } => trials.saturating_add(1),
         };
-        self.0 = State::Open { pause, until: now + pause.mul_f64(1.0 - jitter.clamp(0.0, 1.0) / 2.0) };
+        self.0 = State::Open { trials, until: now + PAUSE.delay(trials, jitter) };
     }
 
     /// Whether a call may be made now. While open this is true once when the pause is over: that call is the trial.
@@ -68,8 +68,8 @@ impl Breaker {
         match self.0 {
             State::Closed { .. } => true,
             State::Open { until, .. } | State::Trial { until, .. } if now < until => false,
-            State::Open { pause, .. } | State::Trial { pause, .. } => {
-                self.0 = State::Trial { pause, until: now + TRIAL };
+            State::Open { trials, .. } | State::Trial { trials, .. } => {
+                self.0 = State::Trial { trials, until: now + TRIAL };
                 true
             }
         }

@@ -20,6 +20,7 @@ use super::failover::{self, Failover};
 use super::network::host_and_port;
 use super::oauth::TokenError;
 use super::reply::Reply;
+use crate::backoff::Backoff;
 use crate::schema::Subject;
 
 const JSON: &str = "application/vnd.schemaregistry.v1+json";
@@ -31,8 +32,8 @@ const RATE_LIMIT_RESET: HeaderName = HeaderName::from_static("x-ratelimit-reset"
 
 /// How often a GET is tried again.
 const RETRIES: u32 = 2;
-/// The pause before the first retry. The second is twice as long; both are shortened at random by up to a half.
-const PAUSE: Duration = Duration::from_millis(200);
+/// The delay between the retries of a GET.
+const PAUSE: Backoff = Backoff { first: Duration::from_millis(200), longest: Duration::from_secs(1), jitter: 0.5 };
 /// The longest pause that a registry's Retry-After can ask of a retry.
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 
@@ -89,7 +90,7 @@ impl Client {
     /// Every HTTP status is an answer here; what it means is for the call to say.
     async fn send(&self, call: Call) -> Result<Reply, RegistryError> {
         let mut retries = if call.route.method() == "GET" { RETRIES } else { 0 };
-        let mut pause = PAUSE;
+
         let mut rate_limit_retries = self.inner.options.rate_limit_retries;
         loop {
             let result = self.send_authenticated(&call).await;
@@ -101,9 +102,8 @@ impl Client {
             if retries == 0 || !may_pass(&result) {
                 return result;
             }
-            tokio::time::sleep(asked_pause(&result).unwrap_or(pause.mul_f64(1.0 - fastrand::f64() / 2.0))).await;
+            tokio::time::sleep(asked_pause(&result).unwrap_or(PAUSE.delay(RETRIES - retries, fastrand::f64()))).await;
             retries -= 1;
-            pause *= 2;
         }
     }
 

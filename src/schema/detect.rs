@@ -2,7 +2,9 @@
 
 use serde_json::Value;
 
-use super::text::{TextError, parse_json, without_comments};
+use super::canonical::json::parse_json;
+use super::json_text::reader;
+use super::text::TextError;
 use crate::api::SchemaType;
 
 /// What a Protobuf file can begin with.
@@ -16,13 +18,13 @@ pub fn is_plainly_another_type(schema_type: SchemaType, text: &str) -> Option<Te
 }
 
 fn looks_like(text: &str) -> Option<SchemaType> {
-    let text = without_comments(text);
+    let text = reader::skip_layout(text);
     let text = text.trim_start();
     if !text.starts_with('{') {
         let first = text.split(|character: char| !character.is_ascii_alphabetic()).next().unwrap_or_default();
         return PROTOBUF.contains(&first).then_some(SchemaType::Protobuf);
     }
-    let Ok(Value::Object(schema)) = parse_json(text) else { return None };
+    let Ok(Value::Object(schema)) = parse_json(text, true) else { return None };
     match schema.get("type").and_then(Value::as_str) {
         Some("record" | "enum" | "fixed") if schema.contains_key("name") => Some(SchemaType::Avro),
         Some("object" | "number" | "integer") => Some(SchemaType::Json),

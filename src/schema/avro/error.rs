@@ -1,6 +1,6 @@
 //! Why a text is no Avro schema to a registry.
 
-use crate::schema::json_text::JsonError;
+use crate::schema::json_text::reader::JsonError;
 
 /// Why a text could not be read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -4,6 +4,8 @@
 //! Protobuf as parsed statements. A registry may see more texts as the same: its lookup is asked as well.
 
 pub(crate) mod avro;
+pub(crate) mod json;
+pub(crate) mod numbers;
 pub(crate) mod protobuf;
 
 use std::collections::BTreeSet;
@@ -13,8 +15,9 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::subject::Subject;
-use super::text::{TextError, parse_json, refuse_blank, without_comments};
+use super::text::{TextError, refuse_blank};
 use crate::api::SchemaType;
+use json::parse_json;
 
 /// The number of the algorithm below. A fingerprint with another number is computed anew from the version that it
 /// stands for, so that an improved form never looks like a change.
@@ -41,8 +44,8 @@ impl Form {
         let text = text.trim_start_matches('\u{feff}');
         refuse_blank(text)?;
         let text = match schema_type {
-            SchemaType::Avro => written(&avro::fold(parse_json(&without_comments(text))?)),
-            SchemaType::Json => written(&parse_json(text)?),
+            SchemaType::Avro => written(&avro::fold(parse_json(text, true)?)),
+            SchemaType::Json => written(&parse_json(text, false)?),
             SchemaType::Protobuf => protobuf::tokens(text)?,
         };
         let statements = (schema_type == SchemaType::Protobuf).then(|| protobuf::canonical(&text)).flatten();
@@ -81,7 +84,7 @@ impl Form {
 
     /// The text as JSON, where the format is written in it.
     pub fn json(&self) -> Option<Value> {
-        if self.schema_type == SchemaType::Protobuf { None } else { parse_json(&self.text).ok() }
+        if self.schema_type == SchemaType::Protobuf { None } else { parse_json(&self.text, false).ok() }
     }
 
     /// The fingerprint of this form.

@@ -6,8 +6,8 @@ use std::collections::HashSet;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
+use crate::schema::canonical::json::parse_json;
 use crate::schema::reference::Reference;
-use crate::schema::text::parse_json;
 
 /// A `$ref` that leads to nothing in its schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ impl Dangling {
     pub(crate) fn may_be_in(&self, references: &[Reference<'_>]) -> bool {
         let document = self.reference.split('#').next().unwrap_or_default();
         let provides = |reference: &Reference| {
-            let schema = parse_json(reference.text).unwrap_or_default();
+            let schema = parse_json(reference.text, false).unwrap_or_default();
             let mut named = Named::default();
             named.add(reference.name, false);
             named.collect(&schema, false);
@@ -35,7 +35,7 @@ impl Dangling {
 
 /// All of them; none of a text that is not JSON.
 pub fn dangling(text: &str) -> Vec<Dangling> {
-    let Ok(schema) = parse_json(text) else { return Vec::new() };
+    let Ok(schema) = parse_json(text, false) else { return Vec::new() };
     let mut named = Named::default();
     named.collect(&schema, false);
     let mut found: Vec<&str> = Vec::new();

@@ -10,9 +10,9 @@ pub enum ParseError {
     #[error("the schema is blank")]
     Blank,
     /// Not JSON.
-    #[error("the schema is not JSON: {expected} is expected at line {line}, column {column}")]
+    #[error("the schema is not JSON: {expected} at line {line}, column {column}")]
     NotJson {
-        /// What would have been right.
+        /// The syntax error, such as `expected a colon`.
         expected: String,
         /// From 1.
         line: usize,

@@ -16,15 +16,17 @@ mod pieces;
 mod raw;
 pub(crate) mod recursion;
 mod skema;
+mod source;
 #[cfg(test)]
 mod tests;
 mod uri;
 mod value;
 
 use super::reference::{Reading, Reference};
+use super::stack::on_large_stack;
 use super::text::MAX_DEPTH;
 use error::wrong;
-use raw::Source;
+use source::Source;
 
 pub use dangling::{Dangling, dangling};
 pub use error::ParseError;
@@ -42,9 +44,6 @@ pub(crate) use value::{Object, Value};
 /// Schemas within schemas that are loaded on the stack of whoever asks, which may be small.
 const SHALLOW: usize = 50;
 
-/// For those that nest deeper; only what is used of it takes memory.
-const OWN_STACK: usize = 64 << 20;
-
 /// Reads a schema with what it refers to. The registry reads new schemas and stored ones alike.
 pub fn parse(text: &str, references: &[Reference], _reading: Reading) -> Result<Schema, ParseError> {
     let schema = read(text, references, true)?;
@@ -56,16 +55,10 @@ fn read(text: &str, references: &[Reference], splits_branches: bool) -> Result<S
     let root = Value::parse(text)?;
     let values = lookup::parse_references(references)?;
     match load(&root, references, &values, (SHALLOW, splits_branches)) {
-        Err(ParseError::TooDeep) => on_own_stack(|| load(&root, references, &values, (MAX_DEPTH, splits_branches))),
+        Err(ParseError::TooDeep) => on_large_stack(|| load(&root, references, &values, (MAX_DEPTH, splits_branches)))
+            .unwrap_or(Err(ParseError::TooDeep)),
         loaded => loaded,
     }
-}
-
-/// Without such a stack, what is deep is too deep.
-fn on_own_stack(load: impl FnOnce() -> Result<Schema, ParseError> + Send) -> Result<Schema, ParseError> {
-    let thread = std::thread::Builder::new().stack_size(OWN_STACK);
-    let loaded = std::thread::scope(|scope| thread.spawn_scoped(scope, load).ok()?.join().ok());
-    loaded.unwrap_or(Err(ParseError::TooDeep))
 }
 
 fn load<'v>(
@@ -89,5 +82,21 @@ fn load<'v>(
             everit::load(&mut documents, root, max_depth)
         }
         _ => Err(wrong("a schema is an object or a boolean")),
+    }
+}
+
+impl Schema {
+    /// The same schema with its branches whole, and with every `$ref` leading to its end: behind a `$ref` to a `$ref`
+    /// the checker looks no further.
+    pub(crate) fn without_shortcuts(&self) -> Schema {
+        let whole = if self.has_split { read(&self.source.text, &self.source.references(), false).ok() } else { None };
+        let mut schema = whole.unwrap_or_else(|| self.clone());
+        for at in 0..schema.nodes.len() {
+            let end = schema.end_of_chain(NodeId(at as u32));
+            if let Kind::Reference(reference) = &mut schema.nodes[at].kind {
+                reference.target = end;
+            }
+        }
+        schema
     }
 }

@@ -5,7 +5,7 @@
 
 use super::keys::NULL;
 use super::number::Number;
-use super::raw::{Source, Texts};
+use super::source::Source;
 use crate::schema::java_hash_order;
 
 /// Text of the user's.
@@ -210,11 +210,6 @@ impl Schema {
         self.root
     }
 
-    /// What its text says, keyword by keyword.
-    pub(crate) fn texts(&self) -> Option<Texts<'_>> {
-        self.source.texts()
-    }
-
     /// How many schema objects there are.
     pub(crate) fn size(&self) -> usize {
         self.nodes.len()
@@ -233,20 +228,6 @@ impl Schema {
     /// Whether branches of anyOf or oneOf fell into pieces that are branches by themselves.
     pub(crate) fn has_split_branches(&self) -> bool {
         self.has_split
-    }
-
-    /// The same schema with its branches whole, and with every `$ref` leading to its end: behind a `$ref` to a `$ref`
-    /// the checker looks no further.
-    pub(crate) fn without_shortcuts(&self) -> Schema {
-        let whole = if self.has_split { self.source.with_whole_branches() } else { None };
-        let mut schema = whole.unwrap_or_else(|| self.clone());
-        for at in 0..schema.nodes.len() {
-            let end = schema.end_of_chain(NodeId(at as u32));
-            if let Kind::Reference(reference) = &mut schema.nodes[at].kind {
-                reference.target = end;
-            }
-        }
-        schema
     }
 
     /// Where a chain of `$ref`s leads. One that leads back to itself ends anywhere.

@@ -1,8 +1,9 @@
 //! Numbers as the registry's Java holds them: which class they have decides whether two are equal.
 
 use std::borrow::Cow;
-use std::cmp::Ordering;
 use std::fmt;
+
+use num_bigint::BigUint;
 
 /// A number of a schema: its decimal text, a double view, and the class that the registry's parser gives it.
 #[derive(Clone, Debug)]
@@ -193,43 +194,12 @@ impl fmt::Display for Decimal {
     }
 }
 
-/// Long division of whole numbers that are written out. None where they are longer than is sensible.
+/// Divides two decimal integers. None if they are too long to divide quickly.
 fn remainder_is_zero(a: &str, b: &str) -> Option<bool> {
-    if let (Ok(a), Ok(b)) = (a.parse::<u128>(), b.parse::<u128>()) {
-        return Some(a % b == 0);
-    }
-    if a.len().saturating_mul(b.len()) > 4_000_000 {
+    if a.len().saturating_mul(b.len()) > 4_000_000 || a.len().max(b.len()) > 20_000 {
         return None;
     }
-    let digits = |text: &str| text.trim_start_matches('0').bytes().map(|b| b - b'0').collect::<Vec<u8>>();
-    let divisor = digits(b);
-    let mut rest: Vec<u8> = Vec::new();
-    for digit in digits(a) {
-        if !(rest.is_empty() && digit == 0) {
-            rest.push(digit);
-        }
-        while compare(&rest, &divisor) != Ordering::Less {
-            subtract(&mut rest, &divisor);
-        }
-    }
-    Some(rest.is_empty())
-}
-
-fn compare(a: &[u8], b: &[u8]) -> Ordering {
-    a.len().cmp(&b.len()).then_with(|| a.cmp(b))
-}
-
-/// Takes `b` from `a`, which is not less.
-fn subtract(a: &mut Vec<u8>, b: &[u8]) {
-    let mut borrow = 0;
-    for place in 0..a.len() {
-        let at = a.len() - 1 - place;
-        let take = borrow + if place < b.len() { b[b.len() - 1 - place] } else { 0 };
-        borrow = u8::from(a[at] < take);
-        a[at] = a[at] + borrow * 10 - take;
-    }
-    let zeros = a.iter().take_while(|digit| **digit == 0).count();
-    a.drain(..zeros);
+    Some(a.parse::<BigUint>().ok()? % b.parse::<BigUint>().ok()? == BigUint::ZERO)
 }
 
 #[cfg(test)]

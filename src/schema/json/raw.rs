@@ -12,34 +12,12 @@ use super::skema;
 use super::value::{Object, Value};
 use crate::schema::reference::Reference;
 
-/// The texts that a schema was read from.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Source {
-    text: Box<str>,
-    /// Name and text.
-    references: Box<[(Box<str>, Box<str>)]>,
-}
-
-impl Source {
-    pub(super) fn of(text: &str, references: &[Reference<'_>]) -> Source {
-        let references = references.iter().map(|reference| (reference.name.into(), reference.text.into()));
-        Source { text: text.into(), references: references.collect() }
-    }
-
-    /// The schema that a checker would see that keeps the branches of anyOf and oneOf apart from their pieces.
-    pub(super) fn with_whole_branches(&self) -> Option<Schema> {
-        crate::schema::json::read(&self.text, &self.references(), false).ok()
-    }
-
-    fn references(&self) -> Vec<Reference<'_>> {
-        self.references.iter().map(|(name, text)| Reference { name, text }).collect()
-    }
-
-    /// The texts as values. They were read before, so this does not fail.
-    pub(super) fn texts(&self) -> Option<Texts<'_>> {
-        let references = self.references();
+impl Schema {
+    /// Parses the schema's texts again, as raw JSON.
+    pub(crate) fn texts(&self) -> Option<Texts<'_>> {
+        let references = self.source.references();
         let values = lookup::parse_references(&references).ok()?;
-        Some(Texts { root: Value::parse(&self.text).ok()?, references, values })
+        Some(Texts { root: Value::parse(&self.source.text).ok()?, references, values })
     }
 }
 

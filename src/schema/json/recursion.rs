@@ -3,11 +3,11 @@
 use std::collections::HashMap;
 
 use super::dangling::references;
-use crate::schema::text::parse_json;
+use crate::schema::canonical::json::parse_json;
 
 /// Whether a schema of draft 2019-09 or later has a cycle of `$ref`s. Confluent unrolls those to a depth that varies.
 pub(crate) fn is_recursive_in_newer_draft(text: &str) -> bool {
-    let Ok(schema) = parse_json(text) else { return false };
+    let Ok(schema) = parse_json(text, false) else { return false };
     if !schema["$schema"].as_str().is_some_and(|draft| draft.contains("/draft/20")) {
         return false;
     }

@@ -4,9 +4,10 @@
 //! in the registry's parser; text after the first value is ignored, as there.
 
 use std::borrow::Cow;
+use std::ops::Range;
 
 use super::error::ParseError;
-use crate::schema::text::MAX_DEPTH;
+use crate::schema::json_text::reader::{self, JsonError, Node, Syntax, Tree};
 
 /// Objects with more members than this get an index of their keys.
 const INDEXED_FROM: usize = 12;
@@ -36,12 +37,14 @@ impl<'a> Value<'a> {
     pub fn parse(text: &'a str) -> Result<Value<'a>, ParseError> {
         // Jackson skips a byte order mark.
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-        let mut reader = Reader { text, bytes: text.as_bytes(), at: 0, depth: 0 };
-        reader.skip_space();
-        if reader.at == text.len() {
-            return Err(ParseError::Blank);
-        }
-        reader.value()
+        reader::read(text, Syntax::JSON_SCHEMA).map_err(|error| match error {
+            JsonError::Nothing => ParseError::Blank,
+            JsonError::TooDeep { .. } => ParseError::TooDeep,
+            JsonError::Malformed { what, at } => {
+                let (line, column) = reader::line_and_column(text, at);
+                ParseError::NotJson { expected: what.to_owned(), line, column }
+            }
+        })
     }
 
     pub fn as_str(&self) -> Option<&str> {
@@ -56,6 +59,25 @@ impl<'a> Value<'a> {
             Value::Object(object) => Some(object),
             _ => None,
         }
+    }
+}
+
+impl<'t> Tree<'t> for Value<'t> {
+    type Member = (Cow<'t, str>, Self);
+
+    fn member(key: Cow<'t, str>, _: u32, value: Self) -> Self::Member {
+        (key, value)
+    }
+
+    fn build(node: Node<'t, Self>, _: Range<u32>) -> Option<Self> {
+        Some(match node {
+            Node::Null => Value::Null,
+            Node::Bool(value) => Value::Bool(value),
+            Node::Number(text) => Value::Number(text),
+            Node::Text(text) => Value::String(text),
+            Node::List(items) => Value::Array(items),
+            Node::Object(members) => Value::Object(Object::of(members)),
+        })
     }
 }
 
@@ -122,232 +144,10 @@ fn without_repeats<'a>(members: Vec<(Cow<'a, str>, Value<'a>)>, index: &[u32]) -
     kept
 }
 
-struct Reader<'a> {
-    text: &'a str,
-    bytes: &'a [u8],
-    at: usize,
-    depth: usize,
-}
-
-impl<'a> Reader<'a> {
-    fn value(&mut self) -> Result<Value<'a>, ParseError> {
-        match self.peek() {
-            Some(b'{') => self.nested(Reader::object),
-            Some(b'[') => self.nested(Reader::array),
-            Some(b'"') => Ok(Value::String(self.string()?)),
-            Some(b't') => self.word("true", Value::Bool(true)),
-            Some(b'f') => self.word("false", Value::Bool(false)),
-            Some(b'n') => self.word("null", Value::Null),
-            Some(b'-' | b'0'..=b'9') => self.number(),
-            _ => Err(self.wrong("a value")),
-        }
-    }
-
-    fn nested(&mut self, read: fn(&mut Reader<'a>) -> Result<Value<'a>, ParseError>) -> Result<Value<'a>, ParseError> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH {
-            return Err(ParseError::TooDeep);
-        }
-        self.at += 1;
-        self.skip_space();
-        let value = read(self)?;
-        self.depth -= 1;
-        Ok(value)
-    }
-
-    fn object(&mut self) -> Result<Value<'a>, ParseError> {
-        let mut members = Vec::new();
-        if self.take(b'}') {
-            return Ok(Value::Object(Object::default()));
-        }
-        loop {
-            self.skip_space();
-            if self.peek() != Some(b'"') {
-                return Err(self.wrong("a key"));
-            }
-            let name = self.string()?;
-            self.skip_space();
-            if !self.take(b':') {
-                return Err(self.wrong("`:`"));
-            }
-            self.skip_space();
-            members.push((name, self.value()?));
-            self.skip_space();
-            if self.take(b'}') {
-                return Ok(Value::Object(Object::of(members)));
-            }
-            if !self.take(b',') {
-                return Err(self.wrong("`,` or `}`"));
-            }
-        }
-    }
-
-    fn array(&mut self) -> Result<Value<'a>, ParseError> {
-        let mut items = Vec::new();
-        if self.take(b']') {
-            return Ok(Value::Array(items));
-        }
-        loop {
-            self.skip_space();
-            items.push(self.value()?);
-            self.skip_space();
-            if self.take(b']') {
-                return Ok(Value::Array(items));
-            }
-            if !self.take(b',') {
-                return Err(self.wrong("`,` or `]`"));
-            }
-        }
-    }
-
-    fn word(&mut self, word: &str, value: Value<'a>) -> Result<Value<'a>, ParseError> {
-        if !self.text[self.at..].starts_with(word) {
-            return Err(self.wrong(word));
-        }
-        self.at += word.len();
-        match self.peek() {
-            Some(b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'_' | b'$') => Err(self.wrong("the end of a word")),
-            _ => Ok(value),
-        }
-    }
-
-    fn number(&mut self) -> Result<Value<'a>, ParseError> {
-        let start = self.at;
-        self.take(b'-');
-        if !self.take(b'0') {
-            self.digits()?;
-        }
-        if self.take(b'.') {
-            self.digits()?;
-        }
-        if self.take(b'e') || self.take(b'E') {
-            if !self.take(b'+') {
-                self.take(b'-');
-            }
-            self.digits()?;
-        }
-        match self.peek() {
-            None | Some(b',' | b']' | b'}' | b' ' | b'\t' | b'\n' | b'\r') => {
-                Ok(Value::Number(&self.text[start..self.at]))
-            }
-            Some(_) => Err(self.wrong("the end of a number")),
-        }
-    }
-
-    fn digits(&mut self) -> Result<(), ParseError> {
-        let start = self.at;
-        while matches!(self.peek(), Some(b'0'..=b'9')) {
-            self.at += 1;
-        }
-        if self.at == start { Err(self.wrong("a digit")) } else { Ok(()) }
-    }
-
-    fn string(&mut self) -> Result<Cow<'a, str>, ParseError> {
-        self.at += 1;
-        let start = self.at;
-        loop {
-            match self.peek() {
-                Some(b'"') => {
-                    self.at += 1;
-                    return Ok(Cow::Borrowed(&self.text[start..self.at - 1]));
-                }
-                Some(b'\\') => return self.escaped_string(start).map(Cow::Owned),
-                Some(0x20..) => self.at += 1,
-                _ => return Err(self.wrong("the end of a string")),
-            }
-        }
-    }
-
-    fn escaped_string(&mut self, start: usize) -> Result<String, ParseError> {
-        let mut string = self.text[start..self.at].to_owned();
-        loop {
-            let from = self.at;
-            while matches!(self.peek(), Some(byte) if byte >= 0x20 && byte != b'"' && byte != b'\\') {
-                self.at += 1;
-            }
-            string.push_str(&self.text[from..self.at]);
-            match self.peek() {
-                Some(b'"') => {
-                    self.at += 1;
-                    return Ok(string);
-                }
-                Some(b'\\') => string.push(self.escape()?),
-                _ => return Err(self.wrong("the end of a string")),
-            }
-        }
-    }
-
-    fn escape(&mut self) -> Result<char, ParseError> {
-        let letter = self.bytes.get(self.at + 1).copied();
-        self.at += 2;
-        Ok(match letter {
-            Some(b'"') => '"',
-            Some(b'\\') => '\\',
-            Some(b'/') => '/',
-            Some(b'b') => '\u{8}',
-            Some(b'f') => '\u{c}',
-            Some(b'n') => '\n',
-            Some(b'r') => '\r',
-            Some(b't') => '\t',
-            Some(b'u') => return self.unicode(),
-            _ => return Err(self.wrong("an escape")),
-        })
-    }
-
-    /// Half of a surrogate pair without its other half is not text here; Java would keep it.
-    fn unicode(&mut self) -> Result<char, ParseError> {
-        let first = self.hex()?;
-        if !(0xd800..0xdc00).contains(&first) {
-            return Ok(char::from_u32(first).unwrap_or(char::REPLACEMENT_CHARACTER));
-        }
-        if !self.text[self.at..].starts_with("\\u") {
-            return Ok(char::REPLACEMENT_CHARACTER);
-        }
-        let before = self.at;
-        self.at += 2;
-        let second = self.hex()?;
-        if !(0xdc00..0xe000).contains(&second) {
-            self.at = before;
-            return Ok(char::REPLACEMENT_CHARACTER);
-        }
-        let code = 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
-        Ok(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER))
-    }
-
-    fn hex(&mut self) -> Result<u32, ParseError> {
-        let digits = self.text.get(self.at..self.at + 4).filter(|four| four.bytes().all(|b| b.is_ascii_hexdigit()));
-        let code = digits.and_then(|four| u32::from_str_radix(four, 16).ok());
-        self.at += 4;
-        code.ok_or_else(|| self.wrong("four hexadecimal digits"))
-    }
-
-    fn peek(&self) -> Option<u8> {
-        self.bytes.get(self.at).copied()
-    }
-
-    fn take(&mut self, byte: u8) -> bool {
-        let there = self.peek() == Some(byte);
-        self.at += usize::from(there);
-        there
-    }
-
-    fn skip_space(&mut self) {
-        while matches!(self.peek(), Some(b' ' | b'\t' | b'\n' | b'\r')) {
-            self.at += 1;
-        }
-    }
-
-    fn wrong(&self, expected: &str) -> ParseError {
-        let before = String::from_utf8_lossy(&self.bytes[..self.at.min(self.bytes.len())]);
-        let line_start = before.rfind('\n').map_or(0, |end| end + 1);
-        let (line, column) = (1 + before.matches('\n').count(), 1 + before[line_start..].chars().count());
-        ParseError::NotJson { expected: expected.to_owned(), line, column }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::schema::text::MAX_DEPTH;
 
     fn keys(text: &str) -> Vec<String> {
         let value = Value::parse(text).unwrap();

@@ -3,7 +3,7 @@
 //! text is found.
 
 mod members;
-mod reader;
+pub(crate) mod reader;
 #[cfg(test)]
 mod tests;
 
@@ -11,8 +11,8 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ops::Range;
 
-use super::text::MAX_DEPTH;
 use members::Members;
+use reader::{JsonError, Node, Syntax, Tree};
 
 /// A value, and where it stands.
 #[derive(Clone, Debug)]
@@ -40,26 +40,15 @@ pub(crate) struct Member<'t> {
     start: u32,
 }
 
-/// Why a text is not JSON.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum JsonError {
-    /// Nothing but white space and comments.
-    Nothing,
-    /// Deeper than is read.
-    TooDeep { at: usize, levels: usize },
-    /// What is wrong at which byte.
-    Malformed { what: &'static str, at: usize },
-}
-
 impl<'t> Json<'t> {
     /// Reads a whole text. White space may follow the value, and nothing else may, not even a comment.
     pub(crate) fn read(text: &'t str) -> Result<Json<'t>, JsonError> {
-        reader::read(text, false, MAX_DEPTH)
+        reader::read(text, Syntax::JAVA_AVRO)
     }
 
     /// Reads a whole text without comments, so many levels deep.
     pub(crate) fn read_strictly(text: &'t str, levels: usize) -> Result<Json<'t>, JsonError> {
-        reader::read(text, true, levels)
+        reader::read(text, Syntax { max_depth: levels, ..Syntax::STRICT })
     }
 
     /// Where it stands in the text, in bytes.
@@ -152,6 +141,26 @@ impl<'t> Json<'t> {
             }
             _ => false,
         }
+    }
+}
+
+impl<'t> Tree<'t> for Json<'t> {
+    type Member = Member<'t>;
+
+    fn member(key: Cow<'t, str>, start: u32, json: Self) -> Self::Member {
+        Member { key, json, start }
+    }
+
+    fn build(node: Node<'t, Self>, span: Range<u32>) -> Option<Self> {
+        let value = match node {
+            Node::Null => Value::Null,
+            Node::Bool(value) => Value::Bool(value),
+            Node::Number(text) => Value::Number(text),
+            Node::Text(text) => Value::Text(text),
+            Node::List(items) => Value::List(items),
+            Node::Object(members) => Value::Object(Members::of(members)),
+        };
+        Some(Json { value, start: span.start, end: span.end })
     }
 }
 

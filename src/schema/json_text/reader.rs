@@ -1,19 +1,92 @@
-//! Reads JSON.
+//! The one JSON reader. [`Syntax`] selects the dialect, and [`Tree`] the value that is built.
 
 use std::borrow::Cow;
+use std::ops::Range;
 
-use super::members::Members;
-use super::{Json, JsonError, Member, Value};
+use crate::schema::text::MAX_DEPTH;
 
 /// The longest number that Java's JSON parser takes, in digits.
 const MAX_DIGITS: usize = 1000;
 /// The longest key that it takes, in its own characters of 16 bits.
 const MAX_KEY: usize = 50_000;
 
-/// Reads a whole text: strictly, without comments, halves of surrogate pairs and a bound on numbers, or as Java does;
-/// so many levels deep.
-pub(super) fn read(text: &str, is_strict: bool, levels: usize) -> Result<Json<'_>, JsonError> {
-    let mut reader = Reader { text, at: 0, is_strict, levels };
+/// How a dialect differs from RFC 8259.
+#[derive(Clone, Copy)]
+pub(crate) struct Syntax {
+    pub comments: bool,
+    /// Apply Jackson's limits on keys, numbers and the content of comments.
+    pub java_limits: bool,
+    /// Read an unpaired surrogate as U+FFFD instead of rejecting it.
+    pub lone_surrogates: bool,
+    pub trailing: Trailing,
+    pub max_depth: usize,
+}
+
+/// What may follow the value.
+#[derive(Clone, Copy)]
+pub(crate) enum Trailing {
+    /// White space, and comments if they are allowed.
+    Layout,
+    /// The characters that Java's `String.trim` removes.
+    Blanks,
+    Anything,
+}
+
+impl Syntax {
+    pub const STRICT: Syntax = Syntax {
+        comments: false,
+        java_limits: false,
+        lone_surrogates: false,
+        trailing: Trailing::Layout,
+        max_depth: MAX_DEPTH,
+    };
+    /// As Java's Avro library reads it.
+    pub const JAVA_AVRO: Syntax = Syntax {
+        comments: true,
+        java_limits: true,
+        lone_surrogates: true,
+        trailing: Trailing::Blanks,
+        ..Syntax::STRICT
+    };
+    /// As Confluent reads a JSON Schema.
+    pub const JSON_SCHEMA: Syntax = Syntax { lone_surrogates: true, trailing: Trailing::Anything, ..Syntax::STRICT };
+}
+
+/// One value whose children are already built.
+pub(crate) enum Node<'t, T: Tree<'t>> {
+    Null,
+    Bool(bool),
+    /// As spelled in the text.
+    Number(&'t str),
+    Text(Cow<'t, str>),
+    List(Vec<T>),
+    /// In text order, with repeated keys.
+    Object(Vec<T::Member>),
+}
+
+/// A representation of JSON. Positions are byte offsets.
+pub(crate) trait Tree<'t>: Sized {
+    type Member;
+    fn member(key: Cow<'t, str>, start: u32, value: Self) -> Self::Member;
+    /// None if a number cannot be represented.
+    fn build(node: Node<'t, Self>, span: Range<u32>) -> Option<Self>;
+}
+
+/// The line and column of a byte offset, both from 1. Columns count characters.
+pub(crate) fn line_and_column(text: &str, at: usize) -> (usize, usize) {
+    let before = String::from_utf8_lossy(&text.as_bytes()[..at.min(text.len())]);
+    (1 + before.matches('\n').count(), 1 + before.chars().rev().take_while(|it| *it != '\n').count())
+}
+
+/// The text after its leading white space and comments.
+pub(crate) fn skip_layout(text: &str) -> &str {
+    let mut reader = Reader { text, at: 0, syntax: Syntax::JAVA_AVRO };
+    reader.skip_layout().map_or(text, |()| reader.rest())
+}
+
+/// Reads a whole text.
+pub(crate) fn read<'t, T: Tree<'t>>(text: &'t str, syntax: Syntax) -> Result<T, JsonError> {
+    let mut reader = Reader { text, at: 0, syntax };
     // Places are kept in 32 bits.
     if u32::try_from(text.len()).is_err() {
         return Err(JsonError::Malformed { what: "more than 4 GiB", at: 0 });
@@ -26,20 +99,17 @@ pub(super) fn read(text: &str, is_strict: bool, levels: usize) -> Result<Json<'_
         return Err(JsonError::Nothing);
     }
     let json = reader.value(0)?;
-    let rest = reader.rest();
-    let is_layout = |character| match reader.is_strict {
-        true => matches!(character, ' ' | '\t' | '\n' | '\r'),
-        false => character <= ' ',
-    };
-    match rest.find(|character| !is_layout(character)) {
-        Some(more) => Err(JsonError::Malformed { what: "text after the schema", at: reader.at + more }),
-        None => Ok(json),
+    match syntax.trailing {
+        Trailing::Layout => reader.skip_layout()?,
+        Trailing::Blanks => reader.at = text.len() - reader.rest().trim_start_matches(|it| it <= ' ').len(),
+        Trailing::Anything => return Ok(json),
     }
+    if reader.at == text.len() { Ok(json) } else { reader.malformed("text after the schema") }
 }
 
 /// The parts of a text that was read before, without what is between them.
 pub(super) fn compact(text: &str) -> String {
-    let mut reader = Reader { text, at: 0, is_strict: false, levels: 0 };
+    let mut reader = Reader { text, at: 0, syntax: Syntax::JAVA_AVRO };
     let mut compact = String::with_capacity(text.len());
     while reader.skip_layout().is_ok() && reader.at < text.len() {
         let (start, is_text) = (reader.at, reader.peek() == Some(b'"'));
@@ -56,8 +126,7 @@ pub(super) fn compact(text: &str) -> String {
 struct Reader<'t> {
     text: &'t str,
     at: usize,
-    is_strict: bool,
-    levels: usize,
+    syntax: Syntax,
 }
 
 impl<'t> Reader<'t> {
@@ -77,7 +146,7 @@ impl<'t> Reader<'t> {
         loop {
             match self.peek() {
                 Some(b' ' | b'\t' | b'\n' | b'\r') => self.at += 1,
-                Some(b'/') if !self.is_strict => self.skip_comment()?,
+                Some(b'/') if self.syntax.comments => self.skip_comment()?,
                 _ => return Ok(()),
             }
         }
@@ -95,7 +164,7 @@ impl<'t> Reader<'t> {
         } else {
             return self.malformed("expected a value");
         };
-        let is_odd = |byte: &u8| *byte < b' ' && !matches!(byte, b'\t' | b'\n' | b'\r');
+        let is_odd = |byte: &u8| self.syntax.java_limits && *byte < b' ' && !matches!(byte, b'\t' | b'\n' | b'\r');
         if let Some(odd) = rest.as_bytes()[..length].iter().position(is_odd) {
             return Err(JsonError::Malformed { what: "a control character in a comment", at: self.at + odd });
         }
@@ -103,23 +172,24 @@ impl<'t> Reader<'t> {
         Ok(())
     }
 
-    fn value(&mut self, depth: usize) -> Result<Json<'t>, JsonError> {
+    fn value<T: Tree<'t>>(&mut self, depth: usize) -> Result<T, JsonError> {
         let start = self.at;
         let value = match self.peek() {
             Some(b'{') => self.object(depth)?,
             Some(b'[') => self.list(depth)?,
-            Some(b'"') => Value::Text(self.string()?),
-            Some(b'-' | b'0'..=b'9') => Value::Number(self.number()?),
-            Some(b't') => self.word("true", Value::Bool(true))?,
-            Some(b'f') => self.word("false", Value::Bool(false))?,
-            Some(b'n') => self.word("null", Value::Null)?,
+            Some(b'"') => Node::Text(self.string()?),
+            Some(b'-' | b'0'..=b'9') => Node::Number(self.number()?),
+            Some(b't') => self.word("true", Node::Bool(true))?,
+            Some(b'f') => self.word("false", Node::Bool(false))?,
+            Some(b'n') => self.word("null", Node::Null)?,
             _ => return self.malformed("expected a value"),
         };
         // The text's length fits: `read` has looked.
-        Ok(Json { value, start: start as u32, end: self.at as u32 })
+        T::build(value, start as u32..self.at as u32)
+            .ok_or(JsonError::Malformed { what: "a number out of range", at: start })
     }
 
-    fn word(&mut self, word: &str, value: Value<'t>) -> Result<Value<'t>, JsonError> {
+    fn word<T: Tree<'t>>(&mut self, word: &str, value: Node<'t, T>) -> Result<Node<'t, T>, JsonError> {
         let found = self.rest().split(|c: char| !c.is_alphanumeric() && c != '_' && c != '$').next();
         if found != Some(word) {
             return self.malformed("an unknown word; names are written in quotes");
@@ -129,32 +199,32 @@ impl<'t> Reader<'t> {
     }
 
     fn open(&mut self, depth: usize) -> Result<(), JsonError> {
-        if depth >= self.levels {
-            return Err(JsonError::TooDeep { at: self.at, levels: self.levels });
+        if depth >= self.syntax.max_depth {
+            return Err(JsonError::TooDeep { at: self.at, levels: self.syntax.max_depth });
         }
         self.at += 1;
         self.skip_layout()
     }
 
-    fn list(&mut self, depth: usize) -> Result<Value<'t>, JsonError> {
+    fn list<T: Tree<'t>>(&mut self, depth: usize) -> Result<Node<'t, T>, JsonError> {
         self.open(depth)?;
         let mut items = Vec::new();
         if self.closes(b']') {
-            return Ok(Value::List(items));
+            return Ok(Node::List(items));
         }
         loop {
             items.push(self.value(depth + 1)?);
             if self.ends_after_item(b']')? {
-                return Ok(Value::List(items));
+                return Ok(Node::List(items));
             }
         }
     }
 
-    fn object(&mut self, depth: usize) -> Result<Value<'t>, JsonError> {
+    fn object<T: Tree<'t>>(&mut self, depth: usize) -> Result<Node<'t, T>, JsonError> {
         self.open(depth)?;
         let mut members = Vec::new();
         if self.closes(b'}') {
-            return Ok(Value::Object(Members::of(members)));
+            return Ok(Node::Object(members));
         }
         loop {
             if self.peek() != Some(b'"') {
@@ -162,7 +232,7 @@ impl<'t> Reader<'t> {
             }
             let start = self.at as u32;
             let key = self.string()?;
-            if !self.is_strict && key.len() > MAX_KEY && key.encode_utf16().count() > MAX_KEY {
+            if self.syntax.java_limits && key.len() > MAX_KEY && key.encode_utf16().count() > MAX_KEY {
                 return self.malformed("a key of more than 50,000 characters");
             }
             self.skip_layout()?;
@@ -171,9 +241,9 @@ impl<'t> Reader<'t> {
             }
             self.at += 1;
             self.skip_layout()?;
-            members.push(Member { key, json: self.value(depth + 1)?, start });
+            members.push(T::member(key, start, self.value(depth + 1)?));
             if self.ends_after_item(b'}')? {
-                return Ok(Value::Object(Members::of(members)));
+                return Ok(Node::Object(members));
             }
         }
     }
@@ -219,7 +289,7 @@ impl<'t> Reader<'t> {
             return self.malformed("a malformed number");
         }
         let number = &self.text[start..self.at];
-        if !self.is_strict && counted_digits(number) > MAX_DIGITS {
+        if self.syntax.java_limits && counted_digits(number) > MAX_DIGITS {
             return self.malformed("a number of more than 1,000 digits");
         }
         Ok(number)
@@ -304,7 +374,11 @@ impl<'t> Reader<'t> {
     }
 
     fn half(&self) -> Result<char, JsonError> {
-        if self.is_strict { self.malformed("half a surrogate pair") } else { Ok(char::REPLACEMENT_CHARACTER) }
+        if !self.syntax.lone_surrogates {
+            self.malformed("half a surrogate pair")
+        } else {
+            Ok(char::REPLACEMENT_CHARACTER)
+        }
     }
 
     fn four_digits(&mut self) -> Result<u32, JsonError> {
@@ -325,4 +399,15 @@ fn counted_digits(number: &str) -> usize {
     let begins_with_zero = number.trim_start_matches('-').starts_with('0');
     let has_both = number.contains('.') && number.contains(['e', 'E']);
     digits - usize::from(begins_with_zero && !has_both)
+}
+
+/// Why a text is not JSON.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum JsonError {
+    /// Nothing but white space and comments.
+    Nothing,
+    /// Deeper than is read.
+    TooDeep { at: usize, levels: usize },
+    /// What is wrong at which byte.
+    Malformed { what: &'static str, at: usize },
 }

@@ -3,6 +3,7 @@
 use rstest::rstest;
 
 use super::*;
+use crate::schema::text::MAX_DEPTH;
 
 fn texts(text: &str) -> Vec<String> {
     let json = Json::read(text).unwrap();

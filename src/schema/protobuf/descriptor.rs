@@ -3,42 +3,26 @@
 //! Where a text cannot be read, Confluent tries to decode it as base64 and to read the bytes as a descriptor of a file
 //! (`google.protobuf.FileDescriptorProto`). Such are not compared here, but they are not invalid either.
 
+use base64::Engine;
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+
 use super::error::ParseError;
+
+/// Like Java's decoder, this allows missing padding and trailing bits.
+const BASE64: GeneralPurpose = GeneralPurpose::new(
+    &base64::alphabet::STANDARD,
+    GeneralPurposeConfig::new()
+        .with_decode_padding_mode(DecodePaddingMode::Indifferent)
+        .with_decode_allow_trailing_bits(true),
+);
 
 /// The error that the text has, unless it is a descriptor.
 pub(super) fn or_descriptor(text: &str, error: ParseError) -> ParseError {
-    if decode(text).is_some_and(|bytes| is_message(&bytes)) {
+    if BASE64.decode(text).is_ok_and(|bytes| is_message(&bytes)) {
         let what = "a descriptor in base64 instead of text is not read here".to_owned();
         return ParseError::Unsupported { what, line: 1, column: 1 };
     }
     error
-}
-
-/// Plain base64, padded or not.
-fn decode(text: &str) -> Option<Vec<u8>> {
-    let unpadded = text.strip_suffix("==").or_else(|| text.strip_suffix('=')).unwrap_or(text);
-    let (mut bits, mut count, mut bytes) = (0_u32, 0, Vec::with_capacity(text.len() / 4 * 3));
-    for byte in unpadded.bytes() {
-        bits = bits << 6 | digit(byte)?;
-        count += 6;
-        if count >= 8 {
-            count -= 8;
-            bytes.push(u8::try_from(bits >> count & 0xff).ok()?);
-        }
-    }
-    (count < 6).then_some(bytes)
-}
-
-fn digit(byte: u8) -> Option<u32> {
-    let digit = match byte {
-        b'A'..=b'Z' => byte - b'A',
-        b'a'..=b'z' => byte - b'a' + 26,
-        b'0'..=b'9' => byte - b'0' + 52,
-        b'+' => 62,
-        b'/' => 63,
-        _ => return None,
-    };
-    Some(u32::from(digit))
 }
 
 /// Whether these are fields of a Protobuf message, and not none.

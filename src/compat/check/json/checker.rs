@@ -10,6 +10,7 @@ use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Criterion, Kind, Node, NodeId, Notes, Patterns, Schema};
+use crate::schema::stack::on_large_stack;
 
 /// The state of one comparison.
 pub struct Checker<'s> {
@@ -52,11 +53,8 @@ pub struct Checker<'s> {
 /// Comparisons within comparisons that fit the stack of any thread.
 pub const MAX_DEPTH: usize = 100;
 
-/// The same on a stack of [`OWN_STACK`].
+/// The depth limit on a large stack.
 const MAX_DEPTH_ON_OWN_STACK: usize = 6_000;
-
-/// For schemas whose parts refer to each other in long chains; only what is used of it takes memory.
-const OWN_STACK: usize = 60 << 20;
 
 /// What a comparison brought out.
 pub struct Outcome {
@@ -84,16 +82,7 @@ pub fn compare_roots(
         result
     };
     let result = match compare(MAX_DEPTH) {
-        Err(Stop::TooDeep) => {
-            let mut on_own_stack = || {
-                let thread = std::thread::Builder::new().stack_size(OWN_STACK);
-                std::thread::scope(|scope| {
-                    let handle = thread.spawn_scoped(scope, || compare(MAX_DEPTH_ON_OWN_STACK)).ok()?;
-                    handle.join().ok()
-                })
-            };
-            on_own_stack().unwrap_or(Err(Stop::TooDeep))
-        }
+        Err(Stop::TooDeep) => on_large_stack(|| compare(MAX_DEPTH_ON_OWN_STACK)).unwrap_or(Err(Stop::TooDeep)),
         compared => compared,
     };
     if matches!(result, Err(Stop::TooLong | Stop::TooDeep)) {

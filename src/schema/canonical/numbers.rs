@@ -1,9 +1,5 @@
 //! Numbers in JSON that a 64-bit number cannot hold. A parser that rounds would take two of them for one.
 
-use std::borrow::Cow;
-
-use super::text::string_length;
-
 /// So many digits a 64-bit floating-point number keeps apart.
 const EXACT_DIGITS: usize = 15;
 /// Integers with so many digits fit into 64 bits.
@@ -11,44 +7,13 @@ const SHORT_INTEGER: usize = 18;
 /// Exponents below this are well within the range of 64-bit floating-point numbers.
 const SHORT_EXPONENT: u64 = 200;
 
-/// The text with each number that does not fit as a string instead, which says the number and that it is one. Two
-/// spellings of one number become the same string.
-pub(super) fn exact(text: &str) -> Cow<'_, str> {
-    let (mut out, mut rest) = (String::new(), text);
-    let mut kept = 0;
-    while let Some(at) = rest.find(|c: char| c == '"' || c == '-' || c.is_ascii_digit()) {
-        let found = &rest[at..];
-        let length = if found.starts_with('"') { string_length(found) } else { number_length(found) };
-        let (token, after) = found.split_at(length);
-        if !token.starts_with('"')
-            && let Some(exact) = as_string(token)
-        {
-            let start = text.len() - found.len();
-            out.push_str(&text[kept..start]);
-            out.push_str(&exact);
-            kept = text.len() - after.len();
-        }
-        rest = after;
-    }
-    if kept == 0 {
-        return Cow::Borrowed(text);
-    }
-    out.push_str(&text[kept..]);
-    Cow::Owned(out)
-}
-
-fn number_length(text: &str) -> usize {
-    let ends = |c: char| !(c.is_ascii_digit() || matches!(c, '-' | '+' | '.' | 'e' | 'E'));
-    text.find(ends).unwrap_or(text.len())
-}
-
-/// None where the number fits, or is none.
-fn as_string(token: &str) -> Option<String> {
+/// A marked string that stands in for the number, equal for all its spellings. None if the number fits.
+pub(super) fn as_string(token: &str) -> Option<String> {
     let number = Number::read(token)?;
     (!number.fits()).then(|| {
         let kind = if number.is_integer { "integer" } else { "number" };
         let sign = if number.is_negative { "-" } else { "" };
-        format!("\"\\u0000{kind} {sign}{}e{}\"", number.digits, number.exponent)
+        format!("\0{kind} {sign}{}e{}", number.digits, number.exponent)
     })
 }
 
@@ -98,20 +63,14 @@ mod tests {
     use super::*;
 
     #[rstest]
-    #[case::ordinary(r#"{"a":[0,-1,1.50,1e3,123456789012345678]}"#)]
-    #[case::in_a_string(r#"{"a":"\"123456789012345678901234567890"}"#)]
-    #[case::no_number("[1.2.3, --, 1e]")]
-    fn what_fits_is_left_as_it_is(#[case] text: &str) {
-        assert_eq!(exact(text), text);
-    }
-
-    #[rstest]
-    #[case::long("12345678901234567890123", r#""\u0000integer 12345678901234567890123e0""#)]
-    #[case::zeros("-100000000000000000000", r#""\u0000integer -1e20""#)]
-    #[case::fraction("[0.12345678901234567890]", r#"["\u0000number 1234567890123456789e-19"]"#)]
-    #[case::beyond_range(r#"{"a":1e400,"b":2}"#, r#"{"a":"\u0000number 1e400","b":2}"#)]
-    #[case::spelled_otherwise("10.0E+399", r#""\u0000number 1e400""#)]
-    fn what_does_not_fit_says_which_number_it_is(#[case] text: &str, #[case] expected: &str) {
-        assert_eq!(exact(text), expected);
+    #[case::short("123456789012345678", None)]
+    #[case::decimal("1.50", None)]
+    #[case::long("12345678901234567890123", Some("\0integer 12345678901234567890123e0"))]
+    #[case::zeros("-100000000000000000000", Some("\0integer -1e20"))]
+    #[case::fraction("0.12345678901234567890", Some("\0number 1234567890123456789e-19"))]
+    #[case::out_of_range("1e400", Some("\0number 1e400"))]
+    #[case::other_spelling("10.0E+399", Some("\0number 1e400"))]
+    fn only_numbers_that_do_not_fit_become_strings(#[case] text: &str, #[case] expected: Option<&str>) {
+        assert_eq!(as_string(text).as_deref(), expected);
     }
 }

@@ -1,0 +1,22 @@
+//! The texts that a schema was parsed from.
+
+use crate::schema::reference::Reference;
+
+/// The texts that a schema was read from.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Source {
+    pub(super) text: Box<str>,
+    /// Name and text.
+    pub(super) references: Box<[(Box<str>, Box<str>)]>,
+}
+
+impl Source {
+    pub(crate) fn of(text: &str, references: &[Reference<'_>]) -> Source {
+        let references = references.iter().map(|reference| (reference.name.into(), reference.text.into()));
+        Source { text: text.into(), references: references.collect() }
+    }
+
+    pub(super) fn references(&self) -> Vec<Reference<'_>> {
+        self.references.iter().map(|(name, text)| Reference { name, text }).collect()
+    }
+}
