@@ -55,13 +55,13 @@ pub struct Assessment {
     pub levels: [Answer; 7],
     /// Why a direction could not be compared. Only with [`Detail::Everything`].
     pub failure: Option<String>,
-    pub findings: Vec<Finding>,
+    pub findings: Vec<Assessed>,
     pub order: Option<UpgradeOrder>,
     pub advice: Vec<Advice>,
 }
 
 /// One difference, with its message and a verified fix.
-pub struct Finding {
+pub struct Assessed {
     pub violation: Violation,
     pub message: String,
     pub hint: Option<String>,
@@ -89,7 +89,7 @@ pub fn assess(request: &Request<'_>) -> Assessment {
         let message = formats::sentence_about(&difference, one.direction, &request.history.name(one.version));
         // The registry's checker repeats itself.
         if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
-            assessment.findings.push(Finding { violation: Violation { difference, ..one }, message, hint: None });
+            assessment.findings.push(Assessed { violation: Violation { difference, ..one }, message, hint: None });
         }
     }
     request.add_hints(&mut assessment, effort);
@@ -156,7 +156,7 @@ impl Request<'_> {
         };
         let fails = |direction| {
             let harms =
-                |one: &Finding| one.violation.direction == direction && one.violation.difference.harm != Harm::None;
+                |one: &Assessed| one.violation.direction == direction && one.violation.difference.harm != Harm::None;
             assessment.findings.iter().any(harms) || older(direction) == Some(Answer::Incompatible)
         };
         [Direction::Backward, Direction::Forward]
@@ -175,7 +175,7 @@ impl Request<'_> {
         }
         // Only some get a hint: first the root causes at the requested level, alternating between directions.
         let mut ranks = [0, 0];
-        breaking.sort_by_cached_key(|Finding { violation, .. }| {
+        breaking.sort_by_cached_key(|Assessed { violation, .. }| {
             let rank = &mut ranks[usize::from(violation.direction == Direction::Forward)];
             *rank += 1;
             (violation.difference.is_told_elsewhere(), !directions(level).contains(&violation.direction), *rank)
@@ -189,7 +189,7 @@ impl Request<'_> {
         let violations: Vec<_> = breaking.iter().map(|one| one.violation.clone()).collect();
         let most = self.max_hints.min(MAX_HINTED_BYTES / self.candidate.text.len().max(1));
         let hints =
-            hint::hints(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut effort);
+            hint::suggest(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut effort);
         breaking.iter_mut().zip(hints).for_each(|(one, hint)| one.hint = hint);
         if let (Some(first), Some(newest)) =
             (breaking.first_mut().filter(|it| passes_latest && it.hint.is_none()), live.last())

@@ -3,7 +3,9 @@
 use super::explain::{avro, json, protobuf};
 use super::model::budget::Effort;
 use super::model::direction::Direction;
-use super::model::finding::{Difference, Facts, Failure};
+use super::model::element::Element;
+use super::model::finding::{Failure, Finding};
+use super::model::operands::Operands;
 use super::model::profile::{self, Policy, Profile};
 use super::model::rule::Rule;
 use crate::api::SchemaType;
@@ -121,7 +123,7 @@ pub fn differences(
     writer: &Parsed,
     profile: &Profile,
     policy: Policy,
-) -> Result<Vec<Difference>, Failure> {
+) -> Result<Vec<Finding>, Failure> {
     differences_within(reader, writer, profile, policy, &mut Effort::default())
 }
 
@@ -132,7 +134,7 @@ pub fn differences_within(
     profile: &Profile,
     policy: Policy,
     effort: &mut Effort,
-) -> Result<Vec<Difference>, Failure> {
+) -> Result<Vec<Finding>, Failure> {
     let without_rules = || Failure::Unsupported(format!("{} has no rules for this format", profile.name));
     match (reader, writer) {
         (Parsed::Avro(reader), Parsed::Avro(writer)) => {
@@ -150,24 +152,24 @@ pub fn differences_within(
 }
 
 /// Under any level but NONE a subject keeps its schema type (compat.md §4.1).
-fn another_type(reader: &Parsed, writer: &Parsed) -> Difference {
+fn another_type(reader: &Parsed, writer: &Parsed) -> Finding {
     let spelled = |schema: &Parsed| schema.schema_type().to_string();
-    let facts = Facts { subject: String::new(), reader: spelled(reader), writer: spelled(writer) };
-    Difference::new(Rule::SchemaTypeChanged, String::new(), true, facts)
+    let facts = Operands::new(Element::default(), spelled(reader), spelled(writer));
+    Finding::new(Rule::SchemaTypeChanged, String::new(), true, facts)
 }
 
 /// A difference in one sentence: what differs, and who cannot read whose data because of it. `version` is the older
 /// schema's.
-pub fn sentence(difference: &Difference, direction: Direction, version: Version) -> String {
+pub fn sentence(difference: &Finding, direction: Direction, version: Version) -> String {
     sentence_about(difference, direction, &format!("version {version}"))
 }
 
 /// The same, with what the older schema is called: `version 3`, `the old schema`.
-pub fn sentence_about(difference: &Difference, direction: Direction, old: &str) -> String {
+pub fn sentence_about(difference: &Finding, direction: Direction, old: &str) -> String {
     let (reader, writer) = if direction == Direction::Backward { ("this schema", old) } else { (old, "this schema") };
     match difference.rule {
         Rule::SchemaTypeChanged => {
-            let Facts { reader, writer, .. } = &difference.facts;
+            let Operands { reader, writer, .. } = &difference.facts;
             let (new, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
             format!("the type is {new} now and {was} in {old}, and a subject keeps its type")
         }

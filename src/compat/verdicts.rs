@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use super::formats::{self, Parsed, Unreadable};
 use super::model::budget::Effort;
 use super::model::direction::Direction;
-use super::model::finding::{Difference, Failure, MAX_TOLD};
+use super::model::finding::{Failure, Finding, MAX_TOLD};
 use super::model::levels::{self, Verdict, judge};
 use super::model::profile::{Policy, Profile};
 use crate::api::Level;
@@ -109,7 +109,7 @@ pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: 
 const BOTH: [Direction; 2] = [Direction::Backward, Direction::Forward];
 
 /// How a candidate differs from versions, as far as they were reached.
-struct Compared(HashMap<(Direction, Version), Result<Vec<Difference>, Failure>>);
+struct Compared(HashMap<(Direction, Version), Result<Vec<Finding>, Failure>>);
 
 impl Compared {
     fn under(&self, level: Level, live: &[Version]) -> Verdict {
@@ -151,13 +151,13 @@ fn not_reached(version: Version) -> String {
 }
 
 /// Leaves out what there is no room for, but for one that breaks.
-fn cut(differences: &mut Vec<Difference>, room: &mut usize) {
+fn cut(differences: &mut Vec<Finding>, room: &mut usize) {
     let mut breaks = false;
     differences.retain(|difference| {
         let is_told = *room > 0 || difference.breaks && !breaks;
         breaks |= difference.breaks;
         if is_told {
-            *room = room.saturating_sub(size_of::<Difference>() + difference.bytes());
+            *room = room.saturating_sub(size_of::<Finding>() + difference.bytes());
         }
         is_told
     });
@@ -171,7 +171,7 @@ fn compare(
     profile: &Profile,
     policy: Policy,
     effort: &mut Effort,
-) -> Result<Vec<Difference>, Failure> {
+) -> Result<Vec<Finding>, Failure> {
     let new = candidate.as_ref().map_err(|error| Failure::Unsupported(error.to_string()))?;
     let old = past.schema.as_ref().map_err(|error| match error {
         // It held that version; comparing with it, it fails.

@@ -32,7 +32,7 @@ fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
 #[case::blank("a.proto", b" \n\t\n".to_vec(), "blank; write the schema's text")]
 #[case::too_large("a.avsc", vec![b' '; (8 << 20) + 1], "larger than 8 MiB, the most that is compared")]
 #[case::not_json("a.avsc", b"{\n \"type\": record}".to_vec(), "the schema is not JSON: expected a value at line 2, column 10")]
-#[case::not_json_schema("a.json", b"{\n \"type\": string}".to_vec(), "the schema is not JSON: a value is expected at line 2, column 10")]
+#[case::not_json_schema("a.json", b"{\n \"type\": string}".to_vec(), "the schema is not JSON: expected a value at line 2, column 10")]
 #[case::not_protobuf("a.proto", b"syntax = \"proto3\";\nmessage A {\n  1 = a;\n}".to_vec(), "expected a word at line 3, column 5")]
 #[case::unknown_name("a.avsc", br#"{"type":"record","name":"R","fields":[{"name":"a","type":"strng"}]}"#.to_vec(), "in field a, unknown type strng (at PATH:1:39); if another file defines it, add --reference NAME=FILE")]
 #[case::unknown_name_in_protobuf(

@@ -4,13 +4,13 @@ use super::input::Source;
 use super::pinpoint::{self, Location};
 use crate::api::{Level, SchemaType};
 use crate::compat::advice::{self, Advice, Reply};
-use crate::compat::assess::{Assessment, Detail, Finding, Request, Versions, assess};
+use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::explain::locate::{Located, Side, locate_all};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint;
 use crate::compat::hint::model::Candidate;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
@@ -70,7 +70,7 @@ pub struct Reported {
     /// Who reads whose data.
     pub direction: Direction,
     /// What differs.
-    pub difference: Difference,
+    pub difference: Finding,
     /// The same in a sentence.
     pub message: String,
     /// A change that mends it; it was tried.
@@ -136,7 +136,7 @@ pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparis
     advice.extend(advice::reference_bump(&referred).filter(|_| is_same_text));
     advice.extend(pair.elsewhere(&verdict));
     advice.retain(|advice| !new.declared.acknowledges(advice));
-    let reported = |Finding { violation: Violation { direction, difference, .. }, message, hint }| Reported {
+    let reported = |Assessed { violation: Violation { direction, difference, .. }, message, hint }| Reported {
         direction,
         difference,
         message,
@@ -227,7 +227,7 @@ impl Pair<'_> {
         let mut wanted: Vec<&mut Reported> = reported.iter_mut().collect();
         wanted.sort_by_key(|one| !one.difference.breaks);
         wanted.truncate(MAX_SEARCHED_BYTES / (self.old.text.len() + self.new.text.len()).max(1));
-        let differences: Vec<(Direction, &Difference)> =
+        let differences: Vec<(Direction, &Finding)> =
             wanted.iter().map(|one| (one.direction, &one.difference)).collect();
         let places = locate_all(self.new.schema_type, &self.old.text, &self.new.text, &differences);
         for (one, place) in wanted.into_iter().zip(places) {

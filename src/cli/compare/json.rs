@@ -33,12 +33,12 @@ struct Report<'a> {
     upgrade_order: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
-    differences: Vec<Difference<'a>>,
+    differences: Vec<Finding<'a>>,
     advice: Vec<Known<'a>>,
 }
 
 #[derive(Serialize)]
-struct Difference<'a> {
+struct Finding<'a> {
     direction: &'static str,
     rule: &'static str,
     path: &'a str,
@@ -102,11 +102,11 @@ fn escaped(json: &str) -> String {
     text
 }
 
-fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Difference<'a>> {
+fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Finding<'a>> {
     let (in_old, in_new) = (Lines::of(old.file()), Lines::of(new.file()));
     let at_old = |at: usize| Location { file: old.name.clone(), position: in_old.position(at) };
     let at_new = |at: usize| Location { file: new.name.clone(), position: in_new.position(at) };
-    let one = |reported: &'a Reported| Difference {
+    let one = |reported: &'a Reported| Finding {
         direction: verdict::direction(reported.direction),
         rule: reported.difference.rule.name(),
         path: &reported.difference.path,

@@ -12,7 +12,7 @@ use super::verdict::{self, Word};
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Taken;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::schema::{Reading, Reference, Version};
@@ -133,7 +133,7 @@ fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Pr
 }
 
 /// Whether all data is read in spite of a difference takes too long to tell for many pairs.
-fn told(direction: Direction, difference: Difference) -> Told {
+fn told(direction: Direction, difference: Finding) -> Told {
     let difference = difference.knowing(Taken::Unknown);
     let message = formats::sentence(&difference, direction, OLD);
     Told {

@@ -10,7 +10,7 @@ use crate::api::SchemaType;
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::Profile;
 use crate::schema::avro::{self, ParseError};
 use crate::schema::json_text::{Json, Value};
@@ -75,11 +75,11 @@ fn in_protobuf(schema: &Schema, steps: &[&str]) -> Option<usize> {
 }
 
 /// Searches the references that changed. A reference's own paths are suffixes of the path from the root.
-pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference: &Difference) -> Option<Location> {
+pub fn in_reference(old: &Source, new: &Source, direction: Direction, difference: &Finding) -> Option<Location> {
     let path = &difference.path;
     let root = if path.starts_with('#') { "#" } else { "" };
     let suffixes = path.match_indices('/').map(|(at, _)| format!("{root}{}", &path[at..]));
-    let candidates: Vec<_> = suffixes.take(32).map(|path| Difference { path, ..difference.clone() }).collect();
+    let candidates: Vec<_> = suffixes.take(32).map(|path| Finding { path, ..difference.clone() }).collect();
     let candidates: Vec<_> = candidates.iter().map(|it| (direction, it)).collect();
     let mut found = new.referenced.iter().filter_map(|(name, after)| {
         let (_, before) = old.referenced.iter().find(|(other, before)| other == name && before.text != after.text)?;

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::verdicts::Answer;
 
 /// A verdict without its reasons.
@@ -22,7 +22,7 @@ pub enum Word {
 
 impl Word {
     /// Of one direction.
-    pub fn of(compared: &Result<&[Difference], &Failure>) -> Word {
+    pub fn of(compared: &Result<&[Finding], &Failure>) -> Word {
         match compared {
             Ok(all) if all.iter().any(|difference| difference.breaks) => Word::Incompatible,
             Ok(_) => Word::Compatible,

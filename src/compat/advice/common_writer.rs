@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::conflict::Conflict;
-use crate::compat::explain::avro::element;
+use crate::compat::model::element::Element;
 use crate::compat::model::lists;
 use crate::schema::avro::{Field, Kind, Primitive, Schema, TypeId};
 
@@ -15,7 +15,7 @@ pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
     let mut search = Search { old, new, seen: HashSet::new(), why: None };
     let shares = search.may_share(old.root(), new.root(), 0);
     let why = search.why.filter(|_| !shares && search.seen.len() < MAX_PAIRS)?;
-    let subject = why.field.map_or_else(|| "the schema".to_owned(), |field| element::field(field, None));
+    let subject = why.field.map_or_else(|| "the schema".to_owned(), |field| Element::field(field, None).to_string());
     Some(Conflict { subject, old: words(old, why.old), new: words(new, why.new) })
 }
 

@@ -9,7 +9,7 @@ use crate::compat::explain::json;
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::{Direction, UpgradeOrder, upgrade_order};
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::impact::Harm;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::Oneof;
@@ -29,7 +29,7 @@ pub(super) struct Compared {
 
 /// What the registry's checker finds in one direction.
 struct Comparison {
-    differences: Result<Vec<Difference>, Failure>,
+    differences: Result<Vec<Finding>, Failure>,
     is_slow: bool,
     /// It may have found more, had it looked everywhere.
     took_shortcut: bool,
@@ -80,7 +80,7 @@ impl Compared {
     }
 
     /// All differences; none where they cannot be told.
-    pub(super) fn differences(&self, direction: Direction) -> &[Difference] {
+    pub(super) fn differences(&self, direction: Direction) -> &[Finding] {
         match self.result(direction) {
             Ok(all) => all,
             Err(_) => &[],
@@ -100,10 +100,10 @@ impl Compared {
     /// Whether old readers lack something, and all of that is whole messages and members of oneofs (Protobuf): they skip
     /// those.
     fn only_adds_messages(&self) -> bool {
-        let does_harm = |one: &&Difference| one.breaks && one.harm != Harm::None;
+        let does_harm = |one: &&Finding| one.breaks && one.harm != Harm::None;
         let mut harmful = self.differences(Direction::Forward).iter().filter(does_harm).peekable();
         let is_skipped =
-            |one: &Difference| matches!(one.rule.of_protobuf(), Some(Rule::MessageRemoved | Rule::OneofFieldRemoved));
+            |one: &Finding| matches!(one.rule.of_protobuf(), Some(Rule::MessageRemoved | Rule::OneofFieldRemoved));
         harmful.peek().is_some() && harmful.all(is_skipped)
     }
 
@@ -112,7 +112,7 @@ impl Compared {
         self.in_direction(direction).took_shortcut
     }
 
-    fn result(&self, direction: Direction) -> &Result<Vec<Difference>, Failure> {
+    fn result(&self, direction: Direction) -> &Result<Vec<Finding>, Failure> {
         &self.in_direction(direction).differences
     }
 

@@ -10,9 +10,9 @@ use super::messages::advice;
 use super::model::Advice;
 use super::pairs::Pairs;
 use crate::api::Level;
-use crate::compat::explain::json::messages::is_type;
 use crate::compat::formats::Parsed;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::model::rule::{Rule, json, protobuf};
 use crate::compat::verdicts::Past;
@@ -57,38 +57,36 @@ fn conflict(level: Level, pairs: &mut Pairs<'_>, old: &Parsed, new: &Parsed) -> 
 
 /// A difference of two versions that no third schema can bridge.
 struct NoRoom<'d> {
-    subject: &'d str,
+    subject: &'d Element,
     reader: &'d str,
     writer: &'d str,
 }
 
 impl NoRoom<'_> {
     fn told_by_new(&self) -> Conflict {
-        Conflict { subject: self.subject.to_owned(), old: self.writer.to_owned(), new: self.reader.to_owned() }
+        Conflict { subject: self.subject.to_string(), old: self.writer.to_owned(), new: self.reader.to_owned() }
     }
 
     fn told_by_old(&self) -> Conflict {
-        Conflict { subject: self.subject.to_owned(), old: self.reader.to_owned(), new: self.writer.to_owned() }
+        Conflict { subject: self.subject.to_string(), old: self.reader.to_owned(), new: self.writer.to_owned() }
     }
 }
 
-fn leaves_no_room(level: Level, difference: &Difference) -> Option<NoRoom<'_>> {
-    let (subject, reader, writer) = (&*difference.facts.subject, &*difference.facts.reader, &*difference.facts.writer);
+fn leaves_no_room(level: Level, difference: &Finding) -> Option<NoRoom<'_>> {
+    let (subject, reader, writer) = (&difference.facts.subject, &difference.facts.reader, &difference.facts.writer);
     let is_full = level == Level::FullTransitive;
     match difference.rule {
         // A schema has one package.
         Rule::Protobuf(protobuf::Rule::PackageChanged) => {
-            Some(NoRoom { subject, reader: package(reader), writer: package(writer) })
+            Some(NoRoom { subject, reader: package(reader.literal()), writer: package(writer.literal()) })
         }
         // Full: what one of them has must be there, and what one of them lacks must not.
         Rule::Protobuf(protobuf::Rule::MessageRemoved) if is_full => {
             Some(NoRoom { subject, reader: "", writer: "there" })
         }
         // Full: a schema of one class is read by those of its class only, and no combination is read by both.
-        Rule::Json(json::Rule::TypeChanged)
-            if is_full && difference.path == "#/" && is_type(reader) && is_type(writer) =>
-        {
-            Some(NoRoom { subject: "the schema", reader, writer })
+        Rule::Json(json::Rule::TypeChanged) if is_full && difference.path == "#/" => {
+            Some(NoRoom { subject, reader: reader.json_type()?, writer: writer.json_type()? })
         }
         _ => None,
     }

@@ -322,8 +322,8 @@ fn a_transitive_level_has_looked_at_the_versions_before() {
 #[case::told_for_the_first_time(
     r#""string""#,
     r#"{"type":"string","logicalType":"uuid"}"#,
-    "field a is string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a uuid",
-    "check that each of them is a uuid"
+    "field a is string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a string uuid",
+    "check that each of them is a string uuid"
 )]
 #[case::no_longer_told(
     r#"{"type":"long","logicalType":"timestamp-millis"}"#,
@@ -334,8 +334,8 @@ fn a_transitive_level_has_looked_at_the_versions_before() {
 #[case::of_items(
     r#"{"type":"array","items":"string"}"#,
     r#"{"type":"array","items":{"type":"string","logicalType":"uuid"}}"#,
-    "items of field a are string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a uuid",
-    "check that each of them is a uuid"
+    "items of field a are string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a string uuid",
+    "check that each of them is a string uuid"
 )]
 fn so_is_a_logical_type_told(#[case] old: &str, #[case] new: &str, #[case] message: &str, #[case] remedy: &str) {
     let of = |kind: &str| format!(r#"{{"name":"a","type":{kind}}}"#);

@@ -12,8 +12,9 @@ use crate::compat::explain::{json, protobuf};
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, named};
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::{self};
@@ -52,7 +53,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
         }
         _ => return Vec::new(),
     };
-    let mut broken: Vec<Difference> = broken.unwrap_or_default();
+    let mut broken: Vec<Finding> = broken.unwrap_or_default();
     broken.retain(|difference| difference.breaks && difference.harm != Harm::None);
     // What recurs is found again within itself: the outermost place tells enough.
     broken.sort_by_key(|difference| difference.path.len());
@@ -63,7 +64,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
 }
 
 /// The same for one part that is reached in several ways.
-fn what_differs(difference: &Difference) -> (compat::Rule, String, String, String) {
+fn what_differs(difference: &Finding) -> (compat::Rule, String, Operand, Operand) {
     let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
     (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
 }
@@ -71,13 +72,13 @@ fn what_differs(difference: &Difference) -> (compat::Rule, String, String, Strin
 /// Members of oneofs are compared whatever became of their oneof.
 const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
 
-fn of_difference(change: &Change<'_>, direction: Direction, difference: Difference) -> Advice {
+fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding) -> Advice {
     let told = formats::sentence_about(&difference, direction, change.old_name);
     let message = format!("the registry takes this schema, because its checker does not look here, but {told}");
     // No other way out was tried; and a oneof may be new.
     let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
-        false => format!("keep {} as it is in {}", named(&difference.facts.subject), change.old_name),
+        false => format!("keep {} as it is in {}", &difference.facts.subject, change.old_name),
     };
     advice(Code::AcceptedThoughUnreadable, difference.path, message, keep)
 }

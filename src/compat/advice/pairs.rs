@@ -2,7 +2,7 @@
 
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::{Policy, Profile};
 
 /// By what pairs are compared, and what work is left.
@@ -18,7 +18,7 @@ impl<'a> Pairs<'a> {
     }
 
     /// What breaks between two versions; nothing where that cannot be told.
-    pub(super) fn broken(&mut self, reader: &Parsed, writer: &Parsed) -> impl Iterator<Item = Difference> + use<> {
+    pub(super) fn broken(&mut self, reader: &Parsed, writer: &Parsed) -> impl Iterator<Item = Finding> + use<> {
         let all = match self.effort.is_spent() {
             true => Vec::new(),
             false => formats::differences_within(reader, writer, self.profile, self.policy, &mut self.effort)

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::{avro, json, protobuf};
 use crate::api::SchemaType;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::source::spans::Spans;
 
 /// Which of the two texts.
@@ -33,7 +33,7 @@ pub fn locate_all(
     schema_type: SchemaType,
     old: &str,
     new: &str,
-    differences: &[(Direction, &Difference)],
+    differences: &[(Direction, &Finding)],
 ) -> Vec<Option<Located>> {
     match schema_type {
         SchemaType::Avro => {
@@ -55,12 +55,12 @@ pub fn locate_all(
 }
 
 fn each<T>(
-    differences: &[(Direction, &Difference)],
+    differences: &[(Direction, &Finding)],
     old: &T,
     new: &T,
-    spans: impl Fn(&T, &T, &Difference) -> Spans,
+    spans: impl Fn(&T, &T, &Finding) -> Spans,
 ) -> Vec<Option<Located>> {
-    let one = |(direction, difference): &(Direction, &Difference)| match direction {
+    let one = |(direction, difference): &(Direction, &Finding)| match direction {
         Direction::Backward => {
             let Spans { reader, writer } = spans(new, old, difference);
             located(reader, writer)

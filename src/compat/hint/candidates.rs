@@ -1,26 +1,25 @@
 //! The changes of a newer schema that come into question for a difference, in its own format.
 
 use super::model::{Candidate, Mended, Older, Terms};
+use super::{avro, json, protobuf};
 use crate::api::SchemaType;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 
 /// Those that the rule asks for, the best one first. `text` is the newer schema's, with or without other changes made.
 pub(super) fn asked_for(
     schema_type: SchemaType,
     text: &str,
     older: &Older<'_>,
-    difference: &Difference,
+    difference: &Finding,
     direction: Direction,
     terms: &Terms<'_>,
 ) -> Vec<Mended> {
     match schema_type {
-        SchemaType::Avro => crate::compat::hint::avro::fix::mended(text, older.text, difference, direction),
-        SchemaType::Protobuf => crate::compat::hint::protobuf::fix::mended(text, difference, direction),
+        SchemaType::Avro => avro::fix::mended(text, older.text, difference, direction),
+        SchemaType::Protobuf => protobuf::fix::mended(text, difference, direction),
         SchemaType::Json => {
-            crate::compat::hint::json::fix::mended(text, difference, direction, terms.policy_in_force())
-                .into_iter()
-                .collect()
+            json::fix::mended(text, difference, direction, terms.policy_in_force()).into_iter().collect()
         }
     }
 }
@@ -28,38 +27,28 @@ pub(super) fn asked_for(
 /// Whether the policy LENIENT is available and accepts this kind of difference.
 pub(super) fn is_allowed_by_lenient(
     schema_type: SchemaType,
-    difference: &Difference,
+    difference: &Finding,
     direction: Direction,
     terms: &Terms<'_>,
 ) -> bool {
     let has_lenient = terms.profile.json.is_some_and(|rules| rules.has_lenient);
-    match schema_type {
-        SchemaType::Json => {
-            !crate::compat::hint::json::fix::other_way(difference, direction, terms.policy_in_force(), has_lenient)
-                .is_empty()
-        }
-        SchemaType::Avro | SchemaType::Protobuf => false,
-    }
+    schema_type == SchemaType::Json
+        && has_lenient
+        && json::fix::is_accepted_by_lenient(difference, direction, terms.policy_in_force())
 }
 
 /// The part that differs as it was, the least first.
 pub(super) fn restored(
     candidate: &Candidate<'_>,
     older: &Older<'_>,
-    difference: &Difference,
+    difference: &Finding,
     direction: Direction,
 ) -> Vec<Mended> {
     let (new, old, old_name) = (candidate.text, older.text, older.name);
     match (candidate.schema_type, older.schema.schema_type()) {
-        (SchemaType::Avro, SchemaType::Avro) => {
-            crate::compat::hint::avro::revert::restored(new, old, old_name, difference)
-        }
-        (SchemaType::Protobuf, SchemaType::Protobuf) => {
-            crate::compat::hint::protobuf::revert::restored(new, old, old_name, difference)
-        }
-        (SchemaType::Json, SchemaType::Json) => {
-            crate::compat::hint::json::revert::restored(new, old, old_name, difference, direction)
-        }
+        (SchemaType::Avro, SchemaType::Avro) => avro::revert::restored(new, old, old_name, difference),
+        (SchemaType::Protobuf, SchemaType::Protobuf) => protobuf::revert::restored(new, old, old_name, difference),
+        (SchemaType::Json, SchemaType::Json) => json::revert::restored(new, old, old_name, difference, direction),
         _ => Vec::new(),
     }
 }

@@ -6,6 +6,7 @@ mod candidates;
 pub(crate) mod json;
 pub(crate) mod model;
 pub(crate) mod protobuf;
+mod released;
 mod verify;
 mod violation_set;
 
@@ -16,6 +17,7 @@ use super::model::levels::Violation;
 use verify::{Trials, Tried};
 
 pub use model::{Candidate, Older, Terms};
+pub use released::hints;
 
 /// Where more breaks, each for a cause of its own, no change of one part is a way out, and trying some takes long.
 const MOST_MENDED: usize = 5_000;
@@ -25,7 +27,7 @@ const MOST_MENDED: usize = 5_000;
 /// `older` are all that the level compares it with, and `violations` all that there are. A change is told only if the
 /// engine, asked again with that change made, no longer finds the violation, and finds nothing new against any of the
 /// older schemas, in the level's directions and the violation's own.
-pub fn hints(
+pub(crate) fn suggest(
     candidate: &Candidate<'_>,
     older: &[Older<'_>],
     violations: &[Violation],

@@ -9,7 +9,7 @@ use super::violation_set::Broken;
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
 use crate::schema::{Reading, Version};
 
@@ -114,7 +114,7 @@ impl<'a, 'e> Trials<'a, 'e> {
         if tried.outcome.mends[at] { less.map(|(_, less)| *less).sum() } else { None }
     }
 
-    fn made(&self, text: &str, older: &Older<'_>, difference: &Difference, direction: Direction) -> Vec<Mended> {
+    fn made(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Mended> {
         match self.effort.is_spent() {
             true => Vec::new(),
             false => asked_for(self.candidate.schema_type, text, older, difference, direction, self.terms),
@@ -126,7 +126,7 @@ impl<'a, 'e> Trials<'a, 'e> {
     fn with_further_reasons(&mut self, mut change: Mended, violation: &Violation) -> Mended {
         let Violation { difference, direction, .. } = violation;
         let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else { return change };
-        let is_it = |next: &Difference| next.rule == difference.rule && next.path == difference.path;
+        let is_it = |next: &Finding| next.rule == difference.rule && next.path == difference.path;
         for _ in 1..MAX_REASONS {
             let found = self.read(&change.text).and_then(|new| self.broken(&new, older, *direction));
             let Some(next) = found.into_iter().flatten().find(|next| is_it(next) && next.because.is_some()) else {
@@ -200,7 +200,7 @@ impl<'a, 'e> Trials<'a, 'e> {
     }
 
     /// What breaks with another schema in the newer one's place.
-    fn broken(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Difference>> {
+    fn broken(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Finding>> {
         if self.effort.is_spent() {
             return None;
         }
@@ -211,7 +211,7 @@ impl<'a, 'e> Trials<'a, 'e> {
         let Terms { profile, policy, .. } = *self.terms;
         let mut found = formats::differences_within(reader, writer, profile, policy, self.effort).ok()?;
         // Where paths are long, telling the differences takes longer than finding them.
-        self.effort.spend(found.iter().map(Difference::bytes).sum());
+        self.effort.spend(found.iter().map(Finding::bytes).sum());
         found.retain(|difference| difference.breaks);
         Some(found)
     }

@@ -2,13 +2,14 @@
 
 use super::impact::{Harm, Taken};
 use super::json_path::is_in_branch;
+use super::operands::Operands;
 use super::rule::{Rule, json};
 
 /// How a reader's schema differs from a writer's.
 ///
 /// Checkers also name differences that break nothing; those are kept, since advice is made of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Difference {
+pub struct Finding {
     /// The rule that found it.
     pub rule: Rule,
     /// The registry's path to it.
@@ -16,11 +17,11 @@ pub struct Difference {
     /// Whether the reader cannot read what the writer wrote because of it.
     pub breaks: bool,
     /// What a sentence about it is made of.
-    pub facts: Facts,
+    pub facts: Operands,
     /// Why, where it is a whole that differs because of a part: the first such part, which has no reason itself.
-    pub because: Option<Box<Difference>>,
+    pub because: Option<Box<Finding>>,
     /// What it is a part of, where two types differ altogether: a person is told that instead.
-    pub whole: Option<Box<Difference>>,
+    pub whole: Option<Box<Finding>>,
     /// What it does to data, where it breaks.
     pub harm: Harm,
     /// What the reader and the writer call the field, where it seems to be one under two names: it may be two.
@@ -71,10 +72,10 @@ pub enum Others {
 /// differ in exponentially many places: this is far more than anybody reads.
 pub(crate) const MAX_TOLD: usize = 8 << 20;
 
-impl Difference {
+impl Finding {
     /// One without a reason, which harms data if it breaks.
-    pub(crate) fn new(rule: impl Into<Rule>, path: String, breaks: bool, facts: Facts) -> Difference {
-        Difference {
+    pub(crate) fn new(rule: impl Into<Rule>, path: String, breaks: bool, facts: Operands) -> Finding {
+        Finding {
             rule: rule.into(),
             path,
             breaks,
@@ -98,12 +99,12 @@ impl Difference {
     }
 
     /// What a person is told of it.
-    pub(crate) fn as_told(&self) -> &Difference {
+    pub(crate) fn as_told(&self) -> &Finding {
         self.whole.as_deref().unwrap_or(self)
     }
 
     /// Why, as a person is told it. Where the whole does no harm, a part that seems to do some has only moved.
-    pub(crate) fn reason(&self) -> Option<&Difference> {
+    pub(crate) fn reason(&self) -> Option<&Finding> {
         self.because.as_deref().filter(|reason| self.harm != Harm::None || reason.harm == Harm::None)
     }
 
@@ -113,7 +114,7 @@ impl Difference {
     }
 
     /// As it is told by what is known of all data.
-    pub fn knowing(self, taken: Taken) -> Difference {
+    pub fn knowing(self, taken: Taken) -> Finding {
         match (taken, self.rule) {
             (Taken::All, _) => self.without_harm(),
             (Taken::Unknown, Rule::Json(_)) => in_doubt(self),
@@ -122,18 +123,18 @@ impl Difference {
     }
 
     /// The same, where it is known to do no harm to any data. What breaks nothing says nothing of data.
-    pub(crate) fn without_harm(self) -> Difference {
+    pub(crate) fn without_harm(self) -> Finding {
         if !self.breaks {
             return self;
         }
         let because = self.because.map(|reason| Box::new(reason.within_harmless()));
-        Difference { harm: Harm::None, because, ..self }
+        Finding { harm: Harm::None, because, ..self }
     }
 
     /// As the reason for a whole that does no harm: what one part lacks may stand in another one.
-    pub(crate) fn within_harmless(self) -> Difference {
+    pub(crate) fn within_harmless(self) -> Finding {
         let harm = if self.holds_without_harm { Harm::None } else { self.harm };
-        Difference { harm, ..self }
+        Finding { harm, ..self }
     }
 
     /// Where it stands in the writer's text.
@@ -146,30 +147,6 @@ impl Difference {
         let others = self.because.iter().chain(&self.whole);
         self.path.len() + self.facts.bytes() + others.map(|other| other.bytes()).sum::<usize>()
     }
-}
-
-impl Facts {
-    /// How many bytes there are.
-    pub(crate) fn bytes(&self) -> usize {
-        self.subject.len() + self.reader.len() + self.writer.len()
-    }
-}
-
-/// What a sentence about a difference is made of. Names and values are the user's own, in full; whoever shows them
-/// bounds them.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Facts {
-    /// What it is about, as a person would name it: `field currency`, `enum Status`, `property id`. Empty for the root.
-    pub subject: String,
-    /// What the reader has: a type, a value, a list. Empty where that says nothing.
-    pub reader: String,
-    /// What the writer has.
-    pub writer: String,
-}
-
-/// What something is about, the outermost schema included: that has no name.
-pub(crate) fn named(subject: &str) -> &str {
-    if subject.is_empty() { "the schema" } else { subject }
 }
 
 /// Why two schemas could not be compared as the registry would.
@@ -185,10 +162,10 @@ pub enum Failure {
 
 /// As a difference is told where nobody looked at all that the writer demands: what a part rules out may be ruled out
 /// before by what stands beside it.
-pub fn in_doubt(difference: Difference) -> Difference {
+pub fn in_doubt(difference: Finding) -> Finding {
     let is_in_branch = is_in_branch(difference.path_in_reader()) || is_in_branch(difference.path_in_writer());
     let is_in_doubt = is_in_branch || difference.rule.of_json().is_some_and(json::Rule::hangs_on_neighbours);
     let harm = if is_in_doubt { difference.harm.max(Harm::Possible) } else { difference.harm };
     let because = difference.because.map(|reason| Box::new(in_doubt(*reason)));
-    Difference { harm, because, ..difference }
+    Finding { harm, because, ..difference }
 }

@@ -5,6 +5,8 @@
 
 use std::borrow::Cow;
 
+use super::element::{Element, Segment};
+
 /// Writes a name as a segment of a path.
 pub fn write_name(name: &str, path: &mut String) {
     // Names may be long and are written often; one character at a time is sought much faster.
@@ -46,23 +48,23 @@ pub fn is_in_branch(path: &str) -> bool {
 }
 
 /// The part that a path leads to: `property order.lines[].price`, `items of property tags`. Empty for the root.
-pub fn subject(path: &str) -> String {
-    let (mut place, mut last, mut condition) = (String::new(), Last::Root, None);
+pub fn subject(path: &str) -> Element {
+    let (mut place, mut last, mut condition) = (String::new(), None, None);
     // What of the schema itself it is in, where that is a list: names begin there.
-    let mut list = String::new();
+    let mut list = Vec::new();
     let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
     while let Some(segment) = segments.next() {
         match segment {
             "properties" | "required" => {
                 let Some(property) = segments.next() else { break };
                 place = property_of(place, property);
-                last = Last::Property;
+                last = Some(Last::Property);
             }
             "dependencies" => {
                 let Some(property) = segments.next() else { break };
                 let property = property_of(place.clone(), property);
                 if segments.peek().is_none() {
-                    (place, last) = (property, Last::Property);
+                    (place, last) = (property, Some(Last::Property));
                 } else {
                     // What follows is about the object that has the property.
                     condition = Some(property);
@@ -71,48 +73,45 @@ pub fn subject(path: &str) -> String {
             "items" => {
                 let at = segments.peek().and_then(|at| at.parse().ok());
                 if place.is_empty() {
-                    list = joined(&at.map_or("items".to_owned(), |at: usize| format!("item {}", at + 1)), &list);
+                    list.push(at.map_or(Segment::Items, Segment::Item));
                 } else {
                     place.push_str("[]");
-                    last = at.map_or(Last::Items, Last::Item);
+                    last = Some(Last::Inside(at.map_or(Segment::Items, Segment::Item), "[]"));
                 }
             }
             "additionalProperties" | "unevaluatedProperties" => {
                 place = property_of(place, "*");
-                last = Last::OtherProperties;
+                last = Some(Last::Inside(Segment::OtherProperties, "*"));
             }
-            "additionalItems" | "unevaluatedItems" if place.is_empty() => list = joined("other items", &list),
+            "additionalItems" | "unevaluatedItems" if place.is_empty() => list.push(Segment::OtherItems),
             "additionalItems" | "unevaluatedItems" => {
                 place.push_str("[]");
-                last = Last::OtherItems;
+                last = Some(Last::Inside(Segment::OtherItems, "[]"));
             }
             "allOf" | "anyOf" | "oneOf" => drop(segments.next()),
             _ => {}
         }
     }
-    let of = |what: &str, step: &str| match place.strip_suffix(step).map(|outer| outer.trim_end_matches('.')) {
-        None | Some("") => what.to_owned(),
-        Some(outer) => format!("{what} of property {outer}"),
-    };
-    let subject = match last {
-        Last::Root if condition.is_some() && list.is_empty() => "the schema".to_owned(),
-        Last::Root => String::new(),
-        Last::Property => format!("property {place}"),
-        Last::Items => of("items", "[]"),
-        Last::Item(at) => of(&format!("item {}", at + 1), "[]"),
-        Last::OtherProperties => of("other properties", "*"),
-        Last::OtherItems => of("other items", "[]"),
-    };
-    let subject = joined(&subject, &list);
+    let mut element = Element(match last {
+        None => Vec::new(),
+        Some(Last::Property) => vec![Segment::Property(place.into())],
+        Some(Last::Inside(inner, suffix)) => match place.strip_suffix(suffix).map(|it| it.trim_end_matches('.')) {
+            None | Some("") => vec![inner],
+            Some(outer) => vec![inner, Segment::Property(outer.into())],
+        },
+    });
+    element.0.extend(list.into_iter().rev());
     match condition {
-        Some(property) => format!("{subject} where {property} is set"),
-        None => subject,
+        Some(property) => element.within(Segment::IfSet(property.into())),
+        None => element,
     }
 }
 
-/// `other properties of items`
-fn joined(part: &str, whole: &str) -> String {
-    [part, whole].into_iter().filter(|name| !name.is_empty()).collect::<Vec<_>>().join(" of ")
+/// The innermost step so far.
+enum Last {
+    Property,
+    /// Items or undeclared properties, and the suffix that they added to the dotted path.
+    Inside(Segment, &'static str),
 }
 
 /// `order.id`
@@ -122,16 +121,6 @@ fn property_of(mut object: String, property: &str) -> String {
     }
     object.push_str(&name(property));
     object
-}
-
-enum Last {
-    Root,
-    Property,
-    Items,
-    /// One place of a list.
-    Item(usize),
-    OtherProperties,
-    OtherItems,
 }
 
 pub(crate) const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
@@ -171,7 +160,7 @@ mod tests {
             ("properties/application~1json/maxLength", "property application/json"),
             ("properties/~01", "property ~1"),
         ] {
-            assert_eq!(subject(path), expected, "{path}");
+            assert_eq!(subject(path).to_string(), if expected.is_empty() { "the schema" } else { expected }, "{path}");
         }
     }
 

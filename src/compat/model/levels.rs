@@ -5,7 +5,7 @@
 //! writes; FULL: both, forward told first. NONE compares nothing.
 
 use super::direction::Direction;
-use super::finding::{Difference, Failure};
+use super::finding::{Failure, Finding};
 use crate::api::Level;
 use crate::schema::Version;
 
@@ -17,7 +17,7 @@ pub struct Violation {
     /// Who cannot read whose data.
     pub direction: Direction,
     /// What breaks it.
-    pub difference: Difference,
+    pub difference: Finding,
 }
 
 /// What the registry would answer to a candidate under a level.
@@ -56,10 +56,10 @@ pub fn directions(level: Level) -> &'static [Direction] {
 }
 
 /// What the registry would answer under one level. `differences` compares the candidate with one version.
-pub fn judge<'a>(
+pub fn judge<F: AsRef<[Finding]>>(
     level: Level,
     live: &[Version],
-    mut differences: impl FnMut(Direction, Version) -> Result<&'a [Difference], Failure>,
+    mut differences: impl FnMut(Direction, Version) -> Result<F, Failure>,
 ) -> Verdict {
     let mut violations = Vec::new();
     let mut unsupported = None;
@@ -69,7 +69,7 @@ pub fn judge<'a>(
         let comes_here = violations.is_empty() && unsupported.is_none();
         for &direction in directions(level) {
             match differences(direction, version) {
-                Ok(all) => violations.extend(broken(all, version, direction)),
+                Ok(all) => violations.extend(broken(all.as_ref(), version, direction)),
                 // It looks both ways before it answers.
                 Err(Failure::RegistryError(why)) if comes_here => return Verdict::RegistryError(why),
                 Err(Failure::RegistryError(_)) => {}
@@ -84,7 +84,7 @@ pub fn judge<'a>(
     }
 }
 
-fn broken(all: &[Difference], version: Version, direction: Direction) -> impl Iterator<Item = Violation> {
+fn broken(all: &[Finding], version: Version, direction: Direction) -> impl Iterator<Item = Violation> {
     let breaking = all.iter().filter(|difference| difference.breaks);
     breaking.map(move |difference| Violation { version, direction, difference: difference.clone() })
 }
@@ -93,7 +93,7 @@ fn broken(all: &[Difference], version: Version, direction: Direction) -> impl It
 mod tests {
     use super::*;
     use crate::compat::model::direction::{UpgradeOrder, upgrade_order};
-    use crate::compat::model::finding::Facts;
+    use crate::compat::model::operands::Operands;
     use crate::compat::model::rule;
     use rstest::rstest;
 
@@ -101,14 +101,14 @@ mod tests {
         Version::new(number).unwrap()
     }
 
-    fn breaks() -> Vec<Difference> {
-        vec![Difference::new(rule::avro::Rule::TypeMismatch, "/".into(), true, Facts::default())]
+    fn breaks() -> Vec<Finding> {
+        vec![Finding::new(rule::avro::Rule::TypeMismatch, "/".into(), true, Operands::default())]
     }
 
     /// Who breaks in a history of three versions: (direction, version).
     fn verdict(level: Level, broken: &[(Direction, i64)]) -> Verdict {
         let found = breaks();
-        judge(level, &[v(1), v(2), v(3)], |direction, version| {
+        judge::<&[Finding]>(level, &[v(1), v(2), v(3)], |direction, version| {
             Ok(if broken.contains(&(direction, version.number())) { &found } else { &[] })
         })
     }
@@ -148,14 +148,17 @@ mod tests {
 
     #[test]
     fn a_subject_without_live_versions_takes_anything() {
-        assert_eq!(judge(Level::FullTransitive, &[], |_, _| panic!("nothing to compare with")), Verdict::Compatible);
+        assert_eq!(
+            judge::<&[Finding]>(Level::FullTransitive, &[], |_, _| panic!("nothing to compare with")),
+            Verdict::Compatible
+        );
     }
 
     #[test]
     fn a_registry_that_fails_on_an_older_version_never_came_there_if_a_newer_one_breaks() {
         let found = breaks();
         let with = |failing: i64| {
-            judge(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
+            judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
                 number if number == failing => Err(Failure::RegistryError("500".into())),
                 _ => Ok(&found),
             })
@@ -168,7 +171,7 @@ mod tests {
     fn a_registry_that_fails_one_way_fails_under_full_though_the_other_way_breaks() {
         let found = breaks();
         let failing = |which: Direction| {
-            judge(Level::Full, &[v(1)], |direction, _| {
+            judge::<&[Finding]>(Level::Full, &[v(1)], |direction, _| {
                 if direction == which { Err(Failure::RegistryError("500".into())) } else { Ok(&found) }
             })
         };
@@ -178,10 +181,11 @@ mod tests {
 
     #[test]
     fn nobody_can_tell_whether_a_registry_comes_to_fail_behind_a_version_that_may_break() {
-        let verdict = judge(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
-            2 => Err(Failure::Unsupported("editions".into())),
-            _ => Err(Failure::RegistryError("500".into())),
-        });
+        let verdict =
+            judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
+                2 => Err(Failure::Unsupported("editions".into())),
+                _ => Err(Failure::RegistryError("500".into())),
+            });
         assert_eq!(verdict, Verdict::Unsupported("editions".into()));
     }
 
@@ -189,11 +193,11 @@ mod tests {
     fn what_cannot_be_told_of_one_version_is_certain_if_another_breaks() {
         let found = breaks();
         let unsupported = || Failure::Unsupported("editions".into());
-        let one_breaks = judge(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {
+        let one_breaks = judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {
             if version == v(2) { Err(unsupported()) } else { Ok(&found) }
         });
         assert!(matches!(one_breaks, Verdict::Incompatible(_)));
-        let none_breaks = judge(Level::Backward, &[v(1)], |_, _| Err(unsupported()));
+        let none_breaks = judge::<&[Finding]>(Level::Backward, &[v(1)], |_, _| Err(unsupported()));
         assert_eq!(none_breaks, Verdict::Unsupported("editions".into()));
     }
 

@@ -2,11 +2,14 @@
 
 pub mod budget;
 pub mod direction;
+pub mod element;
 pub mod finding;
 pub mod impact;
 pub mod json_path;
 pub mod levels;
 pub mod lists;
 pub mod names;
+pub mod operands;
 pub mod profile;
+pub mod released;
 pub mod rule;

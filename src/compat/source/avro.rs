@@ -1,7 +1,7 @@
 //! Finds in a schema's text what a difference names.
 
-use crate::compat::explain::avro::element::{Subject, field_name};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::element::{Element, Segment};
+use crate::compat::model::finding::Finding;
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::json_text::{Json, Value};
 
@@ -16,31 +16,33 @@ impl<'t> Source<'t> {
     }
 
     /// The field that a subject names.
-    pub(crate) fn field(&self, subject: &str) -> Option<&Json<'t>> {
-        field_of(self.record_of(subject)?, field_name(subject)?)
+    pub(crate) fn field(&self, subject: &Element) -> Option<&Json<'t>> {
+        field_of(self.record_of(subject)?, subject.field_name()?)
     }
 
     /// The record that a field is of, whether it has it or not.
-    pub(crate) fn record_of(&self, subject: &str) -> Option<&Json<'t>> {
-        match Subject::read(subject) {
-            Subject::Field { record: Some(record), .. } => self.definition(record),
-            Subject::Field { record: None, .. } => Some(&self.json),
-            _ => None,
-        }
+    pub(crate) fn record_of(&self, subject: &Element) -> Option<&Json<'t>> {
+        subject.field_name()?;
+        subject.parent().map_or(Some(&self.json), |record| self.definition(record))
     }
 
     /// The type that a subject names, or that it speaks of.
-    pub(crate) fn type_of(&self, subject: &str) -> Option<&Json<'t>> {
-        match Subject::read(subject) {
-            Subject::Schema => Some(&self.json),
-            Subject::Field { .. } => self.field(subject)?.get("type"),
-            Subject::Part { key, of } => self.type_of(of)?.get(key),
-            Subject::Type { name, .. } => self.definition(name),
-        }
+    pub(crate) fn type_of(&self, subject: &Element) -> Option<&Json<'t>> {
+        let container = subject.container();
+        let outer = match container.as_type() {
+            Some((_, name)) => self.definition(name)?,
+            None if container.is_root() => &self.json,
+            None => self.field(&container)?.get("type")?,
+        };
+        subject.0.iter().rev().try_fold(outer, |json, segment| match segment {
+            Segment::Items => json.get("items"),
+            Segment::Values => json.get("values"),
+            _ => Some(json),
+        })
     }
 
     /// What a difference speaks of, by its name: a field that is missing, the symbols of an enum, a branch, or a type.
-    pub(crate) fn part(&self, Difference { rule, facts, path, .. }: &Difference) -> Option<&Json<'t>> {
+    pub(crate) fn part(&self, Finding { rule, facts, path, .. }: &Finding) -> Option<&Json<'t>> {
         let subject = &facts.subject;
         match rule.of_avro()? {
             Rule::MissingDefault => self.field(subject),

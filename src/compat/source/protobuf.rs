@@ -77,3 +77,7 @@ pub(crate) fn type_word(type_name: &str) -> &str {
 pub(crate) fn last_word(type_name: &str) -> &str {
     type_word(type_name).rsplit('.').next().unwrap_or_default()
 }
+
+pub(crate) fn last_step(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or_default()
+}

@@ -5,7 +5,7 @@ use super::state::{Question, SchemaMemory};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Code};
-use crate::compat::assess::{Detail, Finding, Request, Versions, assess};
+use crate::compat::assess::{Assessed, Detail, Request, Versions, assess};
 use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
@@ -272,7 +272,7 @@ fn level_verdict(answer: EngineAnswer) -> LevelVerdict {
     }
 }
 
-fn explained(Finding { violation, message, hint }: Finding) -> Explained {
+fn explained(Assessed { violation, message, hint }: Assessed) -> Explained {
     let Violation { version, difference, .. } = violation;
     Explained {
         rule: Some(difference.rule.to_string()),

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 
 use super::bases::Bases;
 use super::error::{ParseError, wrong};
+use super::keywords::is_known;
 use super::lookup::unescaped;
-use super::skema::is_known;
 use super::uri;
 use super::value::{Object, Value};
 use crate::schema::reference::Reference;

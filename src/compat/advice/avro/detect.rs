@@ -11,11 +11,11 @@ use crate::compat::advice::collector::{Given, Told};
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::findings::{Findings, Place, PlaceId, Step};
 use crate::compat::check::avro::rules::{self, Source};
-use crate::compat::explain::avro::renames::{Renamed, former_names, renamed};
+use crate::compat::explain::avro::renames::{Renamed, renamed};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Facts;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::{DefaultFit, Enum, Field, Kind, Name, Primitive, Record, Schema, TypeId};
 use crate::schema::json_text::equal_value;
 
@@ -28,7 +28,7 @@ pub(super) struct Noted {
     pub(super) path: String,
     /// What it is about, what the new schema has (`reader`), and what the old one has (`writer`): the name of the field
     /// that went, the symbols that came or went, defaults, types.
-    pub(super) facts: Facts,
+    pub(super) facts: Operands,
     /// What its words depend on besides.
     pub(super) detail: Detail,
 }
@@ -114,8 +114,8 @@ fn moved_together(all: Vec<Noted>) -> Vec<Noted> {
 }
 
 /// The namespaces of a type now and before, where that is all that changed of its name.
-fn namespaces(Facts { reader, writer, .. }: &Facts) -> Option<(String, String)> {
-    let (now, before) = (Name::resolve(reader, ""), Name::resolve(writer, ""));
+fn namespaces(Operands { reader, writer, .. }: &Operands) -> Option<(String, String)> {
+    let (now, before) = (Name::resolve(reader.literal(), ""), Name::resolve(writer.literal(), ""));
     (now.short() == before.short()).then(|| (now.namespace().to_owned(), before.namespace().to_owned()))
 }
 
@@ -213,7 +213,12 @@ impl<'s> Adviser<'s> {
             let refused = Breaks { backward: field.default.is_none(), forward: before.default.is_none() };
             let detail = Detail::Rename { by_name, is_readable, refused };
             let path = self.path_of_field(here, at);
-            let facts = self.facts(field, new, &needed, &former_names(found, old));
+            let former: Vec<&str> = found.iter().map(|renamed| &*old.fields[renamed.was].name).collect();
+            let facts = Operands::new(
+                element::of_field(self.new, field, new),
+                Operand::prose(&needed),
+                Operand::of_names(&former, usize::MAX),
+            );
             self.given.push(Noted { code: Code::RenameWithoutAlias, path, facts, detail });
         }
     }
@@ -254,7 +259,7 @@ impl<'s> Adviser<'s> {
         let fit = schema.default_fit(field, &mut self.steps_left);
         if let Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) = fit {
             let (subject, default) = (element::of_field(schema, field, record), field.default.as_deref());
-            let facts = Facts { subject, reader: String::new(), writer: default.unwrap_or_default().to_owned() };
+            let facts = Operands::new(subject, Operand::None, default.unwrap_or_default().to_owned());
             let path = describe::path(&self.places.steps(here), None);
             let detail = Detail::DefaultFails(to);
             self.given.push(Noted { code: Code::AcceptedThoughUnreadable, path, facts, detail });
@@ -278,11 +283,7 @@ impl<'s> Adviser<'s> {
         if new_name.full() == old_name.full() {
             return;
         }
-        let facts = Facts {
-            subject: element::of_type(self.new, new),
-            reader: new_name.to_string(),
-            writer: old_name.to_string(),
-        };
+        let facts = Operands::new(element::of_type(self.new, new), new_name.to_string(), old_name.to_string());
         if new_name.short() != old_name.short() && rules::names_match(new, old) {
             self.give_at(Code::NeedsAlias, here, facts.clone());
         }
@@ -296,17 +297,13 @@ impl<'s> Adviser<'s> {
     /// A4.
     fn symbols(&mut self, kind: &Kind, new: &Enum, old: &Enum, here: PlaceId) {
         let grown = describe::listed_symbols(rules::missing_symbols(old, new));
-        if !grown.is_empty() {
+        if !grown.is_none() {
             let default = old.default.as_deref().unwrap_or_default().to_owned();
-            self.give_at(
-                Code::EnumGrew,
-                here,
-                Facts { subject: element::of_type(self.new, kind), reader: grown, writer: default },
-            );
+            self.give_at(Code::EnumGrew, here, Operands::new(element::of_type(self.new, kind), grown, default));
         }
         let lost = describe::listed_symbols(rules::missing_symbols(new, old));
-        if let Some(default) = new.default.as_deref().filter(|_| !lost.is_empty()) {
-            let facts = Facts { subject: element::of_type(self.new, kind), reader: default.to_owned(), writer: lost };
+        if let Some(default) = new.default.as_deref().filter(|_| !lost.is_none()) {
+            let facts = Operands::new(element::of_type(self.new, kind), default.to_owned(), lost);
             self.give_at(Code::EnumDefaultHides, here, facts);
         }
     }
@@ -315,7 +312,7 @@ impl<'s> Adviser<'s> {
     fn logical_type(&mut self, new: TypeId, old: TypeId, here: PlaceId) {
         if let Some(relabelled) = relabelled((self.new, new), (self.old, old)) {
             let (reader, writer) = (logical_words(self.new, new), logical_words(self.old, old));
-            let facts = Facts { subject: element::at(self.new, &self.places.steps(here)), reader, writer };
+            let facts = Operands::new(element::at(self.new, &self.places.steps(here)), reader, writer);
             let path = describe::path(&self.places.steps(here), None);
             let detail = Detail::LogicalType(relabelled);
             self.given.push(Noted { code: Code::LogicalTypeChanged, path, facts, detail });
@@ -330,7 +327,7 @@ impl<'s> Adviser<'s> {
             _ => return,
         };
         let subject = element::at(self.new, &self.places.steps(here));
-        let facts = Facts { subject, reader: new.to_string(), writer: old.to_string() };
+        let facts = Operands::new(subject, new.to_string(), old.to_string());
         let path = describe::path(&self.places.steps(here), None);
         self.given.push(Noted { code, path, facts, detail: Detail::Loss(direction) });
     }
@@ -366,7 +363,7 @@ impl<'s> Adviser<'s> {
             if found.len() > 1 {
                 let subject = element::at(self.new, &self.places.steps(here));
                 let writer = describe::words(self.old, old);
-                self.give_at(Code::AmbiguousUnion, here, Facts { subject, reader: String::new(), writer });
+                self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, Operand::None, writer));
             }
             let promoted = |&&new: &&TypeId| promoted(self.new.kind(new), kind);
             // A namesake that was there before is no new name of this one.
@@ -397,7 +394,7 @@ impl<'s> Adviser<'s> {
             if by_name > 1 {
                 let subject = element::at(self.new, &self.places.steps(here));
                 let reader = describe::words(self.new, new);
-                self.give_at(Code::AmbiguousUnion, here, Facts { subject, reader, writer: String::new() });
+                self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, reader, Operand::None));
             }
         }
     }
@@ -422,7 +419,7 @@ impl<'s> Adviser<'s> {
             let subject = element::at(self.new, &self.places.steps(here));
             let full = |kind: &Kind| format!("{} {}", kind.word(), kind.branch_name());
             let (reader, writer) = (full(self.new.kind(new)), full(self.old.kind(old)));
-            self.give_at(Code::AmbiguousUnion, here, Facts { subject, reader, writer });
+            self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, reader, writer));
         }
     }
 
@@ -453,12 +450,12 @@ impl<'s> Adviser<'s> {
         found.next().filter(|_| found.next().is_none())
     }
 
-    fn facts(&self, field: &Field, record: &Record, reader: &str, writer: &str) -> Facts {
+    fn facts(&self, field: &Field, record: &Record, reader: &str, writer: &str) -> Operands {
         let subject = element::of_field(self.new, field, record);
-        Facts { subject, reader: reader.to_owned(), writer: writer.to_owned() }
+        Operands::new(subject, reader.to_owned(), writer.to_owned())
     }
 
-    fn give(&mut self, code: Code, here: PlaceId, at: usize, facts: Facts) {
+    fn give(&mut self, code: Code, here: PlaceId, at: usize, facts: Operands) {
         let path = self.path_of_field(here, at);
         self.given.push(Noted { code, path, facts, detail: Detail::Plain });
     }
@@ -467,7 +464,7 @@ impl<'s> Adviser<'s> {
         describe::path(&self.places.steps(here), Some(format!("fields/{at}")))
     }
 
-    fn give_at(&mut self, code: Code, here: PlaceId, facts: Facts) {
+    fn give_at(&mut self, code: Code, here: PlaceId, facts: Operands) {
         let path = describe::path(&self.places.steps(here), None);
         self.given.push(Noted { code, path, facts, detail: Detail::Plain });
     }

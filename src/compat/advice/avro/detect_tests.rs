@@ -7,7 +7,7 @@ use crate::compat::advice::code::Code;
 use crate::compat::explain::avro::notation::*;
 use crate::compat::explain::avro::renames::renamed;
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::Facts;
+use crate::compat::model::operands::Operands;
 use crate::schema::avro::Kind;
 
 /// Code, path, subject, what is new, what was old.
@@ -42,24 +42,24 @@ fn order(fields: &[&str]) -> String {
 #[case::default_of_a_wider_type(order(&["a: int = 1"]), order(&["a: double = 1.0"]), "")]
 #[case::text_beside_bytes_went(union(&["null", "string", "bytes"]), union(&["null", "bytes"]), "")]
 #[case::text_came_beside_bytes(union(&["null", "bytes"]), union(&["null", "string", "bytes"]), "")]
-#[case::text_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 : bytes ← string")]
-#[case::whole_numbers_went(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 : double ← long")]
-#[case::whole_numbers_came(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 : long ← double")]
+#[case::text_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 the schema: bytes ← string")]
+#[case::whole_numbers_went(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 the schema: double ← long")]
+#[case::whole_numbers_came(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 the schema: long ← double")]
 #[case::whole_numbers_for_old_readers(order(&["a: float"]), order(&["a: int"]), "PrecisionLost /fields/0/type field a: int ← float")]
 #[case::default_removed(order(&["a: int = 1"]), order(&["a: int"]), "DefaultRemoved /fields/0 field a:  ← 1")]
 #[case::scale(
     logical("bytes", r#""decimal","precision":10,"scale":4"#),
     logical("bytes", r#""decimal","precision":10,"scale":2"#),
-    "LogicalTypeChanged / : bytes decimal(10, 2) ← bytes decimal(10, 4)"
+    "LogicalTypeChanged / the schema: bytes decimal(10, 2) ← bytes decimal(10, 4)"
 )]
 #[case::micros(order(&[&format!("t: {}", logical("long", r#""timestamp-millis""#))]), order(&[&format!("t: {}", logical("long", r#""timestamp-micros""#))]),
     "LogicalTypeChanged /fields/0/type field t: long timestamp-micros ← long timestamp-millis")]
 #[case::logical_type_in_a_union(union(&["null", &logical("int", r#""date""#)]), union(&["null", "int"]),
-    "LogicalTypeChanged /1 : int ← int date")]
+    "LogicalTypeChanged /1 the schema: int ← int date")]
 #[case::longer_decimals(
     logical("bytes", r#""decimal","precision":10,"scale":2"#),
     logical("bytes", r#""decimal","precision":12,"scale":2"#),
-    "LogicalTypeChanged / : bytes decimal(12, 2) ← bytes decimal(10, 2)"
+    "LogicalTypeChanged / the schema: bytes decimal(12, 2) ← bytes decimal(10, 2)"
 )]
 #[case::a_scale_of_none_is_zero(
     logical("bytes", r#""decimal","precision":10,"scale":0"#),
@@ -74,9 +74,9 @@ fn order(fields: &[&str]) -> String {
 #[case::another_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["y: int"])]), "")]
 #[case::what_old_readers_take_for_another_branch(
     union(&["null", &logical("long", r#""timestamp-millis""#)]), union(&["null", &logical("int", r#""date""#)]),
-    "LogicalTypeChanged /1 : int date ← long timestamp-millis")]
+    "LogicalTypeChanged /1 the schema: int date ← long timestamp-millis")]
 #[case::what_old_readers_take_for_text(union(&["null", "string"]), union(&["null", "string", "bytes"]),
-    "ValuesMayNotFit /1 : bytes ← string")]
+    "ValuesMayNotFit /1 the schema: bytes ← string")]
 #[case::long_as_double(order(&["a: long"]), order(&["a: double"]), "PrecisionLost /fields/0/type field a: double ← long")]
 #[case::long_that_another_field_takes(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
     "NeedsAlias /fields/1 field cents: cents ← amount")]
@@ -87,17 +87,17 @@ fn order(fields: &[&str]) -> String {
     order(&[&format!("u: {}", record("x.A", &[])), &format!("v: {}", record("y.A", &[])), "w: x.A"]),
     order(&[&format!("u: {}", record("y.A", &[])), "v: y.A", &format!("w: {}", record("x.A", &[]))]), "")]
 #[case::int_as_double_is_exact(order(&["a: int"]), order(&["a: double"]), "")]
-#[case::long_as_double_in_a_union(union(&["null", "long"]), union(&["null", "double"]), "PrecisionLost /1 : double ← long")]
+#[case::long_as_double_in_a_union(union(&["null", "long"]), union(&["null", "double"]), "PrecisionLost /1 the schema: double ← long")]
 #[case::bytes_as_text(order(&["a: bytes"]), order(&["a: string"]), "ValuesMayNotFit /fields/0/type field a: string ← bytes")]
 #[case::two_records_of_one_name(union(&[&record("A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
-    "AmbiguousUnion / :  ← record A, FullNameChanged /0 record n.A: n.A ← A")]
+    "AmbiguousUnion / the schema:  ← record A, FullNameChanged /0 record n.A: n.A ← A")]
 #[case::two_records_merged(union(&[&record("A", &["a: int"]), &record("B", &["b: int"])]), union(&[&aka(&record("B", &["a: int = 1", "b: int = 1"]), "A")]),
     "NeedsAlias /0 record B: B ← A, FullNameChanged /0 record B: B ← A")]
 #[case::two_records_become_one(union(&[&record("n.A", &[]), &record("m.A", &[])]), union(&[&record("n.A", &[])]),
-    "AmbiguousUnion / : record A ← ")]
+    "AmbiguousUnion / the schema: record A ← ")]
 #[case::a_namesake_that_left(union(&[&record("n.A", &["id: int"]), &record("m.A", &["user: int"])]), union(&[&record("n.A", &["id: int"])]), "")]
 #[case::a_namesake_that_came(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
-    "AmbiguousUnion / : record m.A ← record n.A")]
+    "AmbiguousUnion / the schema: record m.A ← record n.A")]
 #[case::a_namesake_that_old_readers_cannot_read(union(&[&record("n.A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]), "")]
 #[case::namesakes_that_stay(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
     union(&[&record("m.A", &["y: int"]), &record("n.A", &["x: int", "z: int = 0"])]), "")]
@@ -115,7 +115,9 @@ fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
 fn renames(old: &[&str], new: &[&str]) -> String {
     let all = noted(&schema(&order(new)), &schema(&order(old))).into_iter();
     let renames = all.filter(|advice| advice.code == Code::RenameWithoutAlias);
-    let told = |Facts { subject, writer, .. }: Facts| format!("{} ← {writer}", subject.replace("field ", ""));
+    let told = |Operands { subject, writer, .. }: Operands| {
+        format!("{} ← {writer}", subject.to_string().replace("field ", ""))
+    };
     renames.map(|advice| told(advice.facts)).collect::<Vec<_>>().join(", ")
 }
 
@@ -141,10 +143,10 @@ fn renames(old: &[&str], new: &[&str]) -> String {
 #[case::none_of_another_type_and_word(&["note: string"], &["sum: int = 0"], "")]
 #[case::none_in_another_place(&["id: int", "note: string", "sum: int"], &["id: int", "sum: int", r#"channel: string = """#], "")]
 #[case::two_that_may_each_be_either(&["tel: string", "nm: string"], &[r#"phone: string = """#, r#"name: string = """#],
-    "phone ← tel or nm, name ← tel or nm")]
+    "phone ← tel, nm, name ← tel, nm")]
 #[case::two_in_places_of_their_own(&["tel: string", "id: int", "nm: string"], &[r#"phone: string = """#, "id: int", r#"name: string = """#],
     "phone ← tel, name ← nm")]
-#[case::two_of_which_one_is_wider(&["a: int", "b: long"], &["c: int = 0", "d: long = 0"], "c ← a, d ← a or b")]
+#[case::two_of_which_one_is_wider(&["a: int", "b: long"], &["c: int = 0", "d: long = 0"], "c ← a, d ← a, b")]
 #[case::none_where_two_may_be_meant(&["a: int = 1", "b: int = 2"], &["c: int = 2"], "")]
 #[case::none_where_two_came(&["note: string"], &[r#"remark: string = """#, r#"channel: string = """#], "")]
 #[case::none_where_nothing_went(&["id: int"], &["id: int", "Id: int = 0"], "")]

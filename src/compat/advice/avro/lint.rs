@@ -7,8 +7,8 @@ use crate::compat::advice::collector::Given;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
 use crate::compat::check::avro::findings::{Findings, Place, PlaceId, Step};
-use crate::compat::explain::avro::describe;
-use crate::compat::explain::avro::element::{self, bare};
+use crate::compat::explain::avro::{describe, element};
+use crate::compat::model::element::{Element, Segment};
 use crate::schema::avro::{DefaultFit, Kind, Name, Record, Schema, TypeId, is_plain};
 use crate::schema::json_text::same_value;
 
@@ -79,7 +79,7 @@ impl<'s> Linter<'s> {
                     self.note(
                         here,
                         None,
-                        format!("a symbol of {}", element::of_type(self.schema, kind)),
+                        Element([vec![Segment::Symbol], element::of_type(self.schema, kind).0].concat()),
                         symbol,
                         Fault::Name,
                     );
@@ -114,7 +114,7 @@ impl<'s> Linter<'s> {
         }
     }
 
-    fn note(&mut self, here: PlaceId, field: Option<u32>, subject: String, what: &str, fault: Fault) {
+    fn note(&mut self, here: PlaceId, field: Option<u32>, subject: Element, what: &str, fault: Fault) {
         let path = describe::path(&self.places.steps(here), field.map(|at| format!("fields/{at}")));
         if let Some((message, remedy)) = sentence(fault, &subject, what) {
             self.given.push(advice(Code::InvalidElsewhere, path, message, remedy));
@@ -123,7 +123,7 @@ impl<'s> Linter<'s> {
 }
 
 /// What is the case with a name or a default, and what to do.
-fn sentence(fault: Fault, subject: &str, what: &str) -> Option<(String, String)> {
+fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, String)> {
     Some(match fault {
         Fault::Name => (
             format!("{subject} is named {what}, which other clients of Avro refuse as a name"),
@@ -138,7 +138,7 @@ fn sentence(fault: Fault, subject: &str, what: &str) -> Option<(String, String)>
                 "{subject} is a union with the default {what}, over which Java's Avro 1.12.1 fails when it reads data \
                  without the field"
             ),
-            format!("let {} be null by default, or an array without a union", bare(subject)),
+            format!("let {} be null by default, or an array without a union", subject.bare()),
         ),
         Fault::Default(DefaultFit::Fits) => return None,
         Fault::Default(DefaultFit::OtherBranch) => (
@@ -160,13 +160,13 @@ fn sentence(fault: Fault, subject: &str, what: &str) -> Option<(String, String)>
         }
         Fault::Default(DefaultFit::NoSymbol) => (
             format!("{subject} has the default {what}, which its enum lacks: reading data without the field fails"),
-            format!("give {} a default that is a symbol, or add {what} to the enum", bare(subject)),
+            format!("give {} a default that is a symbol, or add {what} to the enum", subject.bare()),
         ),
         Fault::Default(DefaultFit::Misfit) => (
             format!(
                 "{subject} has the default {what}, which is no value of its type: reading data without the field fails"
             ),
-            format!("give {} a default of its own type", bare(subject)),
+            format!("give {} a default of its own type", subject.bare()),
         ),
     })
 }

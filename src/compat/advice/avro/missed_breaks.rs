@@ -7,12 +7,13 @@ use super::resolution::{Found, Resolved, Trouble, resolve};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
-use crate::compat::check::avro::findings::{Finding, Findings};
+use crate::compat::check::avro::findings::{Findings, RawFinding};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::formats;
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, named};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
 use crate::schema::avro::{Clash, Kind, Library, Name, Record, Schema, TypeId};
 
 /// The first `most` things that a reader does not get from what a writer wrote.
@@ -56,7 +57,7 @@ impl Teller<'_> {
         let path = |field: Option<usize>| describe::path(&steps, field.map(|at| format!("fields/{at}")));
         Some(match trouble {
             Trouble::Breach(breach) => {
-                let finding = Finding { breach, place, reader, writer };
+                let finding = RawFinding { breach, place, reader, writer };
                 let found = describe::difference(self.reader, self.writer, places, &finding, &mut self.effort);
                 self.difference(found)
             }
@@ -71,9 +72,9 @@ impl Teller<'_> {
         })
     }
 
-    fn difference(&self, found: Difference) -> Advice {
+    fn difference(&self, found: Finding) -> Advice {
         let what = formats::sentence_about(&found, self.direction, self.old);
-        let keep = || format!("keep {} as it is in {}", named(&found.facts.subject), self.old);
+        let keep = || format!("keep {} as it is in {}", &found.facts.subject, self.old);
         let remedy = crate::compat::hint::avro::messages::remedy(&found, self.direction).unwrap_or_else(keep);
         advised(found.path, &what, remedy)
     }
@@ -171,7 +172,7 @@ impl Teller<'_> {
     }
 
     /// What becomes of a field that finds no data.
-    fn left(&self, subject: &str, default: Option<&str>) -> String {
+    fn left(&self, subject: &Element, default: Option<&str>) -> String {
         match default {
             Some(default) => format!("{subject} has only its default {default}"),
             None => format!("{subject} has no default, {}", self.nothing_is_read()),

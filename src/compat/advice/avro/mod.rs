@@ -11,10 +11,9 @@ use super::code::Code;
 use super::collector::Given;
 use super::messages::advice;
 use super::model::{Advice, Change};
-use crate::compat::explain::avro::element::{bare, is, kind};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Facts, named};
 use crate::compat::model::levels::directions;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::Schema;
 use detect::{Detail, Noted, noted};
 use lint::lint;
@@ -65,8 +64,8 @@ fn breaks_for(noted: &Noted) -> Breaks {
         (Code::EnumGrew, _) | (_, Detail::NameUnknown) => Direction::Forward.into(),
         (Code::ValuesMayNotFit, Detail::Loss(direction)) | (_, Detail::DefaultFails(direction)) => direction.into(),
         // Of two records that are one now, and of a new one that old readers take for another.
-        (Code::AmbiguousUnion, _) if noted.facts.writer.is_empty() => Direction::Backward.into(),
-        (Code::AmbiguousUnion, _) if !noted.facts.reader.is_empty() => Direction::Forward.into(),
+        (Code::AmbiguousUnion, _) if noted.facts.writer.is_none() => Direction::Backward.into(),
+        (Code::AmbiguousUnion, _) if !noted.facts.reader.is_none() => Direction::Forward.into(),
         _ => Breaks::NOBODY,
     }
 }
@@ -85,10 +84,10 @@ fn told(change: &Change<'_>, noted: Noted) -> Option<Advice> {
 }
 
 /// What is the case, and what to do. Every code that Avro notes has its words.
-fn sentence(code: Code, facts: &Facts, change: &Change<'_>) -> Option<(String, String)> {
-    let Facts { subject, reader, writer } = facts;
+fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String, String)> {
+    let Operands { subject, reader, writer } = facts;
     let old = change.old_name;
-    let (subject, name) = (named(subject), bare(named(subject)));
+    let (subject, name) = (subject, subject.bare());
     Some(match code {
         Code::NeedsAlias => (
             format!(
@@ -101,11 +100,11 @@ fn sentence(code: Code, facts: &Facts, change: &Change<'_>) -> Option<(String, S
             format!(
                 "{} {writer} of {old} is called {reader} now: generated classes and subjects named after records \
                  follow the full name",
-                kind(subject)
+                subject.keyword()
             ),
             format!("keep the name {writer}, or move those classes and subjects together with this schema"),
         ),
-        Code::EnumGrew if writer.is_empty() => (
+        Code::EnumGrew if writer.is_none() => (
             format!(
                 "{subject} has the new {reader}, which readers with {old} cannot read: they have no default for it"
             ),
@@ -141,14 +140,14 @@ fn sentence(code: Code, facts: &Facts, change: &Change<'_>) -> Option<(String, S
             // The old one may be no value of a new type.
             format!("give {name} a default again"),
         ),
-        Code::AmbiguousUnion if reader.is_empty() => (
+        Code::AmbiguousUnion if reader.is_none() => (
             format!(
                 "{writer} of {old} is meant by more than one branch of {subject}, and decoders choose by what fits: data \
                  may land in the other one"
             ),
             format!("keep one branch with the name of {writer}"),
         ),
-        Code::AmbiguousUnion if !writer.is_empty() => (
+        Code::AmbiguousUnion if !writer.is_none() => (
             format!("{subject} may also be {reader} now, which readers with {old} take for {writer}"),
             format!("upgrade every reader before {reader} is written"),
         ),
@@ -158,31 +157,31 @@ fn sentence(code: Code, facts: &Facts, change: &Change<'_>) -> Option<(String, S
             ),
             "keep a branch for each".to_owned(),
         ),
-        Code::PrecisionLost if writer == "float" || writer == "double" => (
+        Code::PrecisionLost if matches!(writer.literal(), "float" | "double") => (
             format!(
                 "{subject} {} {reader}, and {writer} in {old}: readers with {old} lose digits of large whole numbers",
-                is(subject)
+                subject.verb()
             ),
             format!("upgrade every reader before {name} holds such numbers"),
         ),
         Code::PrecisionLost => (
             format!(
                 "{subject} {} {reader}, and {writer} in {old}: large whole numbers of old data lose digits",
-                is(subject)
+                subject.verb()
             ),
             format!("keep {writer}, where {name} holds such numbers"),
         ),
-        Code::ValuesMayNotFit if reader == "string" => (
+        Code::ValuesMayNotFit if reader.literal() == "string" => (
             format!(
                 "{subject} {} string, and bytes in {old}: bytes that are no UTF-8 cannot be read by this schema",
-                is(subject)
+                subject.verb()
             ),
             format!("keep bytes of {subject}, unless all of its data is UTF-8"),
         ),
         Code::ValuesMayNotFit => (
             format!(
                 "{subject} {} bytes, and string in {old}: readers with {old} cannot read bytes that are no UTF-8",
-                is(subject)
+                subject.verb()
             ),
             format!("write nothing but UTF-8 to {name} until readers with {old} are gone"),
         ),
@@ -191,17 +190,18 @@ fn sentence(code: Code, facts: &Facts, change: &Change<'_>) -> Option<(String, S
 }
 
 /// The verb of `A` and of `A, B`.
-fn are(symbols: &str) -> &'static str {
-    if symbols.contains(", ") { "are" } else { "is" }
+fn are(symbols: &Operand) -> &'static str {
+    if symbols.names().len() > 1 { "are" } else { "is" }
 }
 
 /// A1.
-fn renamed(by_name: bool, is_readable: bool, facts: &Facts, change: &Change<'_>) -> (String, String) {
-    let (Facts { subject, reader, writer }, old) = (facts, change.old_name);
-    let gone = match writer.contains(" or ") {
-        true => format!("fields {} of {old} are gone", writer.replace(" or ", ", ")),
+fn renamed(by_name: bool, is_readable: bool, facts: &Operands, change: &Change<'_>) -> (String, String) {
+    let (Operands { subject, reader, writer }, old) = (facts, change.old_name);
+    let gone = match writer.names().len() > 1 {
+        true => format!("fields {writer} of {old} are gone"),
         false => format!("field {writer} of {old} is gone"),
     };
+    let writer = writer.names().join(" or ");
     let message = format!(
         "{subject} is new and {gone}: if that is a rename, readers of this schema do not find \
          what {old} wrote as {writer}"
@@ -209,8 +209,8 @@ fn renamed(by_name: bool, is_readable: bool, facts: &Facts, change: &Change<'_>)
     let remedy = match change.promises(Direction::Forward) {
         // Readers of the old schema know no alias of this one.
         true => format!("keep the name {writer}"),
-        false if reader.is_empty() => format!("give {} the alias {writer}", bare(subject)),
-        false => format!("give {} the alias {writer} and {reader}", bare(subject)),
+        false if reader.is_none() => format!("give {} the alias {writer}", subject.bare()),
+        false => format!("give {} the alias {writer} and {reader}", subject.bare()),
     };
     // Where the type changed as well, an alias alone makes the registry refuse it.
     let remedy = if is_readable { remedy } else { format!("{remedy} and the type that it had") };
@@ -222,20 +222,20 @@ fn renamed(by_name: bool, is_readable: bool, facts: &Facts, change: &Change<'_>)
 }
 
 /// A3, of a type and others that moved with it.
-fn moved(Facts { subject, reader, writer }: &Facts, others: usize, old: &str) -> (String, String) {
+fn moved(Operands { subject, reader, writer }: &Operands, others: usize, old: &str) -> (String, String) {
     let others = if others == 1 { "1 more type".to_owned() } else { format!("{others} more types") };
     (
         format!(
             "{} {writer} of {old} is called {reader} now, and {others} moved with it: generated classes and subjects \
              named after records follow the full name",
-            kind(subject)
+            subject.keyword()
         ),
         "keep the namespace, or move those classes and subjects together with this schema".to_owned(),
     )
 }
 
 /// The same where an alias says so: that helps readers of the new schema alone.
-fn name_unknown(Facts { subject, reader, writer }: &Facts, old: &str) -> (String, String) {
+fn name_unknown(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
     (
         format!("{subject} is {writer} in {old}, whose readers do not know the new name and see its default {reader}"),
         format!("upgrade every reader before anything is written with this schema, or keep the name {writer}"),
@@ -243,35 +243,34 @@ fn name_unknown(Facts { subject, reader, writer }: &Facts, old: &str) -> (String
 }
 
 /// To readers of the old schema, where the new one lacks a field.
-fn default_fails(Facts { subject, writer, .. }: &Facts, old: &str) -> (String, String) {
+fn default_fails(Operands { subject, writer, .. }: &Operands, old: &str) -> (String, String) {
     (
         format!(
             "{subject} is gone and has the default {writer} in {old}, which does not fit its type: readers with {old} \
              may fail on data without the field"
         ),
-        format!("keep {}, or upgrade every reader before anything is written with this schema", bare(subject)),
+        format!("keep {}, or upgrade every reader before anything is written with this schema", subject.bare()),
     )
 }
 
 /// A6. What is stored is read; what it stands for is another matter.
-fn relabelled_type(meaning: Meaning, facts: &Facts, old: &str) -> (String, String) {
-    let Facts { subject, reader, writer } = facts;
-    let what = format!("{} {} {reader}, and {writer} in {old}", named(subject), is(subject));
-    // `uuid` of `string uuid`
-    let logical = |words: &str| words.split_once(' ').map_or(words, |(_, logical)| logical).to_owned();
+fn relabelled_type(meaning: Meaning, facts: &Operands, old: &str) -> (String, String) {
+    let Operands { subject, reader, writer } = facts;
+    let what = format!("{} {} {reader}, and {writer} in {old}", subject, subject.verb());
+
     match meaning {
         Meaning::Another => (
             format!(
                 "{what}: the registry compares only the bytes, and readers of this schema give those of {old} another \
                  meaning"
             ),
-            match &**subject {
-                "" => format!("keep {writer}"),
+            match subject.is_root() {
+                true => format!("keep {writer}"),
                 _ => format!("keep {writer} of {subject}, and give what is {reader} a field of its own"),
             },
         ),
         Meaning::Told => {
-            let logical = logical(reader);
+            let logical = reader;
             (
                 format!("{what}: readers of this schema take every value that {old} wrote for a {logical}"),
                 format!("check that each of them is a {logical}"),

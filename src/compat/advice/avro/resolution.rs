@@ -4,7 +4,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::compat::check::avro::findings::{Breach, Finding, Findings, Outcome, Place, PlaceId, Step};
+use crate::compat::check::avro::findings::{Breach, Findings, Outcome, Place, PlaceId, RawFinding, Step};
 use crate::compat::check::avro::rules::{self, Source};
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Clash, Kind, Name, Primitive, Record, Schema, TypeId};
@@ -336,13 +336,13 @@ impl<'s> Resolver<'s> {
         let Some(reader) = branches.iter().copied().find(is_meant) else { return Outcome::COMPATIBLE };
         let start = places.keep(Place::START);
         let Kind::Record(_) = written else {
-            return places.one(Finding { breach: Breach::Name, place: start, reader, writer });
+            return places.one(RawFinding { breach: Breach::Name, place: start, reader, writer });
         };
         let failing = self.known.get(&(reader, writer)).and_then(|&record| self.failing(record));
         match failing.map(|(step, action)| (step, action, action.troubles.first())) {
             Some((step, Action { reader, writer, .. }, Some(Trouble::Breach(breach)))) => {
                 let place = places.keep(start.then(step));
-                places.one(Finding { breach: *breach, place, reader: *reader, writer: *writer })
+                places.one(RawFinding { breach: *breach, place, reader: *reader, writer: *writer })
             }
             _ => Outcome::COMPATIBLE,
         }

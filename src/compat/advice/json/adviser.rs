@@ -187,7 +187,7 @@ impl<'v> Adviser<'_, 'v> {
 
     /// `property a.b`, or `the schema`.
     pub(super) fn subject(&self, place: usize) -> String {
-        crate::compat::model::finding::named(&subject(&self.segments(place, as_segment).join("/"))).to_owned()
+        subject(&self.segments(place, as_segment).join("/")).to_string()
     }
 
     /// The same for a pair, which may be of branches.

@@ -6,7 +6,7 @@ use crate::compat::advice::comparison::{BOTH, Compared};
 use crate::compat::advice::messages::{advice, listed};
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, named};
+use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 
@@ -14,8 +14,8 @@ use crate::compat::model::rule::json::Rule;
 pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
     let mut given = Given::of(open_model(change, compared));
     for direction in BOTH {
-        let is_by_default = |one: &&Difference| !one.breaks && one.rule.of_json().is_some_and(Rule::counts_on_default);
-        let by_default: Vec<&Difference> = compared.differences(direction).iter().filter(is_by_default).collect();
+        let is_by_default = |one: &&Finding| !one.breaks && one.rule.of_json().is_some_and(Rule::counts_on_default);
+        let by_default: Vec<&Finding> = compared.differences(direction).iter().filter(is_by_default).collect();
         if by_default.is_empty() {
             continue;
         }
@@ -35,9 +35,9 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !directions(change.level).contains(&Direction::Backward) {
         return None;
     }
-    let is_refused = |one: &&Difference| one.breaks && !one.is_told_elsewhere() && is_added_to_open(one);
-    let refused: Vec<&Difference> = compared.differences(Direction::Backward).iter().filter(is_refused).collect();
-    let subjects: Vec<&str> = refused.iter().map(|one| &*one.facts.subject).collect();
+    let is_refused = |one: &&Finding| one.breaks && !one.is_told_elsewhere() && is_added_to_open(one);
+    let refused: Vec<&Finding> = compared.differences(Direction::Backward).iter().filter(is_refused).collect();
+    let subjects: Vec<String> = refused.iter().map(|one| one.facts.subject.to_string()).collect();
     let first = refused.first()?;
     let message = format!(
         "{} refuses every property that is added with a type, such as {}, since {} leaves undeclared properties free (an \
@@ -56,14 +56,14 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
 }
 
 /// Where nobody has to write the property, or a default stands for it.
-fn is_added_to_open(one: &Difference) -> bool {
+fn is_added_to_open(one: &Finding) -> bool {
     let rule = one.rule.of_json().filter(|rule| *rule != Rule::RequiredAddedToOpen);
     rule.is_some_and(Rule::is_property_added_to_open)
 }
 
 /// A15: data that lacks the property is refused all the same.
-fn required_with_default(change: &Change<'_>, direction: Direction, one: &Difference) -> Advice {
-    let (subject, old) = (named(&one.facts.subject), change.old_name);
+fn required_with_default(change: &Change<'_>, direction: Direction, one: &Finding) -> Advice {
+    let (subject, old) = (&one.facts.subject, change.old_name);
     let who = match direction {
         Direction::Backward => format!("readers of this schema refuse data of {old} that lacks it"),
         Direction::Forward => format!("readers with {old} refuse new data that lacks it"),

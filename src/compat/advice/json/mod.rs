@@ -32,7 +32,7 @@ use super::collector::Given;
 use super::comparison::{BOTH, Compared};
 use super::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
@@ -99,7 +99,7 @@ pub(super) fn of_change(
 
 /// Where another kind of schema stands than before, which is more than any keyword of it says.
 fn refused(compared: &Compared) -> HashSet<(Direction, String)> {
-    let is_whole = |one: &&Difference| {
+    let is_whole = |one: &&Finding| {
         let is_about_a_whole =
             matches!(one.rule.of_json(), Some(Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged));
         one.breaks && one.harm != Harm::None && is_about_a_whole

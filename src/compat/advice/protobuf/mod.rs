@@ -60,12 +60,12 @@ fn level_refuses_additions(change: &Change<'_>, compared: &Compared) -> Option<A
     let refused = compared.differences(Direction::Forward).iter();
     // What old readers have by another name, or elsewhere, is no addition.
     let mut refused = refused.filter(|one| match one.rule.of_protobuf() {
-        Some(Rule::MessageRemoved | Rule::OneofFieldRemoved) => one.facts.reader.is_empty(),
+        Some(Rule::MessageRemoved | Rule::OneofFieldRemoved) => one.facts.reader.is_none(),
         _ => false,
     });
     let first = refused.next()?;
-    let mut subjects = vec![&*first.facts.subject];
-    subjects.extend(refused.map(|one| &*one.facts.subject));
+    let mut subjects = vec![first.facts.subject.to_string()];
+    subjects.extend(refused.map(|one| one.facts.subject.to_string()));
     let (level, old) = (change.level, change.old_name);
     let message = format!(
         "level {level} refuses every new message and every new member of a oneof, here {}: readers with {old} do not \

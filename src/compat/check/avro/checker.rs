@@ -10,12 +10,10 @@ use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 
 use super::fast_path;
-use super::findings::{Breach, Finding, Findings, Outcome, Place, PlaceId, Step};
+use super::findings::{Breach, Findings, Outcome, Place, PlaceId, RawFinding, Step};
 use super::hash::PairHasher;
 use super::rules::{self, Source};
-use crate::compat::explain::avro::{describe, messages};
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Failure};
 use crate::compat::model::profile::{AmbiguousField, AvroRules};
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Kind, Record, Schema, TypeId};
@@ -27,16 +25,15 @@ const WORK_OF_PAIR: usize = 16;
 /// Unions up to this size are searched branch by branch.
 const SMALL_UNION: usize = 8;
 
-/// How the reader's schema differs from the writer's, in the library's order, its repetitions included. All of these
-/// break; at most 10,000 are listed.
-pub fn differences(
+/// Checks whether the reader's schema can read the writer's data.
+pub fn check(
     reader: &Schema,
     writer: &Schema,
     rules: &AvroRules,
     effort: &mut Effort,
-) -> Result<Vec<Difference>, Failure> {
+) -> Result<(Findings, Outcome), Stop> {
     if fast_path::reads(reader, writer, rules, effort) {
-        return Ok(Vec::new());
+        return Ok((Findings::default(), Outcome::COMPATIBLE));
     }
     let mut checker = Checker {
         reader,
@@ -50,25 +47,11 @@ pub fn differences(
     };
     let outcome = checker.compare(reader.root(), writer.root(), Place::START);
     effort.spend(checker.pairs as usize * WORK_OF_PAIR);
-    match outcome {
-        Ok(outcome) => Ok(describe::differences(reader, writer, &checker.findings, outcome, effort)),
-        Err(Stop::Throws { record, at, writer: found }) => {
-            let exception = describe::exception(reader, writer, record, at, found);
-            match rules.ambiguous_field {
-                AmbiguousField::Fails => Err(Failure::RegistryError(messages::ambiguity(&exception))),
-                AmbiguousField::Breaks | AmbiguousField::TakesFirst => Ok(vec![exception]),
-            }
-        }
-        Err(Stop::ErrorReads) => Err(Failure::RegistryError("it has no rule for types of kind error".to_owned())),
-        Err(Stop::TooDeep) => Err(Failure::Unsupported(format!("the types nest deeper than {MAX_DEPTH} levels"))),
-        Err(Stop::TooMany) => {
-            Err(Failure::Unsupported("comparing all types with each other takes too long".to_owned()))
-        }
-    }
+    Ok((checker.findings, outcome?))
 }
 
 /// Why the walk ends early.
-enum Stop {
+pub enum Stop {
     /// The library throws over a reader's field that more than one of the writer's match.
     Throws { record: TypeId, at: usize, writer: TypeId },
     /// Python's library throws over a reader's type that is an error.
@@ -168,7 +151,7 @@ impl<'s> Checker<'s> {
             return found;
         }
         let place = self.findings.keep(here.place);
-        let whole = Finding { breach: Breach::Type, place, reader: here.reader, writer: here.writer };
+        let whole = RawFinding { breach: Breach::Type, place, reader: here.reader, writer: here.writer };
         self.findings.parts(whole, found)
     }
 
@@ -213,7 +196,7 @@ impl<'s> Checker<'s> {
             Source::Missing => {
                 self.spend()?;
                 let breach = Breach::Default { at: at as u32 };
-                Ok(self.findings.one(Finding { breach, place, reader: here.reader, writer: here.writer }))
+                Ok(self.findings.one(RawFinding { breach, place, reader: here.reader, writer: here.writer }))
             }
         }
     }
@@ -232,7 +215,7 @@ impl<'s> Checker<'s> {
                 };
                 let place = self.findings.keep(place.then(Step::Branch(index)));
                 let breach = Breach::Branch { branch, reason };
-                let one = self.findings.one(Finding { breach, place, reader: here.reader, writer: here.writer });
+                let one = self.findings.one(RawFinding { breach, place, reader: here.reader, writer: here.writer });
                 outcome = self.findings.both(outcome, one);
             }
         }
@@ -256,7 +239,7 @@ impl<'s> Checker<'s> {
             let any = || branches.iter().any(|&branch| fits(self.reader.kind(reader), self.writer.kind(branch)));
             *meant.entry((reader, in_full)).or_insert_with(any)
         };
-        if let Some(Finding { breach: Breach::Name, reader, .. }) = self.findings.first(reason) {
+        if let Some(RawFinding { breach: Breach::Name, reader, .. }) = self.findings.first(reason) {
             return is_meant(*reader, false);
         }
         let own = self.writer.kind(here.writer);
@@ -283,7 +266,7 @@ impl<'s> Checker<'s> {
                 // The reader is another branch, as it was: this one is gone.
                 let place = self.findings.keep(place.then(Step::Branch(index)));
                 let breach = Breach::Branch { branch, reason: Outcome::COMPATIBLE };
-                let gone = Finding { breach, place, reader: here.reader, writer: here.writer };
+                let gone = RawFinding { breach, place, reader: here.reader, writer: here.writer };
                 read = self.findings.parts(gone, read);
             }
             outcome = self.findings.both(outcome, read);
@@ -347,7 +330,7 @@ impl<'s> Checker<'s> {
 
     fn breach(&mut self, here: Here, breach: Breach) -> Outcome {
         let place = self.findings.keep(here.place);
-        self.findings.one(Finding { breach, place, reader: here.reader, writer: here.writer })
+        self.findings.one(RawFinding { breach, place, reader: here.reader, writer: here.writer })
     }
 }
 

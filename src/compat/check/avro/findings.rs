@@ -39,7 +39,7 @@ pub(crate) enum Step {
 
 /// Something that breaks.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Finding {
+pub(crate) struct RawFinding {
     pub(crate) breach: Breach,
     pub(crate) place: PlaceId,
     pub(crate) reader: TypeId,
@@ -72,7 +72,7 @@ pub(crate) struct Mark {
 }
 
 enum Node {
-    One(Finding),
+    One(RawFinding),
     Both {
         one: Outcome,
         other: Outcome,
@@ -89,8 +89,8 @@ enum Node {
 /// Something that breaks, and what it is a part of where two types are not meant for each other.
 #[derive(Clone, Copy)]
 pub(crate) struct Listed<'f> {
-    pub(crate) finding: &'f Finding,
-    pub(crate) whole: Option<&'f Finding>,
+    pub(crate) finding: &'f RawFinding,
+    pub(crate) whole: Option<&'f RawFinding>,
 }
 
 /// All that was found, and where.
@@ -140,7 +140,7 @@ impl Findings {
     }
 
     /// One thing that breaks.
-    pub(crate) fn one(&mut self, finding: Finding) -> Outcome {
+    pub(crate) fn one(&mut self, finding: RawFinding) -> Outcome {
         self.add(Node::One(finding))
     }
 
@@ -154,18 +154,18 @@ impl Findings {
     }
 
     /// All that breaks between two types that are not meant for each other, told by the one finding that says so.
-    pub(crate) fn parts(&mut self, whole: Finding, parts: Outcome) -> Outcome {
+    pub(crate) fn parts(&mut self, whole: RawFinding, parts: Outcome) -> Outcome {
         let whole = self.one(whole);
         self.add(Node::Parts { whole, parts })
     }
 
     /// What an outcome begins with, as it is told; none of a compatible one.
-    pub(crate) fn first(&self, outcome: Outcome) -> Option<&Finding> {
+    pub(crate) fn first(&self, outcome: Outcome) -> Option<&RawFinding> {
         self.only(self.first_of(outcome))
     }
 
     /// What an outcome is, where it is one finding.
-    pub(crate) fn only(&self, outcome: Outcome) -> Option<&Finding> {
+    pub(crate) fn only(&self, outcome: Outcome) -> Option<&RawFinding> {
         match self.node(outcome)? {
             Node::One(finding) => Some(finding),
             Node::Both { .. } | Node::Parts { .. } => None,

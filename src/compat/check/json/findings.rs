@@ -96,7 +96,7 @@ pub struct Entry {
 #[derive(Clone, Copy)]
 enum What {
     /// The rule's number, and what is compared.
-    Difference {
+    Finding {
         rule: u8,
         old: Subject,
         new: Subject,
@@ -239,7 +239,7 @@ impl<'s> Noted<'s> {
             self.rules.push(rule);
             self.rules.len() - 1
         });
-        let what = What::Difference { rule: number as u8, old: Subject::of(old), new: Subject::of(new) };
+        let what = What::Finding { rule: number as u8, old: Subject::of(old), new: Subject::of(new) };
         self.push(Entry { place, what });
     }
 
@@ -258,7 +258,7 @@ impl<'s> Noted<'s> {
 
     fn is_breaking(&self, entry: Entry) -> bool {
         match entry.what {
-            What::Difference { rule, .. } => self.rules[usize::from(rule)].breaks(self.policy),
+            What::Finding { rule, .. } => self.rules[usize::from(rule)].breaks(self.policy),
             What::All(id) => self.breaks(id),
         }
     }
@@ -334,7 +334,7 @@ impl<'s> Noted<'s> {
         let of = |at: usize| {
             let entry = &self.listed[at];
             let below = match entry.what {
-                What::Difference { .. } => 0,
+                What::Finding { .. } => 0,
                 What::All(id) => self.lists[id.0 as usize].nearest.length,
             };
             let length = self.length(entry.place).saturating_add(below);
@@ -385,7 +385,7 @@ impl<'s> Noted<'s> {
             }
             match entry.what {
                 What::All(id) => under_way.push((self.range(id), path.len())),
-                What::Difference { rule, old, new } => {
+                What::Finding { rule, old, new } => {
                     text += path.len();
                     breaks |= self.is_breaking(*entry);
                     found.push(self.found(rule, path.clone(), old, new));
@@ -405,7 +405,7 @@ impl<'s> Noted<'s> {
             let entry = &self.listed[nearest.entry as usize];
             self.walk(entry.place, &mut path, &mut segments);
             match entry.what {
-                What::Difference { rule, old, new } => return Some(self.found(rule, path, old, new)),
+                What::Finding { rule, old, new } => return Some(self.found(rule, path, old, new)),
                 What::All(id) => nearest = self.lists[id.0 as usize].nearest,
             }
         }

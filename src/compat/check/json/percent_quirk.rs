@@ -2,7 +2,7 @@
 //! where Java takes a part of the name for a format. What does not break is not written.
 
 use super::findings::Found;
-use crate::compat::model::finding::{Failure, named};
+use crate::compat::model::finding::Failure;
 use crate::compat::model::json_path::subject;
 use crate::compat::model::profile::Policy;
 
@@ -15,7 +15,7 @@ pub fn check(all: &[Found], policy: Policy) -> Result<(), Failure> {
     let fails = |found: &&Found| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
     let Some(found) = all.iter().find(fails) else { return Ok(()) };
     let subject = subject(&format!("#/{}", found.path));
-    let why = format!("it refuses the change of {}, and cannot write a name with % into its answer", named(&subject));
+    let why = format!("it refuses the change of {subject}, and cannot write a name with % into its answer");
     Err(Failure::RegistryError(why))
 }
 

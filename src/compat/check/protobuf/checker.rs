@@ -6,11 +6,10 @@ use super::equivalence::Same;
 use super::node::{EnumNode, MessageNode, Node, enum_names, enums, messages, names, own};
 use super::order::pairs;
 use super::{oneofs_by_name, oneofs_by_origin, operands};
-use crate::compat::explain::protobuf::moved_messages::OneSided;
-use crate::compat::explain::protobuf::renumbered::note;
-use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Facts, Failure, MAX_TOLD};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::MAX_DEPTH;
@@ -52,9 +51,9 @@ struct Outcome {
 pub(crate) struct Checker {
     rules: ProtobufRules,
     path: String,
-    pub differences: Vec<Difference>,
+    pub differences: Vec<Finding>,
     /// The messages that only one side has by their names.
-    one_sided: OneSided,
+    pub one_sided: OneSided,
     pub same: Same,
     /// What both refer to is the same: the registry does not look into it.
     pub same_references: bool,
@@ -89,18 +88,18 @@ impl Checker {
         }
     }
 
-    pub fn compare(mut self, reader: &Schema, writer: &Schema, effort: &mut Effort) -> Result<Vec<Difference>, Stop> {
-        let result = self.compare_files(reader, writer);
-        self.one_sided.note(&mut self.differences, &mut self.same, reader, writer);
-        note(&mut self.differences);
-        effort.spend((self.work + self.same.work + self.differences.len()) * WORK_OF_FIELD);
-        result.map(|()| self.differences)
+    /// The work done so far, in budget units.
+    pub fn spent(&self) -> usize {
+        (self.work + self.same.work + self.differences.len()) * WORK_OF_FIELD
     }
 
-    fn compare_files(&mut self, reader: &Schema, writer: &Schema) -> Result<(), Stop> {
+    pub fn compare_files(&mut self, reader: &Schema, writer: &Schema) -> Result<(), Stop> {
         let packages = (&*reader.main().package, &*writer.main().package);
         if packages.0 != packages.1 {
-            self.add(Rule::PackageChanged, operands::of("the package", packages.0, packages.1))?;
+            self.add(
+                Rule::PackageChanged,
+                Operands::new(Element(vec![crate::compat::model::element::Segment::Package]), packages.0, packages.1),
+            )?;
         }
         self.same_references = reader.refers_to_the_same(writer);
         self.compare_types(own(reader), own(writer))
@@ -257,18 +256,27 @@ impl Checker {
         self.path.truncate(outer);
     }
 
-    pub fn add(&mut self, rule: Rule, facts: Facts) -> Result<(), Stop> {
+    pub fn add(&mut self, rule: Rule, facts: Operands) -> Result<(), Stop> {
         self.add_with(rule.harm(), rule, facts)
     }
 
     /// The same where the place tells what it does to data.
-    pub fn add_with(&mut self, harm: Harm, rule: Rule, facts: Facts) -> Result<(), Stop> {
+    pub fn add_with(&mut self, harm: Harm, rule: Rule, facts: Operands) -> Result<(), Stop> {
         let path = if self.path == "#" { "#/".to_owned() } else { self.path.clone() };
-        self.told += path.len() + facts.subject.len() + facts.reader.len() + facts.writer.len();
-        self.differences.push(Difference { harm, ..Difference::new(rule, path, rule.breaks(), facts) });
+        self.told += path.len() + facts.bytes();
+        self.differences.push(Finding { harm, ..Finding::new(rule, path, rule.breaks(), facts) });
         if self.told > MAX_TOLD {
             return Err(Stop::TooLong);
         }
         Ok(())
     }
+}
+
+/// The messages that only one side has by their names.
+#[derive(Default)]
+pub(crate) struct OneSided {
+    /// The writer's, each with the place of what is told of it.
+    pub gone: Vec<(usize, Target)>,
+    /// The reader's.
+    pub came: Vec<Target>,
 }

@@ -3,8 +3,8 @@
 use super::checker::{Checker, Stop};
 use super::node::{FieldNode, MessageNode, Node, Origin, ScalarKind, scalar_kind};
 use super::{impact, operands};
-use crate::compat::model::finding::Facts;
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, FieldType, Message, Named, Schema};
 
@@ -58,12 +58,17 @@ impl Checker {
     }
 
     /// A difference of two fields that may be two things.
-    fn add_of_fields(&mut self, (rule, harm): Found, facts: Facts, (reader, writer): Fields<'_>) -> Result<(), Stop> {
+    fn add_of_fields(
+        &mut self,
+        (rule, harm): Found,
+        facts: Operands,
+        (reader, writer): Fields<'_>,
+    ) -> Result<(), Stop> {
         let (is, was) = (&reader.field.name, &writer.field.name);
         if is == was {
             return self.add_with(harm, rule, facts);
         }
-        self.add_with(harm, rule, Facts { subject: operands::number(reader), ..facts })?;
+        self.add_with(harm, rule, Operands { subject: operands::number(reader), ..facts })?;
         if let Some(difference) = self.differences.last_mut() {
             difference.names = Some(Box::new((is.to_string(), was.to_string())));
         }

@@ -2,10 +2,10 @@
 //! was answered within the budget of pairs, not a time.
 
 use super::notation::*;
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::schema::avro::Schema;
 
-fn compare_all(reader: &Schema, writer: &Schema) -> Result<Vec<Difference>, Failure> {
+fn compare_all(reader: &Schema, writer: &Schema) -> Result<Vec<Finding>, Failure> {
     differences(reader, writer, &rules())
 }
 
@@ -117,7 +117,7 @@ fn a_long_chain_of_reasons_is_told_by_its_last_one() {
         assert_eq!((last.rule.name(), &*last.path), ("MISSING_UNION_BRANCH", "/fields/599/type/fields/0/type/0"));
         let reason = last.because.as_ref().unwrap();
         assert_eq!(
-            (reason.rule.name(), &*reason.facts.subject, &reason.because),
+            (reason.rule.name(), &*reason.facts.subject.to_string(), &reason.because),
             ("TYPE_MISMATCH", "field x of R0", &None)
         );
     };

@@ -4,11 +4,13 @@ use std::collections::HashMap;
 
 use super::element;
 use super::renames::{Renamed, former_names, renamed};
-use crate::compat::check::avro::findings::{Breach, Finding, Findings, Listed, Outcome, Step};
+use crate::compat::check::avro::findings::{Breach, Findings, Listed, Outcome, RawFinding, Step};
 use crate::compat::check::avro::rules;
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Facts, MAX_TOLD};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::{Finding, MAX_TOLD};
 use crate::compat::model::lists;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::avro::{Kind, Schema, TypeId};
 
@@ -25,16 +27,16 @@ pub(crate) fn differences(
     findings: &Findings,
     outcome: Outcome,
     effort: &mut Effort,
-) -> Vec<Difference> {
+) -> Vec<Finding> {
     let mut teller = Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort };
     let mut told = 0;
-    let fits = |difference: &Difference| {
+    let fits = |difference: &Finding| {
         let fits = told < MAX_TOLD;
         told += difference.bytes();
         fits
     };
     let listed = findings.list(outcome, MOST);
-    let mut all: Vec<Difference> = listed.iter().map(|listed| teller.tell_listed(listed)).take_while(fits).collect();
+    let mut all: Vec<Finding> = listed.iter().map(|listed| teller.tell_listed(listed)).take_while(fits).collect();
     count_places(&mut all, |at| {
         let Listed { finding, whole } = listed[at];
         (cause(findings, whole.unwrap_or(finding)), cause(findings, finding))
@@ -45,7 +47,7 @@ pub(crate) fn differences(
 /// What differs in the end: a union's branch does because of its part.
 type Cause = (Rule, Option<u32>, TypeId, TypeId);
 
-fn cause(findings: &Findings, finding: &Finding) -> Cause {
+fn cause(findings: &Findings, finding: &RawFinding) -> Cause {
     let part = match finding.breach {
         Breach::Branch { reason, .. } => findings.first(reason).unwrap_or(finding),
         _ => finding,
@@ -63,7 +65,7 @@ fn cause(findings: &Findings, finding: &Finding) -> Cause {
 
 /// Of several differences with one cause one tells for all, best one that is no whole. What else differs between the same
 /// two types is no other place.
-fn count_places(all: &mut [Difference], causes: impl Fn(usize) -> (Cause, Cause)) {
+fn count_places(all: &mut [Finding], causes: impl Fn(usize) -> (Cause, Cause)) {
     let mut first = HashMap::new();
     for at in 0..all.len() {
         let (cause, own) = causes(at);
@@ -93,23 +95,23 @@ pub(crate) fn difference(
     reader: &Schema,
     writer: &Schema,
     findings: &Findings,
-    finding: &Finding,
+    finding: &RawFinding,
     effort: &mut Effort,
-) -> Difference {
+) -> Finding {
     Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort }.tell(finding)
 }
 
 /// What is told where the library throws: that alone, without a path.
-pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Difference {
-    let mut facts = Facts::default();
+pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Finding {
+    let mut facts = Operands::default();
     if let (Kind::Record(record_kind), Kind::Record(writer)) = (reader.kind(record), writer.kind(found)) {
         let field = &record_kind.fields[at];
         let names = std::iter::once(&field.name).chain(&field.aliases);
         let matched: Vec<&str> = names.map(|name| &**name).filter(|name| writer.position(name).is_some()).collect();
         facts.subject = element::of_field(reader, field, record_kind);
-        facts.writer = matched.join(", ");
+        facts.writer = Operand::of_names(&matched, usize::MAX);
     }
-    Difference::new(Rule::Exception, String::new(), true, facts)
+    Finding::new(Rule::Exception, String::new(), true, facts)
 }
 
 struct Teller<'s> {
@@ -119,20 +121,20 @@ struct Teller<'s> {
     /// By the records of reader and writer.
     renamed: HashMap<(TypeId, TypeId), Vec<Renamed>>,
     /// The symbols that the reader lacks, in words, by both enums.
-    missing: HashMap<(TypeId, TypeId), String>,
+    missing: HashMap<(TypeId, TypeId), Operand>,
     effort: &'s mut Effort,
 }
 
 impl Teller<'_> {
-    fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Difference {
+    fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
         match whole {
             // What a part differs in is not told, and neither is why.
-            Some(whole) => Difference { because: None, whole: Some(Box::new(self.tell(whole))), ..self.tell(finding) },
+            Some(whole) => Finding { because: None, whole: Some(Box::new(self.tell(whole))), ..self.tell(finding) },
             None => self.tell(finding),
         }
     }
 
-    fn tell(&mut self, finding: &Finding) -> Difference {
+    fn tell(&mut self, finding: &RawFinding) -> Finding {
         let steps = self.findings.steps(finding.place);
         let last = match finding.breach {
             Breach::Name => Some("name".to_owned()),
@@ -148,54 +150,52 @@ impl Teller<'_> {
             _ => None,
         };
         let (is_one_of_several, names) = (is_of_union(&steps), self.perhaps(finding));
-        Difference {
+        Finding {
             because,
             is_one_of_several,
             names,
-            ..Difference::new(rule(finding.breach), path(&steps, last), true, facts)
+            ..Finding::new(rule(finding.breach), path(&steps, last), true, facts)
         }
     }
 
-    fn facts(&mut self, finding: &Finding, steps: &[Step]) -> Facts {
+    fn facts(&mut self, finding: &RawFinding, steps: &[Step]) -> Operands {
         let (reader, writer) = (self.reader.kind(finding.reader), self.writer.kind(finding.writer));
-        let (reader_words, writer_words) = (words(self.reader, finding.reader), words(self.writer, finding.writer));
+        let (reader_words, writer_words) = (operand(self.reader, finding.reader), operand(self.writer, finding.writer));
         match (finding.breach, reader, writer) {
             (Breach::Name, one, other) => {
-                Facts { subject: element::of_type(self.reader, one), reader: full_name(one), writer: full_name(other) }
+                Operands::new(element::of_type(self.reader, one), full_name(one), full_name(other))
             }
-            (Breach::Size, Kind::Fixed(one), Kind::Fixed(other)) => Facts {
-                subject: element::of_type(self.reader, reader),
-                reader: one.size.to_string(),
-                writer: other.size.to_string(),
-            },
+            (Breach::Size, Kind::Fixed(one), Kind::Fixed(other)) => {
+                Operands::new(element::of_type(self.reader, reader), one.size.to_string(), other.size.to_string())
+            }
             (Breach::Symbols, Kind::Enum(one), Kind::Enum(other)) => {
                 // Thousands of fields may have one enum of thousands of symbols.
                 let missing = self.missing.entry((finding.reader, finding.writer));
                 let missing = missing.or_insert_with(|| listed_symbols(rules::missing_symbols(one, other)));
-                Facts { subject: element::of_type(self.reader, reader), reader: String::new(), writer: missing.clone() }
+                Operands::new(element::of_type(self.reader, reader), Operand::None, missing.clone())
             }
             (Breach::Default { at }, Kind::Record(record), _) => {
                 let field = &record.fields[at as usize];
                 let subject = element::of_field(self.reader, field, record);
                 let writer = self.former(finding.reader, finding.writer, at);
-                Facts { subject, reader: words(self.reader, field.kind), writer }
+                Operands::new(subject, operand(self.reader, field.kind), writer)
             }
             (Breach::Branch { branch, .. }, _, _) => {
-                let writer = words(self.writer, branch);
-                Facts { subject: element::at(self.reader, steps), reader: reader_words, writer }
+                let writer = operand(self.writer, branch);
+                Operands::new(element::at(self.reader, steps), reader_words, writer)
             }
             _ => {
                 let writer = match self.field_of_enum(finding, steps) {
                     Some((record, at)) => self.former(record, finding.writer, at),
                     None => writer_words,
                 };
-                Facts { subject: element::at(self.reader, steps), reader: reader_words, writer }
+                Operands::new(element::at(self.reader, steps), reader_words, writer)
             }
         }
     }
 
     /// The field for want of which the library compared an enum with a whole record ([`rules::falls_back_on_enum`]).
-    fn field_of_enum(&self, finding: &Finding, steps: &[Step]) -> Option<(TypeId, u32)> {
+    fn field_of_enum(&self, finding: &RawFinding, steps: &[Step]) -> Option<(TypeId, u32)> {
         let (Kind::Enum(_), Kind::Record(writer)) =
             (self.reader.kind(finding.reader), self.writer.kind(finding.writer))
         else {
@@ -209,13 +209,13 @@ impl Teller<'_> {
 
     /// What a reader's field that the writer lacks is called there by all appearances: `field order_id`. Empty where it
     /// is new.
-    fn former(&mut self, reader: TypeId, writer: TypeId, at: u32) -> String {
+    fn former(&mut self, reader: TypeId, writer: TypeId, at: u32) -> Operand {
         let found = self.renamed(reader, writer, at).filter(|(_, is_sure)| *is_sure);
-        found.map(|(name, _)| element::field(&name, None)).unwrap_or_default()
+        found.map(|(name, _)| Operand::Element(Element::field(&name, None))).unwrap_or_default()
     }
 
     /// The same where that is a guess: the name here, and the one there.
-    fn perhaps(&mut self, finding: &Finding) -> Option<Box<(String, String)>> {
+    fn perhaps(&mut self, finding: &RawFinding) -> Option<Box<(String, String)>> {
         let (Breach::Default { at }, Kind::Record(record)) = (finding.breach, self.reader.kind(finding.reader)) else {
             return None;
         };
@@ -272,6 +272,14 @@ pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
     if path.is_empty() { "/".to_owned() } else { path }
 }
 
+/// A named type stays an element, so that a hint can find its definition.
+fn operand(schema: &Schema, id: TypeId) -> Operand {
+    match schema.kind(id) {
+        kind if kind.names().is_some() => Operand::Element(element::of_type(schema, kind)),
+        _ => Operand::prose(words(schema, id)),
+    }
+}
+
 fn full_name(kind: &Kind) -> String {
     kind.names().map(|(name, _)| name.to_string()).unwrap_or_default()
 }
@@ -299,10 +307,10 @@ pub(crate) fn words(schema: &Schema, id: TypeId) -> String {
 }
 
 /// The first symbols in alphabetical order, as the library lists them.
-pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> String {
+pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> Operand {
     let mut symbols: Vec<&str> = symbols.collect();
     symbols.sort_unstable();
-    lists::first(MOST_LISTED, symbols.into_iter(), ", ")
+    Operand::of_names(&symbols, MOST_LISTED)
 }
 
 /// A branch in few words: what its parts are made of is left out.
@@ -316,5 +324,5 @@ fn branch_words(schema: &Schema, id: TypeId) -> String {
 }
 
 fn simple(schema: &Schema, kind: &Kind) -> String {
-    if kind.names().is_some() { element::of_type(schema, kind) } else { kind.word().to_owned() }
+    if kind.names().is_some() { element::of_type(schema, kind).to_string() } else { kind.word().to_owned() }
 }

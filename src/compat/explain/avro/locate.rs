@@ -7,8 +7,8 @@
 use std::collections::HashMap;
 use std::ops::Range;
 
-use super::element::{self, Subject, innermost};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::element::{Element, Segment};
+use crate::compat::model::finding::Finding;
 use crate::compat::source::avro::Source;
 use crate::compat::source::spans::Spans;
 use crate::schema::avro::{Name, Primitive};
@@ -74,14 +74,13 @@ impl<'s, 't> Outline<'s, 't> {
     }
 
     /// The definition of a type, or the field, that a subject names.
-    fn find(&self, subject: &str) -> Option<&'s Json<'t>> {
+    fn find(&self, subject: &Element) -> Option<&'s Json<'t>> {
         let definition = |name: &str| self.named.get(name).copied().flatten();
-        let (name, record) = match Subject::read(innermost(subject)) {
-            Subject::Field { name, record: Some(record) } => (name, definition(record)?),
-            Subject::Field { name, record: None } => (name, &self.source.json),
-            Subject::Type { name, .. } => return definition(name),
-            _ => return None,
-        };
+        let element = subject.container();
+        if let Some((_, name)) = element.as_type() {
+            return definition(name);
+        }
+        let (name, record) = (element.field_name()?, element.parent().map_or(Some(&self.source.json), definition)?);
         let fields = record.get("fields")?;
         fields.as_list()?.get(self.place(fields, name)?)
     }
@@ -171,11 +170,14 @@ enum Lost {
 }
 
 /// What both texts have of it.
-pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Difference) -> Spans {
+pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Finding) -> Spans {
     let difference = difference.as_told();
     match Walk::new(reader, writer).follow(&difference.path, difference) {
         Ok((reader, writer)) => {
-            let missing = writer.and_then(|symbols| item_with_text(symbols, &difference.facts.writer));
+            let missing = writer.and_then(|symbols| match difference.facts.writer.names() {
+                [only] => item_with_text(symbols, only),
+                _ => None,
+            });
             Spans { reader: Some(reader.span()), writer: missing.or(writer).map(Here::span) }
         }
         Err(Lost::Outside) => Spans::default(),
@@ -190,7 +192,7 @@ pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Difference)
 pub(crate) fn parts<'o, 't>(
     reader: &'o Outline<'_, 't>,
     writer: &'o Outline<'_, 't>,
-    difference: &Difference,
+    difference: &Finding,
 ) -> (Option<&'o Json<'t>>, Option<&'o Json<'t>>) {
     match Walk::new(reader, writer).follow(&difference.path, difference) {
         Ok((reader, writer)) => (Some(reader.json), writer.map(|writer| writer.json)),
@@ -208,16 +210,16 @@ struct Walk<'o, 's, 't> {
     /// None from where the writer has no such part.
     writer: Option<Here<'o, 't>>,
     /// What a difference would be about here.
-    subject: String,
+    subject: Element,
 }
 
 impl<'o, 's, 't> Walk<'o, 's, 't> {
     fn new(reader: &'o Outline<'s, 't>, writer: &'o Outline<'s, 't>) -> Walk<'o, 's, 't> {
         let (is, was) = (reader.root(), Some(writer.root()));
-        Walk { texts: (reader, writer), reader: is, writer: was, subject: String::new() }
+        Walk { texts: (reader, writer), reader: is, writer: was, subject: Element::default() }
     }
 
-    fn follow(&mut self, path: &str, difference: &Difference) -> Result<Both<'o, 't>, Lost> {
+    fn follow(&mut self, path: &str, difference: &Finding) -> Result<Both<'o, 't>, Lost> {
         let subject = &difference.facts.subject;
         let mut steps = path.split('/').filter(|step| !step.is_empty()).peekable();
         while let Some(step) = steps.next() {
@@ -226,7 +228,7 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
                     let at = steps.next().and_then(|at| at.parse().ok()).ok_or(Lost::Astray)?;
                     let fields = self.field(at)?;
                     if steps.next().is_none() {
-                        return element::is_same(&self.subject, subject).then_some(fields).ok_or(Lost::Astray);
+                        return self.is_at(subject).then_some(fields).ok_or(Lost::Astray);
                     }
                     self.reader = fields.0.member("type").ok_or(Lost::Astray)?;
                     self.writer = fields.1.and_then(|field| field.member("type"));
@@ -239,7 +241,16 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
                 }
             }
         }
-        element::is_same(&self.subject, subject).then_some((self.reader, self.writer)).ok_or(Lost::Astray)
+        self.is_at(subject).then_some((self.reader, self.writer)).ok_or(Lost::Astray)
+    }
+
+    /// Whether the walk has reached an element. The walk knows records only by their short names.
+    fn is_at(&self, element: &Element) -> bool {
+        let is_same = |pair: (&Segment, &Segment)| match pair {
+            (Segment::Parent(short), Segment::Parent(full)) => full.rsplit('.').next() == Some(short),
+            (own, other) => own == other,
+        };
+        self.subject.0.len() == element.0.len() && self.subject.0.iter().zip(&element.0).all(is_same)
     }
 
     fn settled_reader(&self) -> Result<Here<'o, 't>, Lost> {
@@ -257,7 +268,7 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
         let name = field.json.get_text("name").ok_or(Lost::Astray)?;
         let is_root = record.json.span() == self.texts.0.source.json.span();
         let record_name = record.json.get_text("name").and_then(|name| name.rsplit('.').next());
-        self.subject = element::field(name, record_name.filter(|_| !is_root));
+        self.subject = Element::field(name, record_name.filter(|_| !is_root));
         let aliases = field.json.get("aliases").and_then(Json::as_list).unwrap_or_default();
         let mut names = std::iter::once(name).chain(aliases.iter().filter_map(Json::as_text));
         let fields = self.settled_writer().and_then(|record| record.member("fields"));
@@ -269,20 +280,20 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
     }
 
     fn part_of(&mut self, step: &str) -> Result<(), Lost> {
-        self.subject = element::part(step, &self.subject);
+        self.subject.0.insert(0, if step == "items" { Segment::Items } else { Segment::Values });
         self.writer = self.settled_writer().and_then(|writer| writer.member(step));
         self.reader = self.settled_reader()?.member(step).ok_or(Lost::Astray)?;
         Ok(())
     }
 
     /// The key of a definition that a rule speaks of.
-    fn of_definition(&self, key: &str, difference: &Difference) -> Result<Both<'o, 't>, Lost> {
+    fn of_definition(&self, key: &str, difference: &Finding) -> Result<Both<'o, 't>, Lost> {
         let reader = match self.settled_reader() {
             // What the definition's name is stands elsewhere, but which one is meant stands here.
             Err(Lost::Outside) if key == "name" => return Ok((self.reader, self.writer)),
             reader => reader?,
         };
-        let Subject::Type { kind, name } = Subject::read(&difference.facts.subject) else { return Err(Lost::Astray) };
+        let (kind, name) = difference.facts.subject.as_type().ok_or(Lost::Astray)?;
         let is_kind = reader.json.get_text("type").is_some_and(|word| word == kind || word == "error");
         let short = reader.json.get_text("name").and_then(|name| name.rsplit('.').next());
         if !is_kind || short != name.rsplit('.').next() {

@@ -8,12 +8,12 @@ use super::notation::*;
 use crate::compat::hint::avro::fix::mended;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::schema::Reading;
 use crate::schema::avro::parse;
 
 /// The only difference of a change.
-fn difference(old: &str, new: &str, direction: Direction) -> Difference {
+fn difference(old: &str, new: &str, direction: Direction) -> Finding {
     let mut found = match direction {
         Backward => compare(new, old),
         Forward => compare(old, new),
@@ -207,7 +207,7 @@ fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &s
         let found = compare(reader, writer);
         let rules: Vec<(&str, u32)> = found.iter().map(|one| (one.rule.name(), one.places)).collect();
         assert_eq!(rules, [("NAME_MISMATCH", 1), ("READER_FIELD_MISSING_DEFAULT_VALUE", 0)]);
-        let told = |one: &Difference| {
+        let told = |one: &Finding| {
             let Mended { hint, text } = mended(new, old, one, direction).remove(0);
             let (reader, writer) = if direction == Backward { (&*text, old) } else { (old, &*text) };
             assert_eq!(compare(reader, writer), [], "{text}");
@@ -295,7 +295,8 @@ fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] ne
 #[test]
 fn each_branch_that_is_gone_is_told() {
     let found = compare(&union(&["null"]), &union(&["null", "int", "string"]));
-    let told: Vec<(&str, u32)> = found.iter().map(|one| (&*one.facts.writer, one.places)).collect();
+    let texts: Vec<String> = found.iter().map(|one| one.facts.writer.to_string()).collect();
+    let told: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
     assert_eq!(told, [("int", 1), ("string", 1)]);
 }
 
@@ -307,7 +308,8 @@ fn what_breaks_in_one_type_is_told_once() {
         record("R", &[&format!("before: {}", union(&["null", &value])), r#"after: ["null","Value"]"#, "now: Value"])
     };
     let found = compare(&change("string"), &change("int"));
-    let told: Vec<(&str, u32)> = found.iter().map(|one| (&*one.facts.subject, one.places)).collect();
+    let texts: Vec<String> = found.iter().map(|one| one.facts.subject.to_string()).collect();
+    let told: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
     assert_eq!(told, [("field before", 0), ("field after", 0), ("field id of Value", 3)]);
 }
 
@@ -324,6 +326,6 @@ fn long_lists_are_cut() {
     let names: Vec<String> = (10..60).map(|number| format!("S{number}")).collect();
     let old = symbols("Kind", &names.join(" "));
     let found = difference(&old, &symbols("Kind", "S10"), Backward);
-    assert!(found.facts.writer.ends_with("S30, 29 more"), "{}", found.facts.writer);
+    assert!(found.facts.writer.to_string().ends_with("S30, 29 more"), "{}", found.facts.writer);
     assert_eq!(mended(&symbols("Kind", "S10"), &old, &found, Backward)[0].text.matches("\"S").count(), 50);
 }

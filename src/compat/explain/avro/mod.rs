@@ -17,7 +17,37 @@ pub mod renames;
 #[cfg(test)]
 mod rules_tests;
 
-pub use crate::compat::check::avro::checker::differences;
+use crate::compat::check::avro::checker::{self, Stop};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::finding::{Failure, Finding};
+use crate::compat::model::profile::{AmbiguousField, AvroRules};
+use crate::schema::MAX_DEPTH;
+use crate::schema::avro::Schema;
+
 pub(crate) use crate::compat::source::avro::Source;
 pub(crate) use locate::{Outline, spans};
 pub use messages::{lacks_field, sentence};
+
+/// Compares two schemas. The findings are in the library's order, repeats included; all are breaking, at most 10,000.
+pub fn differences(
+    reader: &Schema,
+    writer: &Schema,
+    rules: &AvroRules,
+    effort: &mut Effort,
+) -> Result<Vec<Finding>, Failure> {
+    match checker::check(reader, writer, rules, effort) {
+        Ok((findings, outcome)) => Ok(describe::differences(reader, writer, &findings, outcome, effort)),
+        Err(Stop::Throws { record, at, writer: found }) => {
+            let exception = describe::exception(reader, writer, record, at, found);
+            match rules.ambiguous_field {
+                AmbiguousField::Fails => Err(Failure::RegistryError(messages::ambiguity(&exception))),
+                AmbiguousField::Breaks | AmbiguousField::TakesFirst => Ok(vec![exception]),
+            }
+        }
+        Err(Stop::ErrorReads) => Err(Failure::RegistryError("it has no rule for types of kind error".to_owned())),
+        Err(Stop::TooDeep) => Err(Failure::Unsupported(format!("the types nest deeper than {MAX_DEPTH} levels"))),
+        Err(Stop::TooMany) => {
+            Err(Failure::Unsupported("comparing all types with each other takes too long".to_owned()))
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! Schemas in few words, for tests.
 
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::profile::{AvroRules, CONFLUENT_8_3};
 use crate::schema::Reading;
 use crate::schema::avro::{Schema, parse};
@@ -88,13 +88,13 @@ pub(crate) fn schema(text: &str) -> Schema {
 }
 
 /// The differences of a reader from a writer.
-pub(crate) fn compare(reader: &str, writer: &str) -> Vec<Difference> {
+pub(crate) fn compare(reader: &str, writer: &str) -> Vec<Finding> {
     differences(&schema(reader), &schema(writer), &rules()).unwrap()
 }
 
 /// The same for schemas that were read.
-pub(crate) fn differences(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Result<Vec<Difference>, Failure> {
-    crate::compat::check::avro::checker::differences(reader, writer, rules, &mut Effort::default())
+pub(crate) fn differences(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Result<Vec<Finding>, Failure> {
+    crate::compat::explain::avro::differences(reader, writer, rules, &mut Effort::default())
 }
 
 /// The same as rules and paths: `TYPE_MISMATCH /fields/0/type, …`; empty where the reader reads the writer.

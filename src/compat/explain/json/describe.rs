@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use serde::de::IgnoredAny;
-
 use crate::compat::model::lists;
+use crate::compat::model::operands::Description;
 use crate::schema::json::{
     CombinedNode, Criterion, Kind, NodeId, Number, NumberNode, ObjectNode, Property, Schema, StringNode, Text, shown,
 };
@@ -21,17 +20,11 @@ const MOST_LOOKED_AT: usize = 50;
 /// Combinations within combinations that are told in full.
 const MOST_LEVELS: usize = 2;
 
-/// Begins what is said of limits that no type stands beside.
-const ANYTHING_WITH: &str = "anything with ";
-
-/// Begins what is said of a single value.
-pub const ONLY: &str = "only ";
-
 /// Between branches of which one is enough.
 const OR: &str = " or ";
 
 /// What stands at a place.
-pub fn words(schema: &Schema, id: NodeId) -> String {
+pub fn words(schema: &Schema, id: NodeId) -> Description {
     words_to(schema, id, MOST_LEVELS)
 }
 
@@ -83,12 +76,13 @@ pub fn only_value(schema: &Schema, id: NodeId) -> Option<&str> {
     }
 }
 
-/// A value as a person would write it, by how the loader keeps it: a text in quotes where it could be something else.
-pub fn value(key: &str) -> String {
+/// The JSON text of a value, from the key that the loader stores for it.
+pub fn json(key: &str) -> String {
     let value = shown(key);
-    let is_one_word = !value.is_empty() && !value.contains([' ', ',', '"']) && !value.contains(char::is_control);
-    let is_plain = is_one_word && serde_json::from_str::<IgnoredAny>(&value).is_err();
-    if key.starts_with('s') && !is_plain { serde_json::Value::from(value).to_string() } else { value }
+    if key.starts_with('s') { serde_json::Value::from(value).to_string() } else { value }
+}
+pub fn value(key: &str) -> String {
+    crate::compat::model::released::facts::write_value(&json(key)).to_owned()
 }
 
 /// The branches of one part that another one has no like of, by what they are called. What is no combination is one.
@@ -101,7 +95,8 @@ pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
     }
     let (only, others) = (branches(of), branches(other));
     let tag = if only.len() < others.len() { tag(other.0, &others) } else { tag(of.0, &only) };
-    let words = |schema, ids: Vec<NodeId>| ids.into_iter().map(move |id| branch(schema, id, MOST_LEVELS, tag));
+    let words =
+        |schema, ids: Vec<NodeId>| ids.into_iter().map(move |id| branch(schema, id, MOST_LEVELS, tag).to_string());
     let others: HashSet<String> = words(other.0, others).collect();
     let mut only: Vec<String> = words(of.0, only).collect();
     only.retain(|words| !others.contains(words));
@@ -109,11 +104,13 @@ pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
 }
 
 /// Whether two parts are called alike, in whatever order they name their branches.
-pub fn say_the_same(one: &str, other: &str) -> bool {
-    fn branches(words: &str) -> BTreeSet<&str> {
-        words.split(OR).collect()
+pub fn say_the_same(one: &Description, other: &Description) -> bool {
+    match (one, other) {
+        (Description::Choice(one), Description::Choice(other)) => {
+            BTreeSet::from_iter(one) == BTreeSet::from_iter(other)
+        }
+        _ => one == other,
     }
-    branches(one) == branches(other)
 }
 
 /// The keywords that a part was written with: `anyOf`, `type and enum`.
@@ -135,58 +132,62 @@ pub fn keywords(schema: &Schema, id: NodeId) -> String {
     }
 }
 
-fn words_to(schema: &Schema, id: NodeId, levels: usize) -> String {
-    let word = match &schema.node(schema.end_of_chain(id)).kind {
-        Kind::Empty | Kind::True | Kind::Reference(_) => "anything",
-        Kind::False => "nothing",
-        Kind::Null => "null",
-        Kind::Boolean => "boolean",
-        Kind::String(string) if string.requires_string => "string",
-        Kind::String(string) => return format!("{ANYTHING_WITH}{}", limits_of_string(string)),
-        Kind::Number(number) if number.requires_integer => "integer",
-        Kind::Number(number) if number.requires_number => "number",
-        Kind::Number(number) => return format!("{ANYTHING_WITH}{}", limits_of_number(number)),
-        Kind::Object(object) if object.requires_object => "object",
-        Kind::Object(object) if object.properties.is_empty() => "anything with limits for objects",
-        Kind::Object(_) => "anything with properties",
-        Kind::Array(array) if array.requires_array => "array",
-        Kind::Array(array) if array.all_items.is_none() && array.items.is_none() => "anything with limits for arrays",
-        Kind::Array(_) => "anything with items",
-        Kind::Conditional(_) => "anything with if",
-        Kind::Combined(combined) if levels == 0 => combined.criterion.keyword(),
-        Kind::Not(_) if levels == 0 => "anything with not",
-        Kind::Not(inner) => {
-            let words = branch(schema, *inner, levels - 1, None);
-            let is_value = name(schema, *inner).is_none() && only_value(schema, *inner).is_some();
-            let words = words.strip_prefix(ONLY).filter(|_| is_value).unwrap_or(&words);
-            return format!("anything but {words}");
-        }
+fn words_to(schema: &Schema, id: NodeId, levels: usize) -> Description {
+    use Description::{Anything, AnythingBut, AnythingWith, Choice, JsonType, Only, Other};
+    let with = |constraints: &str| AnythingWith(constraints.to_owned());
+    match &schema.node(schema.end_of_chain(id)).kind {
+        Kind::Empty | Kind::True | Kind::Reference(_) => Anything,
+        Kind::False => Other("nothing".to_owned()),
+        Kind::Null => JsonType("null"),
+        Kind::Boolean => JsonType("boolean"),
+        Kind::String(string) if string.requires_string => JsonType("string"),
+        Kind::String(string) => AnythingWith(limits_of_string(string)),
+        Kind::Number(number) if number.requires_integer => JsonType("integer"),
+        Kind::Number(number) if number.requires_number => JsonType("number"),
+        Kind::Number(number) => AnythingWith(limits_of_number(number)),
+        Kind::Object(object) if object.requires_object => JsonType("object"),
+        Kind::Object(object) if object.properties.is_empty() => with("limits for objects"),
+        Kind::Object(_) => with("properties"),
+        Kind::Array(array) if array.requires_array => JsonType("array"),
+        Kind::Array(array) if array.all_items.is_none() && array.items.is_none() => with("limits for arrays"),
+        Kind::Array(_) => with("items"),
+        Kind::Conditional(_) => with("if"),
+        Kind::Combined(combined) if levels == 0 => Other(combined.criterion.keyword().to_owned()),
+        Kind::Not(_) if levels == 0 => with("not"),
+        Kind::Not(inner) => match branch(schema, *inner, levels - 1, None) {
+            Only(value) => AnythingBut(value),
+            other => AnythingBut(other.to_string()),
+        },
         Kind::Combined(combined) if combined.is_synthetic && combined.criterion == Criterion::All => {
-            return side_by_side(schema, combined, levels - 1);
+            side_by_side(schema, combined, levels - 1)
         }
         Kind::Combined(combined) => {
             let tag = tag(schema, &combined.branches);
-            if combined.criterion != Criterion::All {
-                let branches = combined.branches.iter().map(|id| choices(schema, *id, levels - 1, tag));
-                return lists::cut(MOST_LISTED, branches).join(OR);
+            let (ids, describe) = (combined.branches.iter(), |id: &NodeId| branch(schema, *id, levels - 1, tag));
+            let grouped = |id| match describe(id) {
+                choice @ Choice(_) => [format!("({choice})")],
+                other => [other.to_string()],
+            };
+            let listed = match combined.criterion {
+                Criterion::All => lists::cut(MOST_LISTED, ids.map(grouped)),
+                _ => lists::cut(MOST_LISTED, ids.map(|id| choices(schema, *id, levels - 1, tag))),
+            };
+            match combined.criterion {
+                _ if listed.len() == 1 => describe(&combined.branches[0]),
+                Criterion::All => Other(listed.join(" and ")),
+                _ => Choice(listed),
             }
-            let branches = combined.branches.iter().map(|id| match branch(schema, *id, levels - 1, tag) {
-                choice if combined.branches.len() > 1 && choice.contains(OR) => format!("({choice})"),
-                words => words,
-            });
-            return lists::first(MOST_LISTED, branches, " and ");
         }
         Kind::Enum(values) => match values.keys.as_slice() {
-            [only] => return format!("{ONLY}{}", value(only)),
-            keys => return format!("one of {}", lists::first(MOST_LISTED, keys.iter().map(|key| value(key)), ", ")),
+            [only] => Only(value(only)),
+            keys => Other(format!("one of {}", lists::first(MOST_LISTED, keys.iter().map(|key| value(key)), ", "))),
         },
-        Kind::Const(only) => return format!("{ONLY}{}", value(only.key.as_deref().unwrap_or("n"))),
-    };
-    word.to_owned()
+        Kind::Const(only) => Only(value(only.key.as_deref().unwrap_or("n"))),
+    }
 }
 
 /// Several keywords of one schema: its values or its type, and what else there is, by the keyword.
-fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> String {
+fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Description {
     let rank = |id: &NodeId| match &schema.node(*id).kind {
         Kind::Const(_) => 0,
         Kind::Enum(_) => 1,
@@ -195,7 +196,7 @@ fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Stri
         kind if no_type(kind).is_some() => 4,
         _ => 2,
     };
-    let Some(first) = combined.branches.iter().min_by_key(|id| rank(id)) else { return "anything".to_owned() };
+    let Some(first) = combined.branches.iter().min_by_key(|id| rank(id)) else { return Description::Anything };
     let others = combined.branches.iter().filter(|id| *id != first).filter_map(|id| match &schema.node(*id).kind {
         Kind::Combined(combined) if !combined.is_synthetic => Some(combined.criterion.keyword()),
         // Beside a const.
@@ -207,12 +208,15 @@ fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Stri
     let others: Vec<&str> = others.collect();
     let first = match &schema.node(*first).kind {
         Kind::Reference(_) => branch(schema, *first, levels, None),
-        Kind::Object(_) => "object".to_owned(),
-        Kind::Array(_) => "array".to_owned(),
+        Kind::Object(_) => Description::JsonType("object"),
+        Kind::Array(_) => Description::JsonType("array"),
         _ => words_to(schema, *first, levels),
     };
-    let between = if first.starts_with(ANYTHING_WITH) { "and" } else { "with" };
-    if others.is_empty() { first } else { format!("{first} {between} {}", others.join(" and ")) }
+    match (first, others.join(" and ")) {
+        (first, _) if others.is_empty() => first,
+        (Description::AnythingWith(first), others) => Description::AnythingWith(format!("{first} and {others}")),
+        (first, others) => Description::Other(format!("{first} with {others}")),
+    }
 }
 
 /// What is said of limits for a type that stand beside others.
@@ -229,7 +233,7 @@ fn no_type(kind: &Kind) -> Option<&'static str> {
 }
 
 /// What stands at a place, told apart from others beside it.
-pub fn branch_words(schema: &Schema, id: NodeId) -> String {
+pub fn branch_words(schema: &Schema, id: NodeId) -> Description {
     branch(schema, id, MOST_LEVELS, None)
 }
 
@@ -245,23 +249,24 @@ fn choices(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Vec
             let tag = self::tag(schema, &inner.branches);
             inner.branches.iter().flat_map(|id| choices(schema, *id, levels - 1, tag)).collect()
         }
-        _ => vec![branch(schema, id, levels, tag)],
+        _ => vec![branch(schema, id, levels, tag).to_string()],
     }
 }
 
-fn branch(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> String {
-    match (name(schema, id), &schema.node(id).kind) {
+fn branch(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Description {
+    Description::Other(match (name(schema, id), &schema.node(id).kind) {
         (Some(name), _) => name.to_owned(),
         (None, Kind::Reference(_)) => "the whole schema".to_owned(),
+        (None, Kind::Object(object)) if object.properties.is_empty() => return Description::JsonType("object"),
         (None, Kind::Object(object)) => {
             let tagged = tag.and_then(|tag| tagged(schema, id, tag));
             tagged.unwrap_or_else(|| format!("object{}", with_properties(object)))
         }
-        _ => {
-            let words = words_to(schema, id, levels);
-            words.strip_prefix(ANYTHING_WITH).map(str::to_owned).unwrap_or(words)
-        }
-    }
+        _ => match words_to(schema, id, levels) {
+            Description::AnythingWith(constraints) => constraints,
+            other => return other,
+        },
+    })
 }
 
 /// Whether a part says more than of which type data is.

@@ -89,7 +89,7 @@ mod tests {
 
     use crate::api::SchemaType;
     use crate::compat::formats::{differences, read};
-    use crate::compat::model::finding::Difference;
+    use crate::compat::model::finding::Finding;
     use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
     use crate::schema::Reading;
 
@@ -101,7 +101,7 @@ mod tests {
         let (old, new) = (read(text), read(&text.replace("integer", "string")));
         let all = differences(&new, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
         let told = all.iter().filter(|one| !one.is_told_elsewhere());
-        told.map(|Difference { facts, places, .. }| format!("{} ({places})", facts.subject)).collect()
+        told.map(|Finding { facts, places, .. }| format!("{} ({places})", facts.subject)).collect()
     }
 
     #[rstest]

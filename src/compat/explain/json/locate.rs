@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ops::Range;
 
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::json_path::{COMBINATIONS, name};
 use crate::compat::model::rule::json::Rule;
 use crate::compat::source::spans::Spans;
@@ -72,7 +72,7 @@ impl<'t> Source<'t> {
     }
 
     /// The keyword that a rule speaks of, where its path does not name it.
-    fn keyword<'s>(&'s self, difference: &Difference, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
+    fn keyword<'s>(&'s self, difference: &Finding, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
         let schema = self.referred(here)?;
         match difference.rule.of_json()? {
             Rule::TypeExtended | Rule::TypeNarrowed | Rule::TypeChanged => schema.member("type"),
@@ -313,13 +313,13 @@ impl<'s, 't> Search<'s, 't> {
 }
 
 /// What both texts have of it: of the reason, where there is one that stands in them.
-pub(crate) fn spans(reader: &Source, writer: &Source, difference: &Difference) -> Spans {
+pub(crate) fn spans(reader: &Source, writer: &Source, difference: &Finding) -> Spans {
     let of_reason = difference.reason().map(|reason| spans_of(reader, writer, reason, true));
     let is_found = |spans: &Spans| spans.reader.is_some() || spans.writer.is_some();
     of_reason.filter(is_found).unwrap_or_else(|| spans_of(reader, writer, difference, false))
 }
 
-fn spans_of(reader: &Source, writer: &Source, difference: &Difference, is_reason: bool) -> Spans {
+fn spans_of(reader: &Source, writer: &Source, difference: &Finding, is_reason: bool) -> Spans {
     let here = reader.find(difference.path_in_reader(), is_reason);
     let there = writer.find(difference.path_in_writer(), is_reason);
     let keyword = here.and_then(|here| reader.keyword(difference, here));

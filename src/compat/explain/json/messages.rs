@@ -5,14 +5,15 @@
 
 use std::borrow::Cow;
 
-use super::describe::ONLY;
-use crate::compat::model::finding::{Difference, Others, Unlisted, Whose, named};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::{Finding, Others, Unlisted, Whose};
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::{Description, Operand};
 use crate::compat::model::rule::json::{Bound, Change, Listing, Opening, Part, Rest, Rule};
 
 /// One sentence: what differs, and what follows. The sides are named as they stand in it, such as `this schema` and
 /// `version 3`.
-pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
+pub fn sentence(difference: &Finding, reader: &str, writer: &str) -> String {
     let told = difference.reason().unwrap_or(difference);
     match told.rule.of_json() {
         Some(rule) => Told::of(told, reader, writer).sentence(rule),
@@ -22,11 +23,11 @@ pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
 
 /// What a sentence is made of.
 struct Told<'a> {
-    subject: &'a str,
+    subject: &'a Element,
     /// What the reader has there.
-    here: &'a str,
+    here: &'a Operand,
     /// What the writer has there.
-    there: &'a str,
+    there: &'a Operand,
     reader: &'a str,
     writer: &'a str,
     unlisted: Option<Unlisted>,
@@ -39,7 +40,7 @@ struct Told<'a> {
 }
 
 impl<'a> Told<'a> {
-    fn of(difference: &'a Difference, reader: &'a str, writer: &'a str) -> Told<'a> {
+    fn of(difference: &'a Finding, reader: &'a str, writer: &'a str) -> Told<'a> {
         let place = |whose: Whose, name: &'a str| match difference.unlisted {
             Some(Unlisted { by, others: Others::Properties }) if by == whose => {
                 format!("undeclared properties of {name}").into()
@@ -49,7 +50,7 @@ impl<'a> Told<'a> {
         };
         let facts = &difference.facts;
         Told {
-            subject: named(&facts.subject),
+            subject: &facts.subject,
             here: &facts.reader,
             there: &facts.writer,
             reader,
@@ -64,7 +65,7 @@ impl<'a> Told<'a> {
 
     fn sentence(&self, rule: Rule) -> String {
         let Told { subject, here, there, writer, at_reader, at_writer, so, .. } = self;
-        let (is, has, s) = if is_plural(subject) { ("are", "have", "") } else { ("is", "has", "s") };
+        let (is, has, s) = if subject.is_plural() { ("are", "have", "") } else { ("is", "has", "s") };
         match rule {
             Rule::IdChanged => format!("{subject} {has} another $id in {at_reader} than in {at_writer}"),
             Rule::TitleChanged => format!("{subject} {has} another title in {at_reader} than in {at_writer}"),
@@ -168,8 +169,20 @@ impl<'a> Told<'a> {
     /// What stands there on either side. One of them may say it of all that it does not list.
     fn both(&self, is: &str) -> String {
         let Told { subject, here, there, reader, writer, .. } = self;
-        let of_others = |side: &str, what: &str, others: Others| {
-            let only = if what.starts_with(ONLY) || what.starts_with("anything") { "" } else { ONLY };
+        let of_others = |side: &str, what: &Operand, others: Others| {
+            let only = if matches!(
+                what,
+                Operand::Described(
+                    Description::Only(_)
+                        | Description::Anything
+                        | Description::AnythingWith(_)
+                        | Description::AnythingBut(_)
+                )
+            ) {
+                ""
+            } else {
+                "only "
+            };
             let others = match others {
                 Others::Properties => "properties that it does not declare",
                 Others::Items => "items that it does not list",
@@ -190,13 +203,13 @@ impl<'a> Told<'a> {
     /// What the reader says of an item, or of those that it does not list, where the writer speaks of all items.
     fn one_of_all(&self) -> String {
         let Told { subject, here, there, reader, writer, .. } = self;
-        let is = if is_plural(subject) { "are" } else { "is" };
+        let is = if subject.is_plural() { "are" } else { "is" };
         format!("{subject} {is} {here} in {reader}, and every item is {there} in {writer}")
     }
 
     fn limit(&self, bound: Bound, change: Change) -> String {
         let Told { subject, here, there, at_reader, at_writer, so, .. } = self;
-        let (has, keyword) = (if is_plural(subject) { "have" } else { "has" }, bound.keyword());
+        let (has, keyword) = (if subject.is_plural() { "have" } else { "has" }, bound.keyword());
         match change {
             // Nobody wrote it: contains asks for one item.
             Change::Added if bound == Bound::MinContains => {
@@ -221,7 +234,7 @@ impl<'a> Told<'a> {
         let Told { subject, writer, at_reader, at_writer, so, .. } = self;
         let is_new = format!("{subject} is declared in {at_reader} and not in {at_writer}");
         let is_gone = format!("{subject} is declared in {at_writer} and not in {at_reader}");
-        let is_missing = match subject.contains(" of ") {
+        let is_missing = match subject.0.len() > 1 {
             true => format!("{subject} is declared in {at_writer} and missing in {at_reader}"),
             false => format!("{subject} of {writer} is missing in {at_reader}"),
         };
@@ -252,7 +265,7 @@ impl<'a> Told<'a> {
     /// Of all that is not listed.
     fn rest(&self, rest: Rest, opening: Opening) -> String {
         let Told { subject, here, there, reader, writer, at_reader, at_writer, so, .. } = self;
-        let is_limited_anew = opening == Opening::Removed || opening == Opening::Narrowed && *here != "anything";
+        let is_limited_anew = opening == Opening::Removed || opening == Opening::Narrowed && !here.is_anything();
         match opening {
             Opening::Narrowed if demands(there) => self.one_of_all() + ", " + so,
             Opening::Extended if demands(here) => {
@@ -264,8 +277,8 @@ impl<'a> Told<'a> {
             }
             Opening::Added => format!("{subject} are allowed in {at_reader} and forbidden in {at_writer}"),
             Opening::Removed => format!("{subject} are forbidden in {at_reader} and allowed in {at_writer}, {so}"),
-            Opening::Extended => free(subject, there, "", (at_writer, at_reader)),
-            Opening::Narrowed => free(subject, here, "", (at_reader, at_writer)) + ", " + so,
+            Opening::Extended => free(subject, there, &Operand::None, (at_writer, at_reader)),
+            Opening::Narrowed => free(subject, here, &Operand::None, (at_reader, at_writer)) + ", " + so,
         }
     }
 }
@@ -279,38 +292,28 @@ fn consequence(harm: Harm, reader: &str, writer: &str) -> String {
     }
 }
 
-/// `property a`, but `items of property a`.
-fn is_plural(subject: &str) -> bool {
-    subject.starts_with("items") || subject.starts_with("other ")
-}
-
 /// Branches that only one side has.
-fn branches(subject: &str, verb: &str, names: &str, (with, without): (&str, &str)) -> String {
+fn branches(subject: &Element, verb: &str, names: &Operand, (with, without): (&str, &str)) -> String {
     match names {
-        "" if is_plural(subject) => format!("{subject} have more branches in {with} than in {without}"),
-        "" => format!("{subject} has more branches in {with} than in {without}"),
+        Operand::None if subject.is_plural() => format!("{subject} have more branches in {with} than in {without}"),
+        Operand::None => format!("{subject} has more branches in {with} than in {without}"),
         _ => format!("{subject} {verb} {names} in {with} and not in {without}"),
     }
 }
 
 /// Whether a side says anything of all items, where the other one lists some.
-fn demands(of_all: &str) -> bool {
-    !matches!(of_all, "" | "anything")
+fn demands(of_all: &Operand) -> bool {
+    !of_all.is_none() && !of_all.is_anything()
 }
 
 /// What only one side has a schema for, and what the other one says of it, if anything.
-fn free(subject: &str, what: &str, other: &str, (with, without): (&str, &str)) -> String {
-    match what {
-        "anything" if !other.is_empty() => {
+fn free(subject: &Element, what: &Operand, other: &Operand, (with, without): (&str, &str)) -> String {
+    match what.is_anything() {
+        true if !other.is_none() => {
             format!("{subject} may be anything in {with} and are {other} in {without}")
         }
-        _ if !other.is_empty() => format!("{subject} must be {what} in {with} and are {other} in {without}"),
-        "anything" => format!("{subject} have a schema that takes anything in {with} and none in {without}"),
+        _ if !other.is_none() => format!("{subject} must be {what} in {with} and are {other} in {without}"),
+        true => format!("{subject} have a schema that takes anything in {with} and none in {without}"),
         _ => format!("{subject} must be {what} in {with} and may be anything in {without}"),
     }
-}
-
-/// Whether it is the name of a type, and not of another keyword.
-pub(crate) fn is_type(name: &str) -> bool {
-    matches!(name, "string" | "integer" | "number" | "boolean" | "null" | "object" | "array")
 }

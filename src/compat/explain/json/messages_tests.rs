@@ -52,7 +52,7 @@ fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(Strin
         let candidate = Candidate { schema_type: Json, text: new, references: &[] };
         let older = Older { version, schema: &old_schema, text: old, name: "version 3" };
         let terms = Terms { level: Level::Backward, profile, policy: Policy::Strict };
-        hint::hints(&candidate, &[older], &violations, 1, &terms, &mut Effort::default()).remove(0)
+        hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Effort::default()).remove(0)
     });
     Some((sentence, hint.flatten().unwrap_or_default()))
 }

@@ -20,9 +20,11 @@ use std::cell::OnceCell;
 use crate::compat::check::json::findings::Found;
 use crate::compat::check::json::{checker, percent_quirk};
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Failure, MAX_TOLD, named};
+use crate::compat::model::element::Segment;
+use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
 use crate::compat::model::impact::Harm;
 use crate::compat::model::json_path;
+use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{JsonRules, Policy};
 use crate::schema::json::{Schema, Written};
 use root_cause::{Explainer, Reason};
@@ -35,7 +37,7 @@ pub use messages::sentence;
 #[derive(Clone, Debug)]
 pub struct Compared {
     /// All differences.
-    pub differences: Vec<Difference>,
+    pub differences: Vec<Finding>,
     /// Branches of a combination can be matched in several ways: which harmless differences the registry lists for
     /// them, and in which order, varies there from run to run. What breaks does not.
     pub is_unsettled: bool,
@@ -60,7 +62,7 @@ pub fn compare(
         checker::compare_roots(reader, writer, rules, policy, effort)?;
     percent_quirk::check(&found, policy)?;
     let (mut taking, mut explainer) = (Taking::new(reader, writer), Explainer::new(reader, writer, rules, policy));
-    let mut differences: Vec<Difference> = Vec::with_capacity(found.len());
+    let mut differences: Vec<Finding> = Vec::with_capacity(found.len());
     let (mut text, mut breaks, mut is_whole) = (0, false, true);
     // Few comparisons need the texts once more.
     let (texts, mut written) = (OnceCell::new(), None);
@@ -111,7 +113,7 @@ pub fn without_shortcuts(
     writer: &Schema,
     rules: &JsonRules,
     policy: Policy,
-) -> Result<Vec<Difference>, Failure> {
+) -> Result<Vec<Finding>, Failure> {
     let plain = JsonRules {
         multiple_of_as_integers: false,
         memoizes_recursion: true,
@@ -123,15 +125,15 @@ pub fn without_shortcuts(
     compare(&reader, &writer, &plain, policy, &mut Effort::default()).map(|compared| compared.differences)
 }
 
-fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, taking: &mut Taking<'_>) -> Difference {
+fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, taking: &mut Taking<'_>) -> Finding {
     let facts = operands::facts(found, reader, writer);
     let breaks = found.rule.breaks(policy);
     let harm = if breaks { impact::harm(found, reader, writer, taking) } else { Harm::default() };
     let path = format!("#/{}", found.path);
-    let mut difference = Difference {
+    let mut difference = Finding {
         harm,
         holds_without_harm: found.rule.has_two_limits(),
-        ..Difference::new(found.rule, json_path::name(&path).into(), breaks, facts)
+        ..Finding::new(found.rule, json_path::name(&path).into(), breaks, facts)
     };
     if difference.path != path {
         (difference.reader_path, difference.writer_path) = (Some(path.as_str().into()), Some(path.into()));
@@ -142,15 +144,15 @@ fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, t
 /// A reason for a whole that differs. Where the whole does no harm, one that seems to do some is none.
 fn because(
     reason: Reason,
-    whole: &Difference,
+    whole: &Finding,
     reader: &Schema,
     writer: &Schema,
     taking: &mut Taking<'_>,
-) -> Option<Box<Difference>> {
+) -> Option<Box<Finding>> {
     let mut because = difference(&reason.found, reader, writer, Policy::Strict, taking);
     match reason.branch {
-        Some(branch) if reason.is_lost => because.facts.writer = branch,
-        Some(branch) => because.facts.subject = format!("{} of {branch}", named(&because.facts.subject)),
+        Some(branch) if reason.is_lost => because.facts.writer = Operand::prose(branch),
+        Some(branch) => because.facts.subject = because.facts.subject.within(Segment::Branch(branch.into())),
         None => {}
     }
     because.holds_without_harm |= reason.found.rule.names_limits() && !reason.may_have_moved;

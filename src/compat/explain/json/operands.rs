@@ -7,8 +7,9 @@ use super::describe;
 use super::impact::rest_or_all;
 use crate::compat::check::json::findings::Found;
 use crate::compat::check::json::node::{At, Side};
-use crate::compat::model::finding::Facts;
+use crate::compat::model::element::Segment;
 use crate::compat::model::json_path::{is_in_branch, name, subject};
+use crate::compat::model::operands::{Description, Operand, Operands};
 use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Bound, Rule};
 use crate::schema::json::{Kind, NodeId, Number, Schema};
@@ -27,17 +28,17 @@ pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
 }
 
 /// The facts of a difference. `old` is the writer's side, `new` the reader's.
-pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Facts {
+pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Operands {
     let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
     let (reader, writer) = match (found.new.map(part), found.old.map(part)) {
         (Some(new), Some(old)) => both(found, new, old),
-        (new, old) => (new.map_or_else(String::new, Part::words), old.map_or_else(String::new, Part::words)),
+        (new, old) => [new, old].map(|part| part.map_or(Operand::None, |it| it.words().into())).into(),
     };
     let subject = match is_about_one_branch(found) {
-        true => format!("{} of a branch", subject(&found.path)),
+        true => subject(&found.path).within(Segment::Branch("a branch".into())),
         false => subject(&found.path),
     };
-    Facts { subject, reader, writer }
+    Operands { subject, reader, writer }
 }
 
 /// Whether it says that one side does not declare something, which another branch of it may declare.
@@ -58,38 +59,44 @@ impl<'s> Part<'s> {
         &self.schema.node(self.id).kind
     }
 
-    fn words(self) -> String {
+    fn words(self) -> Description {
         describe::words(self.schema, self.id)
     }
 }
 
 /// What a rule is about, where both sides have something there.
-fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (String, String) {
+fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     match found.rule {
         Rule::Bound(bound, _) => (limit(bound, new.kind()), limit(bound, old.kind())),
         Rule::MultipleOfChanged => (limit(Bound::MultipleOf, new.kind()), limit(Bound::MultipleOf, old.kind())),
         Rule::PatternAdded | Rule::PatternRemoved | Rule::PatternChanged => (pattern(new.kind()), pattern(old.kind())),
         Rule::EnumExtended | Rule::EnumNarrowed | Rule::EnumChanged => {
             let (new, old) = (values(new.kind()), values(old.kind()));
-            let shown = |keys: Vec<&str>| keys.into_iter().map(describe::value).collect::<Vec<_>>().join(", ");
+            let shown = |keys: Vec<&str>| {
+                if keys.is_empty() {
+                    Operand::None
+                } else {
+                    Operand::Values(keys.into_iter().map(describe::json).collect())
+                }
+            };
             (shown(only_in(&new, &old)), shown(only_in(&old, &new)))
         }
         Rule::SumExtended | Rule::SumNarrowed | Rule::ProductExtended | Rule::ProductNarrowed => {
             let (new, old) = ((new.schema, new.id), (old.schema, old.id));
-            (describe::only_in(new, old), describe::only_in(old, new))
+            (Operand::prose(describe::only_in(new, old)), Operand::prose(describe::only_in(old, new)))
         }
         Rule::NeededAdded | Rule::NeededRemoved | Rule::NeededExtended | Rule::NeededNarrowed | Rule::NeededChanged => {
             let (new, old) = (needed(new.kind(), &found.path), needed(old.kind(), &found.path));
-            (only_in(&new, &old).join(", "), only_in(&old, &new).join(", "))
+            [only_in(&new, &old), only_in(&old, &new)].map(|names| Operand::of_names(&names, usize::MAX)).into()
         }
         Rule::Rest(of, _) => {
             let words = |part: Part<'_>| {
-                rest_or_all(of, part.kind()).map_or_else(String::new, |id| describe::words(part.schema, id))
+                rest_or_all(of, part.kind()).map_or(Operand::None, |id| describe::words(part.schema, id).into())
             };
             (words(new), words(old))
         }
-        Rule::SchemaAdded => (new.words(), ONE_BY_ONE.to_owned()),
-        Rule::SchemaRemoved => (ONE_BY_ONE.to_owned(), old.words()),
+        Rule::SchemaAdded => (new.words().into(), Operand::prose(ONE_BY_ONE)),
+        Rule::SchemaRemoved => (Operand::prose(ONE_BY_ONE), old.words().into()),
         Rule::IdChanged
         | Rule::TitleChanged
         | Rule::DescriptionChanged
@@ -119,7 +126,7 @@ fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (String, String) {
 }
 
 /// What stands there on either side, with the keywords that it was written with where nothing else tells them apart.
-fn wholes(new: Part<'_>, old: Part<'_>) -> (String, String) {
+fn wholes(new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     let words = match (new.kind(), old.kind()) {
         (Kind::Combined(_), Kind::Object(_)) | (Kind::Object(_), Kind::Combined(_)) => {
             (describe::branch_words(new.schema, new.id), describe::branch_words(old.schema, old.id))
@@ -127,11 +134,11 @@ fn wholes(new: Part<'_>, old: Part<'_>) -> (String, String) {
         _ => (new.words(), old.words()),
     };
     let keywords = |part: Part<'_>| describe::keywords(part.schema, part.id);
-    match (keywords(new), keywords(old)) {
-        (here, there) if describe::say_the_same(&words.0, &words.1) && here != there => {
-            (format!("{} ({here})", words.0), format!("{} ({there})", words.1))
+    match describe::say_the_same(&words.0, &words.1).then(|| (keywords(new), keywords(old))) {
+        Some((here, there)) if here != there => {
+            (Operand::prose(format!("{} ({here})", words.0)), Operand::prose(format!("{} ({there})", words.1)))
         }
-        _ => words,
+        _ => (words.0.into(), words.1.into()),
     }
 }
 
@@ -157,7 +164,7 @@ fn only_in<'s>(here: &[&'s str], there: &[&str]) -> Vec<&'s str> {
 }
 
 /// What the keyword of a limit says, empty where it is missing.
-fn limit(bound: Bound, kind: &Kind) -> String {
+fn limit(bound: Bound, kind: &Kind) -> Operand {
     let string = if let Kind::String(string) = kind { Some(string) } else { None };
     let of = if let Kind::Number(number) = kind { Some(number) } else { None };
     let object = if let Kind::Object(object) = kind { Some(object) } else { None };
@@ -179,12 +186,12 @@ fn limit(bound: Bound, kind: &Kind) -> String {
         Bound::MaxContains => number(array.and_then(|array| array.max_contains.as_ref())),
         Bound::MinContains => number(array.and_then(|array| array.min_contains.as_ref())),
     };
-    found.unwrap_or_default()
+    found.unwrap_or_default().into()
 }
 
-fn pattern(kind: &Kind) -> String {
+fn pattern(kind: &Kind) -> Operand {
     match kind {
-        Kind::String(string) => string.pattern.as_deref().unwrap_or_default().to_owned(),
-        _ => String::new(),
+        Kind::String(string) => string.pattern.as_deref().unwrap_or_default().into(),
+        _ => Operand::None,
     }
 }

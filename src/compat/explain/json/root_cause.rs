@@ -192,8 +192,9 @@ impl<'s> Explainer<'s> {
         let tag = combined.and_then(|combined| describe::tag(schema, &combined.branches));
         let tagged =
             tag.filter(|_| self.name(branch.at).is_none()).and_then(|tag| describe::tagged(schema, branch.at.id, tag));
-        let words = tagged.unwrap_or_else(|| describe::branch_words(schema, branch.at.id));
-        let sounds_the_same = |other: &Branch| describe::branch_words(self.schema(other.at), other.at.id) == words;
+        let words = tagged.unwrap_or_else(|| describe::branch_words(schema, branch.at.id).to_string());
+        let sounds_the_same =
+            |other: &Branch| describe::branch_words(self.schema(other.at), other.at.id).to_string() == words;
         match combined.and_then(|combined| combined.written_at(branch.place)) {
             Some(place) if others.iter().any(sounds_the_same) => format!("{words} (branch {})", place + 1),
             _ => words,

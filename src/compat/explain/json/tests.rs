@@ -3,11 +3,11 @@
 
 use super::compare;
 use super::messages::sentence;
-use crate::compat::hint::json::fix::{mended, other_way};
+use crate::compat::hint::json::fix::{is_accepted_by_lenient, mended};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Failure, MAX_TOLD};
+use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules, Policy, Profile};
 use crate::schema::json::{Schema, parse};
 use crate::schema::{Reading, Reference};
@@ -20,12 +20,7 @@ fn read(text: &str) -> Schema {
     parse(text, &[], Reading::New).unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
-fn differences(
-    reader: &Schema,
-    writer: &Schema,
-    rules: &JsonRules,
-    policy: Policy,
-) -> Result<Vec<Difference>, Failure> {
+fn differences(reader: &Schema, writer: &Schema, rules: &JsonRules, policy: Policy) -> Result<Vec<Finding>, Failure> {
     compare(reader, writer, rules, policy, &mut Effort::default()).map(|compared| compared.differences)
 }
 
@@ -217,14 +212,17 @@ fn releases_without_lenient_are_strict_whatever_is_asked_for() {
 #[test]
 fn lenient_is_offered_where_it_is_known_and_not_in_force() {
     for (policy, profile, expected) in [
-        (Policy::Strict, &CONFLUENT_7_9, ""),
-        (Policy::Strict, &CONFLUENT_8_3, "; the policy LENIENT takes optional properties with one"),
-        (Policy::Lenient, &CONFLUENT_8_3, ""),
+        (Policy::Strict, &CONFLUENT_7_9, false),
+        (Policy::Strict, &CONFLUENT_8_3, true),
+        (Policy::Lenient, &CONFLUENT_8_3, false),
     ] {
         let (old, new) = (r#"{"type":"object"}"#, r#"{"properties":{"b":{"type":"string"}},"required":["b"]}"#);
         let found = differences(&read(new), &read(old), &rules(profile), policy).unwrap();
         let difference = found.iter().find(|one| one.breaks).unwrap();
-        assert_eq!(other_way(difference, Direction::Backward, policy, rules(profile).has_lenient), expected);
+        assert_eq!(
+            rules(profile).has_lenient && is_accepted_by_lenient(difference, Direction::Backward, policy),
+            expected
+        );
     }
 }
 
@@ -418,7 +416,7 @@ fn branches_that_are_the_whole_schema_are_told_in_few_words() {
         read(&format!(r#"{{"{keyword}":[{all},{{"type":"string"}}]}}"#))
     };
     let found = differences(&text("allOf"), &text("anyOf"), &rules(&CONFLUENT_8_3), Policy::Strict).unwrap();
-    assert!(found.iter().any(|one| one.breaks) && found.iter().all(|one| one.facts.reader.len() < 1_000));
+    assert!(found.iter().any(|one| one.breaks) && found.iter().all(|one| one.facts.reader.to_string().len() < 1_000));
 }
 
 #[test]
@@ -500,7 +498,7 @@ fn what_is_reached_on_many_ways_is_compared_once_and_told_in_part() {
             let mut effort = Effort::default();
             let found = compare(&new, &old, &rules(&profile), Policy::Strict, &mut effort).unwrap().differences;
             assert!(!effort.is_spent(), "{count} objects by {}", profile.name);
-            let bytes: usize = found.iter().map(Difference::bytes).sum();
+            let bytes: usize = found.iter().map(Finding::bytes).sum();
             assert!(found.iter().any(|difference| difference.breaks) && bytes < 2 * MAX_TOLD, "{count}: {bytes} bytes");
         }
     }

@@ -6,23 +6,25 @@
 use std::ops::Range;
 
 use crate::compat::check::protobuf::operands::{label, type_name};
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::element::Segment;
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, last_word};
 use crate::compat::source::spans::Spans;
 use crate::schema::protobuf::{Body, Definition, Field, Oneof, Schema};
 
 /// What both texts have of it.
-pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Difference) -> Spans {
-    let Facts { reader: here, writer: there, .. } = &difference.facts;
-    Spans { reader: part(reader, difference, here), writer: part(writer, difference, there) }
+pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Finding) -> Spans {
+    let Operands { reader: here, writer: there, .. } = &difference.facts;
+    Spans { reader: part(reader, difference, here.literal()), writer: part(writer, difference, there.literal()) }
 }
 
 /// What one side has of it. `told` is what the difference says of that side.
-fn part(schema: &Schema, difference: &Difference, told: &str) -> Option<Range<usize>> {
-    let Difference { path, facts, .. } = difference;
+fn part(schema: &Schema, difference: &Finding, told: &str) -> Option<Range<usize>> {
+    let Finding { path, facts, .. } = difference;
     let place = Place::find(schema, path);
-    let is_inside = |kind: &str, inside: &Definition| facts.subject.ends_with(&format!("{kind} {}", inside.local_name));
+    let is_inside = |kind: &str, inside: &Definition| facts.subject.as_type() == Some((kind, &inside.local_name));
     match difference.rule.of_protobuf()? {
         Rule::PackageChanged => {
             let file = schema.main();
@@ -40,7 +42,7 @@ fn part(schema: &Schema, difference: &Difference, told: &str) -> Option<Range<us
             named.find(|constant| constant.number == number).map(|constant| constant.span.clone())
         }
         rule => {
-            place.definition.filter(|found| is_inside("of", found))?;
+            place.definition.filter(|found| facts.subject.parent() == Some(&found.local_name))?;
             match rule {
                 Rule::OneofAdded | Rule::OneofRemoved => place.oneof().map(|oneof| heading(schema, &oneof.span)),
                 Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof => moved(schema, &place, facts),
@@ -51,8 +53,11 @@ fn part(schema: &Schema, difference: &Difference, told: &str) -> Option<Range<us
 }
 
 /// The oneof, or the first of its fields where that is outside of it.
-fn moved(schema: &Schema, place: &Place<'_>, facts: &Facts) -> Option<Range<usize>> {
-    let first = facts.reader.split(", ").next();
+fn moved(schema: &Schema, place: &Place<'_>, facts: &Operands) -> Option<Range<usize>> {
+    let first = match facts.reader.fields() {
+        [Segment::Field(name), ..] => Some(&**name),
+        _ => None,
+    };
     let outside = place.message()?.fields.iter().find(|field| Some(&*field.name) == first);
     let oneof = || place.oneof().map(|oneof: &Oneof| heading(schema, &oneof.span));
     outside.map(|field| field.span.clone()).or_else(oneof)

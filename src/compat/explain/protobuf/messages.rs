@@ -3,17 +3,19 @@
 //! The rules speak of a reader and a writer; which of the two is the schema at hand, and which an earlier version, is
 //! told by the [`Direction`].
 
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::last_word;
 
 /// One sentence: what differs, and what follows. The sides are named as they stand in it, such as `this schema` and
 /// `version 3`.
-pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
-    let Facts { subject, reader: here, writer: there } = &difference.facts;
+pub fn sentence(difference: &Finding, reader: &str, writer: &str) -> String {
+    let Operands { subject, reader: here, writer: there } = &difference.facts;
     let (here, there) = match &difference.names {
-        Some(names) => (&format!("{here} {}", names.0), &format!("{there} {}", names.1)),
+        Some(names) => (&format!("{here} {}", names.0).into(), &format!("{there} {}", names.1).into()),
         None => (here, there),
     };
     let told = Told { difference, subject, here, there, reader, writer };
@@ -28,12 +30,12 @@ pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
 
 /// What a sentence is made of.
 struct Told<'a> {
-    difference: &'a Difference,
-    subject: &'a str,
+    difference: &'a Finding,
+    subject: &'a Element,
     /// What the reader has.
-    here: &'a str,
+    here: &'a Operand,
     /// What the writer has.
-    there: &'a str,
+    there: &'a Operand,
     reader: &'a str,
     writer: &'a str,
 }
@@ -57,21 +59,23 @@ fn types(rule: Rule, told: &Told<'_>) -> Option<String> {
     let Told { subject, here, there, reader, writer, .. } = told;
     Some(match rule {
         Rule::PackageChanged => {
-            let (here, there) = (package(here), package(there));
+            let (here, there) = (package(here.literal()), package(there.literal()));
             format!(
                 "{subject} is {here} in {reader} and {there} in {writer}: the data is the same, but every message has \
                  another full name"
             )
         }
         Rule::MessageAdded => format!("{subject} is in {reader} and not in {writer}"),
-        Rule::MessageRemoved if here.starts_with('.') => {
+        Rule::MessageRemoved if here.literal().starts_with('.') => {
             format!("{subject} of {writer} is imported by {reader}, and the registry looks for it in the schema itself")
         }
-        Rule::MessageRemoved if !here.is_empty() && last_word(here) != last_word(subject) => format!(
-            "{subject} of {writer} is missing in {reader}, where {here} has the same fields: if that is its new name, its \
+        Rule::MessageRemoved if !here.is_none() && last_word(here.literal()) != last_word(subject.as_type()?.1) => {
+            format!(
+                "{subject} of {writer} is missing in {reader}, where {here} has the same fields: if that is its new name, its \
              data is the same, but the registry compares messages by name, and generated code follows it"
-        ),
-        Rule::MessageRemoved if !here.is_empty() => format!(
+            )
+        }
+        Rule::MessageRemoved if !here.is_none() => format!(
             "{subject} of {writer} is called {here} in {reader}: its data is the same, but the registry compares \
              messages by name, and generated code follows it"
         ),
@@ -80,7 +84,7 @@ fn types(rule: Rule, told: &Told<'_>) -> Option<String> {
              within other messages"
         ),
         Rule::MessageRemoved => {
-            let name = subject.trim_start_matches("message ");
+            let name = subject.as_type()?.1;
             format!("{subject} of {writer} is missing in {reader}, so data written as {name} cannot be read")
         }
         Rule::MessageMoved => format!(
@@ -101,7 +105,7 @@ fn fields(rule: Rule, told: &Told<'_>) -> Option<String> {
     let Told { subject, here, there, reader, writer, .. } = told;
     let (unreadable, refused) = (told.unreadable(), told.refused());
     Some(match rule {
-        Rule::FieldAdded if !there.is_empty() => {
+        Rule::FieldAdded if !there.is_none() => {
             format!("{subject} is outside of oneofs in {reader} and {there} in {writer}")
         }
         Rule::FieldAdded => {
@@ -110,7 +114,7 @@ fn fields(rule: Rule, told: &Told<'_>) -> Option<String> {
         Rule::FieldRemoved => {
             format!("{subject} is in {writer} and not in {reader}, so what it holds is skipped")
         }
-        Rule::RequiredFieldAdded if !there.is_empty() => {
+        Rule::RequiredFieldAdded if !there.is_none() => {
             format!("{subject} is required in {reader} and {there} in {writer}, so data that lacks it cannot be read")
         }
         Rule::RequiredFieldAdded => {
@@ -159,7 +163,7 @@ fn values(rule: Rule, told: &Told<'_>) -> Option<String> {
              written with {writer} can be read only as far as their fields agree"
         ),
         Rule::FieldNumericLabelChanged => {
-            let so = match &*told.difference.facts.reader {
+            let so = match told.difference.facts.reader.literal() {
                 _ if told.is_harmless() => &*refused,
                 "required" => "so data that lacks it cannot be read",
                 _ => "so of several values readers see the last, and of packed ones none",
@@ -183,14 +187,14 @@ fn oneofs(rule: Rule, told: &Told<'_>) -> Option<String> {
         Rule::OneofFieldRemoved if told.is_harmless() => {
             format!("{subject} is {here} in {reader}, {}", told.refused())
         }
-        Rule::OneofFieldRemoved if here.starts_with("number ") => {
+        Rule::OneofFieldRemoved if matches!(here, Operand::Renumbered(_)) => {
             let number = told.difference.path.rsplit('/').next().unwrap_or_default();
             format!(
                 "{subject} has {here} in {reader} and {number} in {writer}, so where it is set, readers see none of the \
                  oneof's fields"
             )
         }
-        Rule::OneofFieldRemoved if !here.is_empty() => {
+        Rule::OneofFieldRemoved if !here.is_none() => {
             format!("{subject} is {here} in {reader}, and the registry lets no field change its oneof")
         }
         Rule::OneofFieldRemoved => format!(
@@ -201,7 +205,7 @@ fn oneofs(rule: Rule, told: &Told<'_>) -> Option<String> {
             "{subject} takes in {here}, which are outside of it in {writer}: data written with {writer} may hold \
              several of them, and all but one are lost"
         ),
-        Rule::FieldMovedToExistingOneof if here.is_empty() => format!(
+        Rule::FieldMovedToExistingOneof if here.is_none() => format!(
             "{subject} takes in fields of several oneofs of {writer}: data written with {writer} may hold several of \
              them, and all but one are lost"
         ),

@@ -8,12 +8,12 @@ use crate::compat::hint::model::Mended;
 use crate::compat::hint::protobuf::fix::mended;
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
 use crate::schema::Reading;
 use crate::schema::protobuf::parse;
 
-fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<Difference> {
+fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<Finding> {
     // No schema is blank, but a semicolon changes nothing.
     let read = |text: &str, reading| parse(&format!("{text};"), &[], reading).unwrap();
     let (old, new) = (read(old, Reading::Stored), read(new, Reading::New));
@@ -24,7 +24,7 @@ fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<
     differences(&reader, &writer, &rules, &mut Effort::default()).unwrap()
 }
 
-fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Difference, String) {
+fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, String) {
     let rules = [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap());
     let found = rules.into_iter().flat_map(|rules| all(old, new, direction, rules));
     let difference = found.into_iter().find(|difference| difference.rule.name() == rule).expect("the rule speaks");

@@ -12,7 +12,7 @@ mod tests;
 
 use crate::compat::check::protobuf::checker::Checker;
 use crate::compat::model::budget::Effort;
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::profile::ProtobufRules;
 use crate::schema::protobuf::Schema;
 
@@ -25,6 +25,12 @@ pub fn differences(
     writer: &Schema,
     rules: &ProtobufRules,
     effort: &mut Effort,
-) -> Result<Vec<Difference>, Failure> {
-    Ok(Checker::new(*rules).compare(reader, writer, effort)?)
+) -> Result<Vec<Finding>, Failure> {
+    let mut checker = Checker::new(*rules);
+    let result = checker.compare_files(reader, writer);
+    checker.one_sided.note(&mut checker.differences, &mut checker.same, reader, writer);
+    renumbered::note(&mut checker.differences);
+    effort.spend(checker.spent());
+    result?;
+    Ok(checker.differences)
 }

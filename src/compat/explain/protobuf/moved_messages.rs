@@ -3,27 +3,19 @@
 
 use std::collections::{HashMap, HashSet};
 
+use crate::compat::check::protobuf::checker::OneSided;
 use crate::compat::check::protobuf::equivalence::Same;
 use crate::compat::check::protobuf::node::{MessageNode, Node, messages, own};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
 use crate::schema::protobuf::{Definition, Schema, Target};
 
 /// Where more messages are new, another schema is meant and no renames.
 const MAX_CAME: usize = 5_000;
 
-/// The messages that only one side has by their names.
-#[derive(Default)]
-pub(crate) struct OneSided {
-    /// The writer's, each with the place of what is told of it.
-    pub gone: Vec<(usize, Target)>,
-    /// The reader's.
-    pub came: Vec<Target>,
-}
-
 impl OneSided {
     /// Says of each message that is gone what the reader calls it, where it has it. What it imports is left unnamed.
-    pub fn note(&self, told: &mut [Difference], same: &mut Same, reader: &Schema, writer: &Schema) {
+    pub fn note(&self, told: &mut [Finding], same: &mut Same, reader: &Schema, writer: &Schema) {
         if self.gone.is_empty() || self.came.len() > MAX_CAME {
             return;
         }
@@ -47,7 +39,7 @@ impl OneSided {
             match found {
                 Some(found) => {
                     difference.harm = Harm::None;
-                    difference.facts.reader = name_in(reader, found.node.definition);
+                    difference.facts.reader = name_in(reader, found.node.definition).into();
                 }
                 None => {
                     // Readers skip what holds it, or say of the field what is wrong with it.
@@ -55,7 +47,7 @@ impl OneSided {
                         difference.harm = Harm::None;
                     }
                     difference.facts.reader =
-                        imported.map_or_else(String::new, |is| name_in(reader, is.node.definition));
+                        imported.map_or_else(String::new, |is| name_in(reader, is.node.definition)).into();
                 }
             }
         }

@@ -2,27 +2,23 @@
 
 use std::collections::HashMap;
 
-use crate::compat::model::finding::Difference;
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::Operand;
 use crate::compat::model::rule::protobuf::Rule;
+use crate::compat::source::protobuf::last_step;
 
 /// Says of members that are gone from a oneof which numbers they have, where their message has them under others.
-pub(crate) fn note(told: &mut [Difference]) {
-    let is_of = |one: &Difference, rule| one.rule.of_protobuf() == Some(rule);
+pub(crate) fn note(told: &mut [Finding]) {
+    let is_of = |one: &Finding, rule| one.rule.of_protobuf() == Some(rule);
     let came = told.iter().filter(|one| is_of(one, Rule::OneofFieldAdded) || is_of(one, Rule::FieldAdded));
-    let came: HashMap<String, String> =
-        came.map(|one| (without_oneof(&one.facts.subject), format!("number {}", last_step(&one.path)))).collect();
-    let gone = told.iter_mut().filter(|one| is_of(one, Rule::OneofFieldRemoved) && one.facts.reader.is_empty());
+    let field = |it: &Element| Some(Element::field(it.field_name()?, it.parent()));
+    let came: HashMap<Element, i32> =
+        came.filter_map(|one| field(&one.facts.subject).zip(last_step(&one.path).parse().ok())).collect();
+    let gone = told.iter_mut().filter(|one| is_of(one, Rule::OneofFieldRemoved) && one.facts.reader.is_none());
     for difference in gone {
-        difference.facts.reader = came.get(&without_oneof(&difference.facts.subject)).cloned().unwrap_or_default();
+        if let Some(number) = field(&difference.facts.subject).and_then(|it| came.get(&it)) {
+            difference.facts.reader = Operand::Renumbered(*number);
+        }
     }
-}
-
-/// `field a of M` of `field a of oneof o of M`.
-pub(crate) fn without_oneof(subject: &str) -> String {
-    let parts = subject.split_once(" of oneof ").and_then(|(field, rest)| Some((field, rest.split_once(" of ")?.1)));
-    parts.map_or_else(|| subject.to_owned(), |(field, message)| format!("{field} of {message}"))
-}
-
-pub(crate) fn last_step(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or_default()
 }

@@ -5,7 +5,7 @@ use rstest::rstest;
 use super::differences;
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
-use crate::compat::model::finding::{Difference, Failure};
+use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::impact::Harm;
 use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
 use crate::schema::protobuf::{Schema, parse};
@@ -24,13 +24,13 @@ fn read(text: &str, references: &[Reference<'_>]) -> Schema {
     parse(&format!("{text};"), references, Reading::New).unwrap()
 }
 
-fn between(reader: &Schema, writer: &Schema, rules: ProtobufRules) -> Vec<Difference> {
+fn between(reader: &Schema, writer: &Schema, rules: ProtobufRules) -> Vec<Finding> {
     differences(reader, writer, &rules, &mut Effort::default()).unwrap()
 }
 
 /// The differences in words: a rule that breaks nothing stands in parentheses.
-fn listed(differences: &[Difference]) -> String {
-    let shown = |difference: &Difference| match difference.breaks {
+fn listed(differences: &[Finding]) -> String {
+    let shown = |difference: &Finding| match difference.breaks {
         true => format!("{} {}", difference.rule, difference.path),
         false => format!("({} {})", difference.rule, difference.path),
     };

@@ -4,12 +4,13 @@ use std::collections::HashSet;
 use std::ops::Range;
 
 use super::messages::{hint, hint_at_name, hint_at_nullable};
-use crate::compat::explain::avro::element::field_name;
 use crate::compat::explain::avro::locate::{Outline, parts};
 use crate::compat::explain::avro::messages::{former_name, lacks_field};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::avro::Rule;
 use crate::compat::source::avro::{Source, field_of};
 use crate::schema::avro::Primitive;
@@ -17,15 +18,14 @@ use crate::schema::json_text::{Json, Value};
 
 /// The changes of the new schema that a difference from an old one asks for, the best one first, for whoever wants to
 /// try them before telling anyone. None where the texts do not hold the place.
-pub fn mended(text: &str, old: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+pub fn mended(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     // Old readers that know one type only get that one back, and a default that fits it.
     let is_one_type = difference.whole.is_some() && difference.rule == Rule::TypeMismatch.into();
-    let part =
-        (is_one_type && direction == Direction::Forward).then(|| Difference { whole: None, ..difference.clone() });
+    let part = (is_one_type && direction == Direction::Forward).then(|| Finding { whole: None, ..difference.clone() });
     part.iter().chain([difference]).flat_map(|one| mended_as_told(text, old, one, direction)).collect()
 }
 
-fn mended_as_told(text: &str, old: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+fn mended_as_told(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let difference = difference.as_told();
     // A whole is mended by its part.
     let difference = difference.because.as_deref().unwrap_or(difference);
@@ -54,7 +54,7 @@ fn mended_as_told(text: &str, old: &str, difference: &Difference, direction: Dir
 }
 
 /// The difference with the logical types of the type that its hint names: the rules know of none.
-fn in_full(difference: &Difference, direction: Direction, (is, was): Both<'_, '_>) -> Difference {
+fn in_full(difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Finding {
     let mut told = difference.clone();
     let (words, json) = match (difference.rule.of_avro(), direction) {
         (Some(Rule::TypeMismatch), _) if lacks_field(difference) => return told,
@@ -64,7 +64,7 @@ fn in_full(difference: &Difference, direction: Direction, (is, was): Both<'_, '_
         _ => return told,
     };
     if let Some(full) = json.and_then(plain_words) {
-        *words = full;
+        *words = Operand::prose(full);
     }
     told
 }
@@ -82,9 +82,9 @@ type Both<'s, 't> = (Option<&'s Json<'t>>, Option<&'s Json<'t>>);
 
 impl Mender<'_, '_> {
     /// Makes the change that [`hint`] names.
-    fn mend(&self, difference: &Difference, direction: Direction, (is, was): Both<'_, '_>) -> Option<String> {
-        let Difference { rule, facts, .. } = difference;
-        let (subject, reader, writer) = (&facts.subject, &facts.reader, &facts.writer);
+    fn mend(&self, difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Option<String> {
+        let Finding { rule, facts, .. } = difference;
+        let (subject, reader, writer) = (&facts.subject, facts.reader.literal(), facts.writer.literal());
         // What the old schema has.
         let old = if direction == Direction::Backward { writer } else { reader };
         match (rule.of_avro()?, direction) {
@@ -104,30 +104,30 @@ impl Mender<'_, '_> {
     }
 
     /// Makes the change that [`hint_at_name`] names.
-    fn mend_name(&self, facts: &Facts, direction: Direction) -> Option<String> {
+    fn mend_name(&self, facts: &Operands, direction: Direction) -> Option<String> {
         let (subject, name) = (&facts.subject, former_name(facts)?);
         match direction {
             Direction::Backward => self.add_alias(self.source.field(subject)?, name),
             Direction::Forward => {
                 let is = field_of(self.source.record_of(subject)?, name)?;
-                self.replaced(is.get("name")?.span(), &format!("\"{}\"", field_name(subject)?))
+                self.replaced(is.get("name")?.span(), &format!("\"{}\"", subject.field_name()?))
             }
         }
     }
 
-    fn give_default(&self, subject: &str) -> Option<String> {
+    fn give_default(&self, subject: &Element) -> Option<String> {
         let field = self.source.field(subject)?;
         let default = self.some_default(field.get("type")?)?;
         self.add_member(field, &format!("\"default\": {default}"))
     }
 
-    fn is_nullable(&self, subject: &str) -> bool {
+    fn is_nullable(&self, subject: &Element) -> bool {
         let branches = self.source.type_of(subject).and_then(Json::as_list).unwrap_or_default();
         branches.iter().any(is_null)
     }
 
     /// Puts null first among what a field may be, and makes it the default: for types that have no value that says nothing.
-    fn make_nullable(&self, subject: &str) -> Option<String> {
+    fn make_nullable(&self, subject: &Element) -> Option<String> {
         let field = self.source.field(subject)?;
         let kind = field.get("type")?;
         let written = |json: &Json| self.text[json.span()].to_owned();
@@ -159,12 +159,12 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn put_field_back(&self, subject: &str, was: &Json) -> Option<String> {
+    fn put_field_back(&self, subject: &Element, was: &Json) -> Option<String> {
         self.add_item(self.source.record_of(subject)?.get("fields")?, &self.old[was.span()])
     }
 
     /// Only what can be told by its words: all else is kept as it was by [`crate::compat::hint::avro::revert::restored()`].
-    fn put_type_back(&self, subject: &str, was: &Json) -> Option<String> {
+    fn put_type_back(&self, subject: &Element, was: &Json) -> Option<String> {
         let with_type = self
             .replaced(self.source.type_of(subject)?.span(), &self.old[was.span()])
             .filter(|_| plain_words(was).is_some())?;
@@ -177,7 +177,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn give_alias(&self, subject: &str, alias: &str) -> Option<String> {
+    fn give_alias(&self, subject: &Element, alias: &str) -> Option<String> {
         self.add_alias(self.source.type_of(subject)?, alias)
     }
 
@@ -201,7 +201,7 @@ impl Mender<'_, '_> {
         Some(text + self.text.get(at..)?)
     }
 
-    fn put_size_back(&self, subject: &str, size: &str) -> Option<String> {
+    fn put_size_back(&self, subject: &Element, size: &str) -> Option<String> {
         self.replaced(self.source.type_of(subject)?.get("size")?.span(), size)
     }
 
@@ -217,7 +217,7 @@ impl Mender<'_, '_> {
         self.without_items(is, |symbol| !known.contains(&symbol.as_text()))
     }
 
-    fn put_branch_back(&self, subject: &str, was: &Json) -> Option<String> {
+    fn put_branch_back(&self, subject: &Element, was: &Json) -> Option<String> {
         let (kind, branch) = (self.source.type_of(subject)?, &self.old[was.span()]);
         match kind.as_list() {
             Some(_) => self.add_item(kind, branch),
@@ -225,7 +225,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn leave_branch_out(&self, subject: &str, is: &Json) -> Option<String> {
+    fn leave_branch_out(&self, subject: &Element, is: &Json) -> Option<String> {
         let union = self.source.type_of(subject)?;
         let is_branch = |item: &Json| item.span() == is.span();
         // Of a field that can only be null nobody has anything.
@@ -235,12 +235,12 @@ impl Mender<'_, '_> {
 
     /// Of several old fields that a field matches, it keeps its namesake, or else the first one that is no field of its
     /// own now. In words, and made.
-    fn keep_one_alias(&self, Facts { subject, writer, .. }: &Facts) -> Option<(String, String)> {
+    fn keep_one_alias(&self, Operands { subject, writer, .. }: &Operands) -> Option<(String, String)> {
         let (record, aliases) = (self.source.record_of(subject)?, self.source.field(subject)?.get("aliases")?);
-        let (matched, all): (Vec<&str>, _) = (writer.split(", ").collect(), aliases.as_list()?);
+        let (matched, all): (Vec<&str>, _) = (writer.names().iter().map(String::as_str).collect(), aliases.as_list()?);
         let is_matched = |alias: &Json| alias.as_text().is_some_and(|alias| matched.contains(&alias));
         let is_free = |alias: &Json| alias.as_text().is_some_and(|alias| field_of(record, alias).is_none());
-        let kept = match matched.contains(&field_name(subject)?) {
+        let kept = match matched.contains(&subject.field_name()?) {
             true => None,
             false => all.iter().find(|alias| is_matched(alias) && is_free(alias)).map(Json::span),
         };

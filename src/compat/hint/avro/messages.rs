@@ -1,17 +1,17 @@
 //! The text of Avro hints.
 
-use crate::compat::explain::avro::element::{bare, field_name, kind};
-use crate::compat::explain::avro::messages::{former_name, lacks_field, subject};
+use crate::compat::explain::avro::messages::{former_name, lacks_field};
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::avro::Rule;
 
 /// A change of the new schema that mends the difference. Only those are named that [`crate::compat::hint::avro::fix::mended`] can make, so that
 /// whoever shows the hint can try it first.
-pub(crate) fn hint(difference: &Difference, direction: Direction) -> Option<String> {
-    let Difference { rule, facts, .. } = difference;
-    let subject = subject(difference);
-    let (named, reader, writer) = (bare(&subject), &facts.reader, &facts.writer);
+pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String> {
+    let Finding { rule, facts, .. } = difference;
+    let subject = &difference.facts.subject;
+    let (named, reader, writer) = (subject.bare(), &facts.reader, &facts.writer);
     Some(match (rule.of_avro()?, direction) {
         (Rule::MissingDefault, Direction::Backward) => match &difference.names {
             Some(names) => format!("give {named} a default, unless it is {} under a new name", names.1),
@@ -41,30 +41,30 @@ pub(crate) fn hint(difference: &Difference, direction: Direction) -> Option<Stri
 
 /// Types of two names may be two things, also where one reads the other: what was written as one would be taken for the
 /// other.
-pub(crate) fn unless_another(Facts { subject, reader, writer }: &Facts) -> String {
-    let is_moved = reader.rsplit('.').next() == writer.rsplit('.').next();
-    if is_moved { String::new() } else { format!(", unless it is another {}", kind(subject)) }
+pub(crate) fn unless_another(Operands { subject, reader, writer }: &Operands) -> String {
+    let is_moved = reader.literal().rsplit('.').next() == writer.literal().rsplit('.').next();
+    if is_moved { String::new() } else { format!(", unless it is another {}", subject.keyword()) }
 }
 
 /// The same where no text is at hand: of a whole what mends its part, and no types, of which words leave out much.
-pub(crate) fn remedy(difference: &Difference, direction: Direction) -> Option<String> {
+pub(crate) fn remedy(difference: &Finding, direction: Direction) -> Option<String> {
     let part = difference.because.as_deref().unwrap_or(difference);
     hint(part, direction).filter(|_| part.rule != Rule::TypeMismatch.into())
 }
 
 /// The same for a field that the other side seems to have under another name.
-pub(crate) fn hint_at_name(difference: &Difference, direction: Direction) -> Option<String> {
+pub(crate) fn hint_at_name(difference: &Finding, direction: Direction) -> Option<String> {
     let (subject, name) = (&difference.facts.subject, former_name(&difference.facts)?);
     Some(match direction {
         Direction::Backward => format!("give {subject} the alias {name}"),
-        Direction::Forward => format!("keep the name {}", field_name(subject)?),
+        Direction::Forward => format!("keep the name {}", subject.field_name()?),
     })
 }
 
 /// The same for a new field whose type has no value that says nothing, and whether that may be null already.
-pub(crate) fn hint_at_nullable(difference: &Difference, direction: Direction, is_nullable: bool) -> Option<String> {
+pub(crate) fn hint_at_nullable(difference: &Finding, direction: Direction, is_nullable: bool) -> Option<String> {
     let is_new = difference.rule == Rule::MissingDefault.into() && direction == Direction::Backward;
-    let named = bare(&difference.facts.subject);
+    let named = difference.facts.subject.bare();
     is_new.then(|| match is_nullable {
         true => format!("put null first in the type of {named} and give {named} the default null"),
         false => format!("make {named} nullable, with the default null"),

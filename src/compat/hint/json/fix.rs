@@ -7,21 +7,22 @@ use std::collections::HashSet;
 
 use serde_json::{Map, Value};
 
-use crate::compat::explain::json::messages::is_type;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Facts, Whose, named};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::{Finding, Whose};
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Bound, Change, Listing, Part, Rule};
 use crate::compat::source::json::{holder, part};
 
 /// The change that a difference asks for, where one is plain; none where it would need more than the facts say.
-pub fn mended(text: &str, difference: &Difference, direction: Direction, policy: Policy) -> Option<Mended> {
+pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Mended> {
     use Direction::{Backward, Forward};
     let difference = difference.reason().unwrap_or(difference);
-    let Facts { subject, reader, writer } = &difference.facts;
-    let subject = named(subject);
+    let Operands { subject, reader, writer } = &difference.facts;
+
     let (path, old) = match direction {
         Backward => (difference.path_in_reader(), writer),
         Forward => (difference.path_in_writer(), reader),
@@ -33,10 +34,14 @@ pub fn mended(text: &str, difference: &Difference, direction: Direction, policy:
     let hint = match (difference.rule.of_json()?, direction) {
         // The other keyword of the two says the same there: both are kept as they were.
         (Rule::Bound(bound, _), _) if bound.has_counterpart() && difference.harm == Harm::None => None,
-        (Rule::Bound(bound, change), _) => mender.keep_limit(bound, change, direction, old),
-        (Rule::MultipleOfChanged, _) => mender.keep_limit(Bound::MultipleOf, Change::Tightened, direction, old),
+        (Rule::Bound(bound, change), _) => mender.keep_limit(bound, change, direction, old.literal()),
+        (Rule::MultipleOfChanged, _) => {
+            mender.keep_limit(Bound::MultipleOf, Change::Tightened, direction, old.literal())
+        }
         (Rule::PatternAdded, Backward) => mender.leave_out("pattern"),
-        (Rule::PatternAdded | Rule::PatternChanged, _) => mender.keep("pattern", Value::from(old.as_str()), old),
+        (Rule::PatternAdded | Rule::PatternChanged, _) => {
+            mender.keep("pattern", Value::from(old.literal()), old.literal())
+        }
         (Rule::UniqueItemsAdded, Backward) => mender.leave_out("uniqueItems"),
         (Rule::UniqueItemsAdded, Forward) => mender.keep("uniqueItems", Value::Bool(true), ""),
         (Rule::RequiredAdded, Forward) => mender.keep_required(),
@@ -50,28 +55,31 @@ pub fn mended(text: &str, difference: &Difference, direction: Direction, policy:
         (Rule::Listed(Part::Property, Listing::RemovedFromClosed), Forward) => mender.leave_property_out(),
         (Rule::EnumNarrowed | Rule::EnumChanged, Backward) => mender.keep_values(writer),
         (Rule::EnumNarrowed | Rule::EnumChanged, Forward) => mender.leave_values_out(writer),
-        (Rule::TypeNarrowed | Rule::TypeChanged, _) if is_type(old) => mender.keep_type(old),
+        (Rule::TypeNarrowed | Rule::TypeChanged, _) => mender.keep_type(old.json_type()?),
         // The part as it was may do.
         _ => None,
     }?;
     Some(mender.mended(hint))
 }
 
-/// What else would let a difference pass, once the changes that it asks for are told.
-pub fn other_way(difference: &Difference, direction: Direction, policy: Policy, has_lenient: bool) -> &'static str {
-    let rule = difference.reason().unwrap_or(difference).rule;
-    let is_offered = has_lenient && policy == Policy::Strict && direction == Direction::Backward;
-    match is_offered && rule.of_json().is_some_and(Rule::is_property_added_to_open) {
-        true => "; the policy LENIENT takes optional properties with one",
-        false => "",
-    }
+/// Whether switching to the policy LENIENT would accept this kind of finding.
+pub fn is_accepted_by_lenient(finding: &Finding, direction: Direction, policy: Policy) -> bool {
+    let rule = finding.reason().unwrap_or(finding).rule;
+    policy == Policy::Strict
+        && direction == Direction::Backward
+        && rule.of_json().is_some_and(Rule::is_property_added_to_open)
+}
+
+fn values(operand: &Operand) -> Vec<Value> {
+    let Operand::Values(values) = operand else { return Vec::new() };
+    values.iter().filter_map(|json| json.parse().ok()).collect()
 }
 
 /// Makes one change.
 struct Mender<'d> {
     root: Value,
     path: &'d str,
-    subject: &'d str,
+    subject: &'d Element,
     /// There is something to keep.
     was_listed: bool,
 }
@@ -145,12 +153,12 @@ impl Mender<'_> {
         Some(format!("leave {} out", self.subject))
     }
 
-    fn keep_values(&mut self, told: &str) -> Option<String> {
+    fn keep_values(&mut self, told: &Operand) -> Option<String> {
         self.values()?.extend(values(told));
         Some(format!("keep {told} in {}", self.subject))
     }
 
-    fn leave_values_out(&mut self, told: &str) -> Option<String> {
+    fn leave_values_out(&mut self, told: &Operand) -> Option<String> {
         let left_out: HashSet<String> = values(told).iter().map(Value::to_string).collect();
         self.values()?.retain(|value| !left_out.contains(&value.to_string()));
         Some(format!("leave {told} out of {}", self.subject))
@@ -159,23 +167,6 @@ impl Mender<'_> {
     fn values(&mut self) -> Option<&mut Vec<Value>> {
         part(&mut self.root, self.path.strip_suffix("enum")?)?.get_mut("enum")?.as_array_mut()
     }
-}
-
-/// Reads values as [`crate::compat::explain::json::describe::value`] writes them, with commas between.
-fn values(told: &str) -> Vec<Value> {
-    let (mut values, mut rest) = (Vec::new(), told);
-    while !rest.is_empty() {
-        let quoted = rest.starts_with('"').then(|| serde_json::Deserializer::from_str(rest).into_iter::<Value>());
-        let read = quoted.and_then(|mut stream| Some((stream.next()?.ok()?, stream.byte_offset())));
-        let (value, end) = read.unwrap_or_else(|| {
-            let end = rest.find(", ").unwrap_or(rest.len());
-            (serde_json::from_str(&rest[..end]).unwrap_or_else(|_| Value::from(&rest[..end])), end)
-        });
-        values.push(value);
-        rest = &rest[end..];
-        rest = rest.strip_prefix(", ").unwrap_or_default();
-    }
-    values
 }
 
 /// Whether an object requires a property.

@@ -8,14 +8,15 @@ use serde_json::{Map, Value};
 use super::fix::{lists, require};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, named};
+use crate::compat::model::element::Element;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::json_path::{COMBINATIONS, subject};
 use crate::compat::model::lists::listed;
 use crate::compat::model::rule::json::{Bound, Part, Rest, Rule};
 use crate::compat::source::json::{holder, part, reached, referred};
 
 /// What comes into question, the least first. `old_name` is what the old schema is called.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let read = |text| serde_json::from_str::<Value>(text).ok();
     let (Some(new), Some(old)) = (read(new), read(old)) else { return Vec::new() };
     let mut all = Vec::new();
@@ -40,7 +41,7 @@ struct Restorer<'a> {
     new_path: &'a str,
     old_path: &'a str,
     /// What the sentence is about.
-    subject: &'a str,
+    subject: &'a Element,
 }
 
 impl Restorer<'_> {
@@ -92,7 +93,7 @@ impl Restorer<'_> {
     }
 
     /// These keywords of a part.
-    fn keep(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &str) -> Option<Mended> {
+    fn keep(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let (part, was_in) = (part(&mut new, new_path)?, part(&mut old, old_path)?);
         let has_new_parts = COMBINATIONS
@@ -116,7 +117,7 @@ impl Restorer<'_> {
             }
         }
         let (kept, left_out) = (listed(&kept), listed(&left_out));
-        let owner = named(subject);
+        let owner = &subject;
         let hint = match (kept.is_empty(), left_out.is_empty()) {
             (true, true) => return None,
             (true, false) => format!("leave {left_out} out of {owner}"),
@@ -144,7 +145,7 @@ impl Restorer<'_> {
         }
         let one = new.pointer_mut(&place)?.as_object_mut()?;
         let subject = subject(self.new_path);
-        let owner = named(&subject);
+        let owner = &subject;
         let mut hint = match was_in.contains_key("properties") {
             true => format!("keep the properties of {owner} in one object, without allOf"),
             false => format!("keep {owner} in one piece, without allOf"),
@@ -162,8 +163,8 @@ impl Restorer<'_> {
 
     /// All of the part.
     fn whole(&self) -> Option<Mended> {
-        let subject = Some(subject(self.new_path)).filter(|subject| !subject.is_empty())?;
-        self.put_back(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject)
+        let subject = Some(subject(self.new_path)).filter(|subject| !subject.is_root())?;
+        self.put_back(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject.to_string())
     }
 
     /// The branch that it stands in, where that is a definition; all branches, where it is another one than before.

@@ -10,13 +10,15 @@ use super::messages::hint;
 use super::{rename, renumber};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::element::{Element, Segment};
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Field, FieldType, Schema, outline};
 
 /// The changes that come into question for a difference, the best one first.
-pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+pub fn mended(text: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let change = hint(difference, direction).zip(mend(text, difference, direction));
     let change = change.map(|(hint, text)| Mended { hint, text });
     let undone = match difference.rule.of_protobuf() {
@@ -27,19 +29,19 @@ pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<
 }
 
 /// The text with the change that [`hint`] names.
-fn mend(text: &str, difference: &Difference, direction: Direction) -> Option<String> {
+fn mend(text: &str, difference: &Finding, direction: Direction) -> Option<String> {
     let schema = outline(text).ok()?;
     let place = Place::find(&schema, &difference.path);
     let edits = edits(&schema, &place, difference, direction)?;
     Some(edited(text, edits))
 }
 
-fn edits(schema: &Schema, place: &Place<'_>, difference: &Difference, direction: Direction) -> Option<Vec<Edit>> {
+fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Direction) -> Option<Vec<Edit>> {
     use Direction::{Backward, Forward};
-    let Facts { subject, reader, writer } = &difference.facts;
+    let Operands { subject, reader, writer } = &difference.facts;
     let old = match direction {
-        Backward => writer,
-        Forward => reader,
+        Backward => writer.literal(),
+        Forward => reader.literal(),
     };
     let edit = match (difference.rule.of_protobuf()?, direction) {
         (Rule::PackageChanged, _) => (schema.main().package_span.clone(), package(old)),
@@ -49,7 +51,7 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Difference, direction:
         (Rule::MessageRemoved | Rule::RequiredFieldRemoved, Backward) | (Rule::RequiredFieldAdded, Forward) => {
             return put_back(place, place.end(schema), old);
         }
-        (Rule::OneofFieldRemoved, Backward) if !reader.is_empty() => return moved_in(schema, place, subject),
+        (Rule::OneofFieldRemoved, Backward) if !reader.is_none() => return moved_in(schema, place, subject),
         (Rule::OneofFieldRemoved, Backward) => return put_back(place, before_brace(&place.oneof()?.span), old),
         // Messages in a oneof are events, one at a time: outside of it, several could be set.
         (Rule::OneofFieldRemoved, Forward) => {
@@ -58,15 +60,16 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Difference, direction:
         }
         (Rule::FieldKindChanged | Rule::FieldScalarKindChanged | Rule::FieldNamedTypeChanged, _) => {
             let field = place.field()?;
-            match [reader, writer].iter().any(|name| name.starts_with("repeated ")) {
+            match [reader, writer].iter().any(|name| name.literal().starts_with("repeated ")) {
                 true => (field.span.start..field.type_span.end, with_label(old, schema.main().proto3)),
-                false => (field.type_span.clone(), old.clone()),
+                false => (field.type_span.clone(), old.to_owned()),
             }
         }
         (Rule::FieldNumericLabelChanged, _) => labelled(place.field()?, old),
         (Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof, Backward) => {
-            let names: HashSet<&str> = reader.split(", ").collect();
-            let members = place.oneof()?.fields.iter().filter(|field| names.contains(&*field.name));
+            let names: HashSet<&Segment> = reader.fields().iter().collect();
+            let members =
+                place.oneof()?.fields.iter().filter(|field| names.contains(&Segment::Field((*field.name).into())));
             let members: Vec<_> = members.collect();
             return moved_out(schema, place, &members).filter(|_| members.len() == names.len());
         }
@@ -81,12 +84,12 @@ fn put_back(place: &Place<'_>, at: Range<usize>, declaration: &str) -> Option<Ve
 }
 
 /// A field of the same name, as it is now, in the oneof that it left.
-fn moved_in(schema: &Schema, place: &Place<'_>, subject: &str) -> Option<Vec<Edit>> {
+fn moved_in(schema: &Schema, place: &Place<'_>, subject: &Element) -> Option<Vec<Edit>> {
     let (message, oneof, field) = (place.message()?, place.oneof()?, place.field()?);
     let declaration = schema.main().text.get(field.type_span.start..field.span.end)?;
     let mut edits = vec![(before_brace(&oneof.span), format!("{declaration}\n"))];
     edits.extend(taken_out(message, &HashSet::from([field.number])));
-    subject.starts_with(&format!("field {} ", field.name)).then_some(edits)
+    (subject.field_name() == Some(&field.name)).then_some(edits)
 }
 
 fn package(name: &str) -> String {

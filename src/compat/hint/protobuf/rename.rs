@@ -6,20 +6,22 @@ use std::ops::Range;
 
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Difference, Facts};
+use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
+use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, before_brace, last_word, type_word};
 use crate::schema::protobuf::{Definition, Schema, outline};
 
 /// The message of the newer schema by the name that the older one has for it, or where that has it, with all that names it.
-pub(crate) fn undone(text: &str, difference: &Difference, direction: Direction) -> Option<Mended> {
-    let Facts { subject, reader, writer } = &difference.facts;
+pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+    let Operands { subject, reader, writer } = &difference.facts;
     let writer = match difference.rule.of_protobuf()? {
-        Rule::MessageRemoved => subject.trim_start_matches("message "),
-        Rule::FieldNamedTypeChanged if difference.harm != Harm::Certain => writer,
+        Rule::MessageRemoved => subject.as_type()?.1,
+        Rule::FieldNamedTypeChanged if difference.harm != Harm::Certain => writer.literal(),
         _ => return None,
     };
+    let reader = reader.literal();
     let (is, was) = match direction {
         Direction::Backward => (type_word(reader), type_word(writer)),
         Direction::Forward => (type_word(writer), type_word(reader)),

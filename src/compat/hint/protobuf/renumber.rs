@@ -3,11 +3,11 @@
 use std::collections::{HashMap, HashSet};
 
 use super::edits::{Edit, edited};
-use crate::compat::explain::protobuf::renumbered::last_step;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::Difference;
-use crate::compat::source::protobuf::Place;
+use crate::compat::model::finding::Finding;
+use crate::compat::model::operands::Operand;
+use crate::compat::source::protobuf::{Place, last_step};
 use crate::schema::protobuf::{Field, Message, outline};
 
 /// The fields of a message with the numbers that they had, and what is new there with numbers of its own. `old_name` is
@@ -64,13 +64,10 @@ fn with_number(text: &str, field: &Field, number: i32) -> Option<Edit> {
 }
 
 /// The member of a oneof that [`note`] told of, with the number that it had.
-pub(crate) fn undone(text: &str, difference: &Difference, direction: Direction) -> Option<Mended> {
-    let reader = difference.facts.reader.strip_prefix("number ")?;
-    let (is, was) = match direction {
-        Direction::Backward => (reader, last_step(&difference.path)),
-        Direction::Forward => (last_step(&difference.path), reader),
-    };
-    let (is, was): (i32, i32) = (is.parse().ok()?, was.parse().ok()?);
+pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+    let Operand::Renumbered(reader) = difference.facts.reader else { return None };
+    let writer = last_step(&difference.path).parse().ok()?;
+    let (is, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
     let schema = outline(text).ok()?;
     let place = Place::find(&schema, &difference.path);
     let field = place.oneof()?.fields.iter().find(|field| field.number == is)?;

@@ -3,7 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use super::edits::{Edit, edited, taken_out};
-use crate::compat::model::finding::Difference;
+use crate::compat::model::element::Segment;
+use crate::compat::model::finding::Finding;
 use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Definition, Field, Message, Oneof};
 
@@ -15,11 +16,13 @@ type Spot<'a> = (&'a Field, Option<&'a Oneof>);
 
 impl<'a> Kept<'a> {
     /// Those that both messages have: the one whose number ends the path, or those that a oneof took in.
-    pub fn of(new: &'a Message, old: &'a Message, place: &Place<'a>, difference: &Difference) -> Kept<'a> {
-        let told: HashSet<&str> = difference.facts.reader.split(", ").collect();
+    pub fn of(new: &'a Message, old: &'a Message, place: &Place<'a>, difference: &Finding) -> Kept<'a> {
+        let told: HashSet<&Segment> = difference.facts.reader.fields().iter().collect();
         let is_told = |field: &Field| match place.number() {
             Some(number) => field.number == number,
-            None => told.contains(&*field.name) || told.contains(&*format!("number {}", field.number)),
+            None => {
+                told.contains(&Segment::Field((*field.name).into())) || told.contains(&Segment::Number(field.number))
+            }
         };
         let before: HashMap<i32, Spot<'_>> = old.placed_fields().map(|spot| (spot.0.number, spot)).collect();
         let told = new.placed_fields().filter(|(field, _)| is_told(field));

@@ -9,13 +9,13 @@ use super::renumber::renumbered;
 use super::restore_fields::Kept;
 use super::shadowing;
 use crate::compat::hint::model::Mended;
-use crate::compat::model::finding::Difference;
+use crate::compat::model::finding::Finding;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::Place;
 use crate::schema::protobuf::{Body, Definition, Schema, outline};
 
 /// What comes into question, the least first. `old_name` is what the old schema is called.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
     let (Ok(schema), Ok(before)) = (outline(new), outline(old)) else { return Vec::new() };
     let (is, was) = (Place::find(&schema, &difference.path), Place::find(&before, &difference.path));
     // A new member of a oneof could only be left out.
@@ -58,8 +58,9 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -
 }
 
 /// What a field holds, where it is called the same on both sides.
-fn named_type<'s>(schema: &'s Schema, difference: &Difference) -> Option<&'s Definition> {
-    let name = Some(&difference.facts.reader).filter(|name| **name == difference.facts.writer && !name.is_empty())?;
+fn named_type<'s>(schema: &'s Schema, difference: &Finding) -> Option<&'s Definition> {
+    let name = Some(difference.facts.reader.literal())
+        .filter(|name| *name == difference.facts.writer.literal() && !name.is_empty())?;
     let local = |definition: &&Definition| definition.file == 0 && name.ends_with(&*definition.local_name);
     schema.definitions().find(local)
 }

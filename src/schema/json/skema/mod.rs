@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use super::anchors::{Place, Resources};
 use super::error::{ParseError, wrong};
 use super::keys::rest;
-use super::keywords::{const_node, enum_node};
+use super::keywords::{const_node, enum_node, is_known};
 use super::model::{
     ArrayNode, CombinedNode, Criterion, Kind, MAX_NODES, Node, NodeId, NumberNode, ObjectNode, Property, ReferenceNode,
     Schema, StringNode,
@@ -20,8 +20,6 @@ use super::pieces::{Pieces, array, number, object_piece, string, untyped_array, 
 use super::value::{Object, Value};
 use crate::schema::java_hash_order;
 use values::{any_number, boolean, dependent_required, int, list, map, names, notes, of_type, text};
-
-pub(super) use values::is_known;
 
 /// Whether a `$schema` is read by this loader.
 pub fn reads(url: &str) -> bool {

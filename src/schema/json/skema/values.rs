@@ -33,67 +33,6 @@ pub(super) fn dependent_required(value: &Value) -> Result<Kind, ParseError> {
     Ok(object_piece(node))
 }
 
-/// Keywords that json-sKema knows, used or not.
-pub(in crate::schema::json) fn is_known(name: &str) -> bool {
-    matches!(
-        name,
-        "$id"
-            | "$anchor"
-            | "$dynamicRef"
-            | "$dynamicAnchor"
-            | "$ref"
-            | "$defs"
-            | "$schema"
-            | "$vocabulary"
-            | "minLength"
-            | "maxLength"
-            | "allOf"
-            | "anyOf"
-            | "oneOf"
-            | "additionalProperties"
-            | "properties"
-            | "patternProperties"
-            | "title"
-            | "description"
-            | "readOnly"
-            | "writeOnly"
-            | "deprecated"
-            | "default"
-            | "enum"
-            | "const"
-            | "false"
-            | "true"
-            | "type"
-            | "not"
-            | "required"
-            | "maximum"
-            | "minimum"
-            | "exclusiveMaximum"
-            | "exclusiveMinimum"
-            | "multipleOf"
-            | "uniqueItems"
-            | "items"
-            | "prefixItems"
-            | "contains"
-            | "minContains"
-            | "maxContains"
-            | "if"
-            | "then"
-            | "else"
-            | "dependentSchemas"
-            | "dependentRequired"
-            | "unevaluatedItems"
-            | "unevaluatedProperties"
-            | "minItems"
-            | "maxItems"
-            | "minProperties"
-            | "maxProperties"
-            | "propertyNames"
-            | "pattern"
-            | "format"
-    )
-}
-
 /// The loader does not keep `$id`.
 pub(super) fn notes(object: &Object) -> Option<Box<Notes>> {
     let mut notes = Notes::default();

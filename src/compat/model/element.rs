@@ -1,0 +1,138 @@
+//! Identifies the element of a schema that a finding is about.
+
+use std::fmt;
+
+/// A path of segments, innermost first: the items, of a field, of a record. Empty for the schema's root.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Element(pub Vec<Segment>);
+
+/// One step of an [`Element`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Segment {
+    Package,
+    /// A named type, with the keyword that declares it: `record`, `enum`, `message`.
+    Type(&'static str, Box<str>),
+    Field(Box<str>),
+    /// A Protobuf field or enum value, where its name differs between the two schemas.
+    Number(i32),
+    Oneof(Box<str>),
+    /// A symbol of an Avro enum.
+    Symbol,
+    /// The record or message that contains the previous segment.
+    Parent(Box<str>),
+    Items,
+    Values,
+    /// A position in a JSON tuple, from 0.
+    Item(usize),
+    OtherItems,
+    OtherProperties,
+    /// A JSON property, as a dotted path.
+    Property(Box<str>),
+    /// A branch of a JSON combination, described for the reader.
+    Branch(Box<str>),
+    /// The root of a JSON Schema, before a `Branch` or an `IfSet`.
+    Schema,
+    /// Applies only if this JSON property is present.
+    IfSet(Box<str>),
+}
+
+impl Element {
+    /// A field, and its record or message unless that is the root.
+    pub fn field(name: &str, parent: Option<&str>) -> Element {
+        Element(
+            std::iter::once(Segment::Field(name.into())).chain(parent.map(|it| Segment::Parent(it.into()))).collect(),
+        )
+    }
+
+    pub fn named_type(keyword: &'static str, name: &str) -> Element {
+        Element(vec![Segment::Type(keyword, name.into())])
+    }
+
+    /// This element inside an outer one.
+    pub fn within(mut self, outer: Segment) -> Element {
+        self.0.extend(self.is_root().then_some(Segment::Schema));
+        self.0.push(outer);
+        self
+    }
+
+    pub fn is_root(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn field_name(&self) -> Option<&str> {
+        if let Some(Segment::Field(name)) = self.0.first() { Some(name) } else { None }
+    }
+
+    /// The keyword and the name of the outermost segment, if it is a named type.
+    pub fn as_type(&self) -> Option<(&'static str, &str)> {
+        if let Some(Segment::Type(keyword, name)) = self.0.last() { Some((keyword, name)) } else { None }
+    }
+
+    /// The keyword that declares this type.
+    pub fn keyword(&self) -> &'static str {
+        self.as_type().map_or("type", |(keyword, _)| keyword)
+    }
+
+    pub fn parent(&self) -> Option<&str> {
+        if let Some(Segment::Parent(name)) = self.0.last() { Some(name) } else { None }
+    }
+
+    /// The element that these items or values belong to.
+    pub fn container(&self) -> Element {
+        Element(self.0.iter().skip_while(|it| matches!(it, Segment::Items | Segment::Values)).cloned().collect())
+    }
+
+    pub fn is_plural(&self) -> bool {
+        matches!(
+            self.0.first(),
+            Some(Segment::Items | Segment::Values | Segment::OtherItems | Segment::OtherProperties)
+        )
+    }
+
+    /// `is` or `are`, to agree with this element.
+    pub fn verb(&self) -> &'static str {
+        if self.is_plural() { "are" } else { "is" }
+    }
+
+    /// The approximate size when rendered, for output limits.
+    pub fn bytes(&self) -> usize {
+        self.0.iter().map(Segment::label).map(|(noun, name)| noun.len() + 1 + name.map_or(3, str::len)).sum()
+    }
+
+    pub fn bare(&self) -> String {
+        self.to_string().trim_start_matches("field ").to_owned()
+    }
+}
+
+impl Segment {
+    /// The noun and the user-supplied name.
+    pub fn label(&self) -> (&str, Option<&str>) {
+        match self {
+            Segment::Package => ("the package", None),
+            Segment::Type(keyword, name) => (keyword, Some(name)),
+            Segment::Field(name) => ("field", Some(name)),
+            Segment::Number(_) => ("number", None),
+            Segment::Oneof(name) => ("oneof", Some(name)),
+            Segment::Parent(name) | Segment::IfSet(name) => ("", Some(name)),
+            Segment::Symbol => ("a symbol", None),
+            Segment::Items => ("items", None),
+            Segment::Values => ("values", None),
+            Segment::Item(_) => ("item", None),
+            Segment::OtherItems => ("other items", None),
+            Segment::OtherProperties => ("other properties", None),
+            Segment::Property(name) => ("property", Some(name)),
+            Segment::Branch(description) => (description, None),
+            Segment::Schema => ("the schema", None),
+        }
+    }
+}
+
+impl fmt::Display for Element {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_root() {
+            f.write_str("the schema")
+        } else {
+            f.write_str(&crate::compat::model::released::facts::write_element(self))
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Verdicts over a subject's history, as released in 0.1.0.
+
+use std::borrow::Borrow;
+
+use crate::api::Level;
+use crate::compat::formats::{Parsed, Unreadable};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::profile::{Policy, Profile};
+use crate::compat::model::released::Verdict;
+use crate::compat::verdicts;
+use crate::schema::Version;
+
+pub use crate::compat::verdicts::{Answer, Past};
+
+/// What the engine says to a candidate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Judgement {
+    /// Under the level in force.
+    pub verdict: Verdict,
+    /// Under each level, in the order of [`Level::ALL`].
+    pub levels: [Answer; 7],
+    /// What is left of the effort that one candidate is worth, for hints.
+    pub effort: Effort,
+}
+
+impl Judgement {
+    fn of(it: verdicts::Judgement) -> Judgement {
+        Judgement { verdict: Verdict::of(it.verdict), levels: it.levels, effort: it.effort }
+    }
+}
+
+impl From<&Verdict> for Answer {
+    fn from(verdict: &Verdict) -> Answer {
+        match verdict {
+            Verdict::Compatible => Answer::Compatible,
+            Verdict::Incompatible(_) => Answer::Incompatible,
+            Verdict::RegistryError(_) => Answer::RegistryError,
+            Verdict::Unsupported(_) => Answer::Unknown,
+        }
+    }
+}
+
+/// Evaluates a candidate against the live versions, in any order.
+pub fn judge_candidate(
+    candidate: &Result<Parsed, Unreadable>,
+    history: &[Past],
+    level: Level,
+    profile: &Profile,
+    policy: Policy,
+) -> Judgement {
+    Judgement::of(verdicts::judge_candidate(candidate, history, level, profile, policy))
+}
+
+/// Like [`judge_candidate`], with the versions parsed on demand, newest first.
+pub fn judge_one_by_one<P: Borrow<Past>>(
+    candidate: &Result<Parsed, Unreadable>,
+    live: &[Version],
+    past: impl Iterator<Item = P>,
+    level: Level,
+    profile: &Profile,
+    policy: Policy,
+) -> Judgement {
+    Judgement::of(verdicts::judge_one_by_one(candidate, live, past, level, profile, policy))
+}
+
+/// Lists the versions that violate a level against their predecessors. `history` is in ascending order.
+pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {
+    verdicts::judge_history(history, level, profile, policy)
+        .into_iter()
+        .map(|(version, verdict)| (version, Verdict::of(verdict)))
+        .collect()
+}

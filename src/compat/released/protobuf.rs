@@ -1,0 +1,41 @@
+//! Protobuf comparison, as released in 0.1.0.
+
+use crate::compat::explain::protobuf;
+use crate::compat::hint::model::Mended;
+use crate::compat::hint::protobuf::{fix, revert};
+use crate::compat::model::budget::Effort;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::Failure;
+use crate::compat::model::profile::ProtobufRules;
+use crate::compat::model::released::Difference;
+use crate::schema::protobuf::Schema;
+
+/// Lists how the reader's schema differs from the writer's, in the registry's order.
+pub fn differences(
+    reader: &Schema,
+    writer: &Schema,
+    rules: &ProtobufRules,
+    effort: &mut Effort,
+) -> Result<Vec<Difference>, Failure> {
+    protobuf::differences(reader, writer, rules, effort).map(Difference::of_all)
+}
+
+/// Suggests unverified edits of the new schema that may fix a difference.
+pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+    fix::mended(text, &difference.finding(), direction)
+}
+
+/// Suggests unverified edits that revert an element to the old schema.
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
+    revert::restored(new, old, old_name, &difference.finding())
+}
+
+/// Messages.
+pub mod words {
+    use super::*;
+
+    /// Renders the message for a difference.
+    pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
+        protobuf::sentence(&difference.finding(), reader, writer)
+    }
+}
