@@ -59,7 +59,7 @@ unit:
 
 ## servers: build or download every server that the tests and the demo start, and nothing else
 servers:
-	cargo test --locked --test bed -- --ignored --exact servers::every_server_and_tool_is_in_the_cache
+	cargo test --locked --test harness -- --ignored --exact servers::every_server_and_tool_is_in_the_cache
 
 # Unoptimised: compiles in a third of the time, and a check takes two seconds either way.
 $(DENY):

@@ -4,18 +4,18 @@
 //! The Schemas of a run are created before it begins, in a namespace of their own. The operator runs as a process with
 //! the rights of the chart's ServiceAccount; the yardstick in this one, as an admin.
 
-#[path = "../../tests/bed/mod.rs"]
-mod bed;
 mod cost;
+#[path = "../../tests/harness/mod.rs"]
+mod harness;
 mod yardstick;
 
 use std::collections::{BTreeMap, HashSet};
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use bed::{ApiServer, Operator, Registry, Release, Request, Storage};
 use cost::{Cost, print_table};
 use futures::{StreamExt, stream};
+use harness::{ApiServer, Operator, Registry, Release, Request, Storage};
 use kube::api::PostParams;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, Client, ResourceExt};

@@ -10,7 +10,7 @@ use schema_registrar::api::Schema;
 use serde_json::{Value, json};
 
 use super::cost::Cost;
-use super::{SCHEMAS, Servers, bed, fill, subject, text};
+use super::{SCHEMAS, Servers, fill, harness, subject, text};
 
 const AT_ONCE: usize = 16;
 
@@ -19,7 +19,7 @@ pub async fn run(servers: &Servers, run: usize) -> Cost {
     let namespace = fill(servers, &format!("yardstick-{run}")).await;
     let calls = servers.registry.requests().len();
     let api: Api<Schema> = Api::namespaced(servers.client.clone(), &namespace);
-    let (http, url) = (bed::http(), servers.registry.url());
+    let (http, url) = (harness::http(), servers.registry.url());
     let started = Instant::now();
     stream::iter(0..SCHEMAS)
         .for_each_concurrent(AT_ONCE, |number| one(&http, &url, &api, subject(&namespace, number), number))

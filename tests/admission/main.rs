@@ -3,8 +3,8 @@
 // What cannot be set up fails the test.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 mod fields;
 mod immutable;
@@ -23,7 +23,7 @@ use kube::{Api, Client};
 use serde_json::{Value, json};
 use tokio::sync::OnceCell;
 
-use bed::ApiServer;
+use harness::ApiServer;
 
 /// The API server of this test binary. Its definitions came with the chart.
 async fn server() -> &'static ApiServer {
@@ -33,7 +33,7 @@ async fn server() -> &'static ApiServer {
             let server = ApiServer::start("admission").await;
             let chart = Path::new(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string();
             server.helm(&["install", "registrar", &chart]).await.ok();
-            bed::chart::definitions_are_served(&server).await;
+            harness::chart::definitions_are_served(&server).await;
             server
         })
         .await

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::bed::Output;
+use crate::harness::Output;
 use crate::server;
 
 /// As many as a text may have.

@@ -4,7 +4,7 @@ use kube::api::{DynamicObject, Patch, PatchParams, PostParams};
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::{TAKEN, answer, assert_answer, bed, create, least, resource, resources};
+use crate::{TAKEN, answer, assert_answer, create, harness, least, resource, resources};
 
 #[rstest]
 #[tokio::test]
@@ -19,7 +19,7 @@ async fn a_fresh_resource_says_that_nothing_was_looked_at(
     let stored = answer(resources(kind).await.create(&PostParams::default(), &fresh).await).unwrap();
     assert_eq!(stored.data["status"], json!({"observedGeneration": -1}));
     assert_eq!(stored.metadata.generation, Some(1));
-    assert_eq!(bed::kstatus(&[serde_json::to_value(&stored).unwrap()]).await, ["InProgress"]);
+    assert_eq!(harness::kstatus(&[serde_json::to_value(&stored).unwrap()]).await, ["InProgress"]);
 }
 
 #[rstest]

@@ -3,7 +3,7 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::bed::Output;
+use crate::harness::Output;
 use crate::{least, resource, server};
 
 async fn create(kind: &str, validate: &str) -> Output {

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::bed::{self, Scratch};
+use crate::harness::{self, Scratch};
 use crate::{chart, documents, the};
 
 /// A chart in `scratch` that depends on this one.
@@ -20,8 +20,8 @@ fn parent(scratch: &Scratch, values: &serde_json::Value) -> String {
 async fn rendered(values: serde_json::Value) -> String {
     let scratch = Scratch::new("parent-chart");
     let folder = parent(&scratch, &values);
-    bed::helm_offline(&["dependency", "update", &folder]).await.ok();
-    bed::helm_offline(&["template", "demo", &folder]).await.ok()
+    harness::helm_offline(&["dependency", "update", &folder]).await.ok();
+    harness::helm_offline(&["template", "demo", &folder]).await.ok()
 }
 
 #[tokio::test]

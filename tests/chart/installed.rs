@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
-use crate::bed::{ApiServer, Operator, until};
+use crate::harness::{ApiServer, Operator, until};
 use crate::{chart, documents};
 
 const PATIENCE: Duration = Duration::from_secs(150);

@@ -1,7 +1,7 @@
 //! The chart, by what Helm makes of it and what a real API server makes of that.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 mod dependency;
 mod installed;
@@ -23,7 +23,7 @@ fn chart() -> String {
 async fn rendered(arguments: &[&str]) -> Vec<Value> {
     let folder = chart();
     let command = ["template", "demo", &folder, "--namespace", "kafka"];
-    documents(&bed::helm_offline(&[&command, arguments].concat()).await.ok())
+    documents(&harness::helm_offline(&[&command, arguments].concat()).await.ok())
 }
 
 /// Every document of a stream of YAML.

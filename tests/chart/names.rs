@@ -3,7 +3,7 @@
 use rstest::rstest;
 use serde_json::Value;
 
-use crate::{bed, chart, documents, the};
+use crate::{chart, documents, harness, the};
 
 /// Kubernetes takes 63 characters in names of Services and values of labels.
 const LIMIT: usize = 63;
@@ -11,7 +11,7 @@ const LIMIT: usize = 63;
 async fn of_release(release: &str, namespace: &str, arguments: &[&str]) -> Vec<Value> {
     let folder = chart();
     let command = ["template", release, &folder, "--namespace", namespace, "--set=crds.enabled=false"];
-    documents(&bed::helm_offline(&[&command, arguments].concat()).await.ok())
+    documents(&harness::helm_offline(&[&command, arguments].concat()).await.ok())
 }
 
 #[rstest]

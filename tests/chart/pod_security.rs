@@ -3,7 +3,7 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::bed::Output;
+use crate::harness::Output;
 use crate::installed::server;
 use crate::{rendered, the};
 

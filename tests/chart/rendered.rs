@@ -5,17 +5,17 @@ use schema_registrar::api::crds;
 use schema_registrar::cli::Arguments;
 use serde_json::{Value, json};
 
-use crate::{bed, chart, container, documents, rendered, the};
+use crate::{chart, container, documents, harness, rendered, the};
 
 #[tokio::test]
 async fn helm_finds_nothing_to_mend() {
-    let report = bed::helm_offline(&["lint", "--strict", "--quiet", &chart()]).await.ok();
+    let report = harness::helm_offline(&["lint", "--strict", "--quiet", &chart()]).await.ok();
     assert_eq!(report.trim(), "");
 }
 
 #[tokio::test]
 async fn chart_operator_and_image_are_of_one_version() {
-    let about = documents(&bed::helm_offline(&["show", "chart", &chart()]).await.ok());
+    let about = documents(&harness::helm_offline(&["show", "chart", &chart()]).await.ok());
     assert_eq!(about[0]["version"], env!("CARGO_PKG_VERSION"));
     assert_eq!(about[0]["appVersion"], env!("CARGO_PKG_VERSION"));
     let image = format!("schema-registrar:{}", env!("CARGO_PKG_VERSION"));

@@ -7,14 +7,14 @@ use std::path::Path;
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::bed::{self, Output, Scratch};
+use crate::harness::{self, Output, Scratch};
 use crate::{chart, documents, the};
 
 /// What Helm makes of the chart with values of one's own.
 async fn with(values: &Value) -> Output {
     let scratch = Scratch::new("values");
     let file = scratch.write("values.yaml", &values.to_string()).display().to_string();
-    bed::helm_offline(&["template", "demo", &chart(), "--namespace", "kafka", "--values", &file]).await
+    harness::helm_offline(&["template", "demo", &chart(), "--namespace", "kafka", "--values", &file]).await
 }
 
 #[rstest]
@@ -28,7 +28,7 @@ async fn the_image_is(#[case] values: Value, #[case] image: &str) {
 }
 
 fn digest() -> String {
-    format!("sha256:{}", bed::cache::sha256(b""))
+    format!("sha256:{}", harness::cache::sha256(b""))
 }
 
 const CONTAINER: &str = "/spec/template/spec/containers/0";

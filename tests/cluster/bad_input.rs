@@ -8,7 +8,7 @@ use super::hostile::{Habit, Hostile};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, World, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 const FINE: &str = r#"{"type": "record", "name": "Fine", "fields": [{"name": "id", "type": "string"}]}"#;
 

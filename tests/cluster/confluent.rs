@@ -10,7 +10,7 @@ use super::fake::{Answer, Fake, Fault, Flavour};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, shared};
-use crate::bed::until;
+use crate::harness::until;
 
 const A: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}"#;
 /// Compatible with A both ways.

@@ -12,7 +12,7 @@ use super::orders::V1;
 use super::plain::Plain;
 use super::stage::Stage;
 use super::world::{World, shared};
-use crate::bed::{Pki, Registry, Security, free_port};
+use crate::harness::{Pki, Registry, Security, free_port};
 
 const REGISTER: &str = "POST /subjects/{}/versions";
 

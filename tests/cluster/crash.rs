@@ -10,7 +10,7 @@ use super::grown::{apply_all, held, version};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, World, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 /// One world for these tests, and one test at a time in it.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {

@@ -9,7 +9,7 @@ use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::plain::Plain;
 use super::stage::{Stage, with_spec};
 use super::world::{PATIENCE, World, shared};
-use crate::bed::{Auth, Pki, Registry, Role, Security, TokenIssuer, User, until};
+use crate::harness::{Auth, Pki, Registry, Role, Security, TokenIssuer, User, until};
 
 async fn secured(name: &str, security: Security<'_>) -> (Stage<'static>, Registry) {
     let registry = Registry::start_secured(name, security).await;

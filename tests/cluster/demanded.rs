@@ -9,7 +9,7 @@ use super::fake::{Fake, Flavour};
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::Stage;
 use super::world::{PATIENCE, shared};
-use crate::bed::until;
+use crate::harness::until;
 
 /// The next drift check, which would put the level back, is ten minutes away.
 #[tokio::test]

@@ -6,7 +6,7 @@ use super::orders::{V1, WITH_COUPON};
 use super::references::record;
 use super::stage::Stage;
 use super::world::PATIENCE;
-use crate::bed::until;
+use crate::harness::until;
 
 #[tokio::test]
 async fn a_registrys_rejection_is_explained_and_not_posted_again() {

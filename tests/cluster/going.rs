@@ -9,7 +9,7 @@ use kube::api::DeleteParams;
 
 use super::stage::Stage;
 use super::world::PATIENCE;
-use crate::bed::until;
+use crate::harness::until;
 
 const SCHEMAS: usize = 50;
 const CONFIGS: usize = 10;

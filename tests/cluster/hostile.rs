@@ -41,7 +41,7 @@ pub struct Hostile {
 impl Hostile {
     /// Starts one, on a loopback port that was free.
     pub async fn start(habit: Habit) -> Self {
-        let port = crate::bed::free_port();
+        let port = crate::harness::free_port();
         let listener = TcpListener::bind(("127.0.0.1", port)).await.expect("the port is free");
         let routes = Router::new().fallback(async move || answer(habit));
         let task = tokio::spawn(async move {

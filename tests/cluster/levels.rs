@@ -11,7 +11,7 @@ use super::plain::Plain;
 use super::stage::Stage;
 use super::tables::{Row, rows};
 use super::world::{PATIENCE, shared};
-use crate::bed::{Registry, Release, Storage};
+use crate::harness::{Registry, Release, Storage};
 
 const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
 

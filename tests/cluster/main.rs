@@ -4,10 +4,10 @@
 // What a test cannot do without fails it.
 #![allow(clippy::panic)]
 
-#[path = "../bed/mod.rs"]
-mod bed;
 #[path = "../fake/mod.rs"]
 mod fake;
+#[path = "../harness/mod.rs"]
+mod harness;
 #[path = "../tables/mod.rs"]
 mod tables;
 

@@ -8,7 +8,7 @@ use super::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 #[tokio::test]
 async fn a_foreign_version_is_reported_and_accepted_on_request() {

@@ -11,7 +11,7 @@ use super::grown::{apply_all, held, version};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, World, shared, shared_registry};
-use crate::bed::{BlackHole, Registry, Release, Storage, until};
+use crate::harness::{BlackHole, Registry, Release, Storage, until};
 
 /// From the return of what was away until everything is as it should be.
 const RECOVERY: Duration = Duration::from_secs(30);

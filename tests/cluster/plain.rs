@@ -6,7 +6,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::bed;
+use crate::harness;
 
 /// What a subject in a path is spelt with: letters, digits, and what RFC 3986 calls unreserved.
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
@@ -30,7 +30,7 @@ pub struct Answer {
 impl Plain {
     /// For the registry with this base URL.
     pub fn new(url: &str) -> Self {
-        Self::with_client(url, bed::http())
+        Self::with_client(url, harness::http())
     }
 
     /// For a registry that needs the credentials of `client`.

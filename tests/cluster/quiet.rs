@@ -6,7 +6,7 @@ use futures::future::join_all;
 
 use super::stage::Stage;
 use super::world::{PATIENCE, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 const SCHEMAS: usize = 200;
 const CONFIGS: usize = 20;

@@ -13,7 +13,7 @@ use tokio::task::JoinHandle;
 
 use super::snapshot::Snapshot;
 use super::world::PATIENCE;
-use crate::bed::until;
+use crate::harness::until;
 
 /// Our kinds.
 pub const KINDS: [&str; 3] = ["Schema", "SubjectConfig", "SchemaRegistry"];

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::stage::Stage;
 use super::world::{PATIENCE, World, shared_registry};
-use crate::bed::{AuditEntry, BlackHole, chart, until};
+use crate::harness::{AuditEntry, BlackHole, chart, until};
 
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"}]}"#;
 const BROKEN: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "number", "type": "long"}]}"#;

@@ -6,7 +6,7 @@ use super::fake::Flavour;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::{Stage, with_spec};
 use super::world::{PATIENCE, shared};
-use crate::bed::{Registry, until};
+use crate::harness::{Registry, until};
 
 #[tokio::test]
 async fn inherited_settings_are_copied_and_follow_their_source() {

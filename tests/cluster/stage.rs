@@ -17,7 +17,7 @@ use super::record::{KINDS, Record, api};
 use super::snapshot::Snapshot;
 use super::truth::Truth;
 use super::world::{PATIENCE, World, shared, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 /// One test's namespace.
 pub struct Stage<'world> {

@@ -6,7 +6,7 @@ use super::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{PATIENCE, shared_registry};
-use crate::bed::until;
+use crate::harness::until;
 
 #[tokio::test]
 async fn the_first_version_is_registered() {

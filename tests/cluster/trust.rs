@@ -6,7 +6,7 @@ use super::fake::{Answer, Fault, Flavour};
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::Stage;
 use super::world::shared;
-use crate::bed::Registry;
+use crate::harness::Registry;
 
 #[tokio::test]
 async fn nothing_is_written_or_reported_lost_while_karapace_replays() {

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::plain::Plain;
 use super::snapshot::Snapshot;
-use crate::bed;
+use crate::harness;
 
 /// Reasons for which only a person can help.
 const REFUSED: [&str; 10] = [
@@ -43,7 +43,7 @@ impl Truth {
         self.vetted = record.len();
         written_by_operator(record).for_each(conditions_are_sound);
         new.iter().for_each(|snapshot| speaks_of_itself(snapshot));
-        let judged = bed::kstatus(&new.iter().map(|snapshot| snapshot.without_text()).collect::<Vec<_>>()).await;
+        let judged = harness::kstatus(&new.iter().map(|snapshot| snapshot.without_text()).collect::<Vec<_>>()).await;
         for (snapshot, status) in new.iter().zip(&judged).filter(|(snapshot, _)| !snapshot.gone) {
             waits_end_when_they_should(snapshot, status);
             if status == "Current" && snapshot.kind == "Schema" && is_plain_in_sync(snapshot) {

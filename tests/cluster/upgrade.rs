@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::fake::{Fake, Flavour};
 use super::stage::Stage;
 use super::world::{PATIENCE, World};
-use crate::bed::until;
+use crate::harness::until;
 
 #[tokio::test]
 async fn an_upgrade_writes_nothing() {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use crate::bed::{ApiServer, AuditEntry, Operator, Registry, Release, Storage, chart};
+use crate::harness::{ApiServer, AuditEntry, Operator, Registry, Release, Storage, chart};
 
 /// How long anything that works may take on a busy machine.
 pub const PATIENCE: Duration = Duration::from_secs(150);

@@ -3,8 +3,8 @@
 //! A test without the harness: it runs once with all tests, prints what it does, and fails if any step is not as it says.
 //! With DEMO_KEEP set, everything is left running until it is interrupted.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 mod checkout;
 mod readme;
@@ -27,7 +27,7 @@ fn main() -> ExitCode {
     if !is_asked_for() {
         return ExitCode::SUCCESS;
     }
-    bed::install_crypto();
+    harness::install_crypto();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let told = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(demo()));
     match told {
@@ -100,9 +100,9 @@ async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     shell.screen.title("Everything keeps running. In another terminal:");
-    let tools = bed::programs::kubernetes().kubectl;
+    let tools = harness::programs::kubernetes().kubectl;
     let folder = |tool: &Path| tool.parent().map(|folder| folder.display().to_string()).unwrap_or_default();
-    let path = format!("{}:{}", folder(&tools), folder(&bed::programs::helm()));
+    let path = format!("{}:{}", folder(&tools), folder(&harness::programs::helm()));
     for line in [
         format!("export KUBECONFIG={}", stage.server.admin().display()),
         format!("export REGISTRY={}", stage.registry.url()),

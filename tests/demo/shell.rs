@@ -6,8 +6,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::bed::{Output, programs, tools};
 use super::checkout::Checkout;
+use super::harness::{Output, programs, tools};
 use super::screen::Screen;
 use super::stage::Stage;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Instant;
 
-use super::bed::{ApiServer, Auth, Operator, Pki, Registry, Role, Security, User, chart};
+use super::harness::{ApiServer, Auth, Operator, Pki, Registry, Role, Security, User, chart};
 use super::screen::Screen;
 use super::shell::Failure;
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::bed::{Request, User, chart};
+use super::harness::{Request, User, chart};
 use super::readme;
 use super::shell::{Failure, Shell};
 use super::stage::{ACCOUNT, Stage};

@@ -1,12 +1,12 @@
 //! What users copy works: the files in `examples/`, and the YAML in README.md.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use bed::{ApiServer, Registry, Release, Storage, chart};
+use harness::{ApiServer, Registry, Release, Storage, chart};
 use tokio::sync::OnceCell;
 
 /// One control plane with the chart installed.

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::bed::{programs, tools};
+use crate::harness::{programs, tools};
 use crate::source;
 
 fn shellcheck() -> Option<PathBuf> {

@@ -1,7 +1,7 @@
 //! The container image, and the scripts and workflow that release it.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 mod lint;
 mod pod;

@@ -10,8 +10,8 @@ use k8s_openapi::api::core::v1::{EnvVar, PodSpec};
 use kube::Api;
 use serde_json::Value;
 
-use crate::bed::chart::{self, NAME};
-use crate::bed::{self, ApiServer, Pki, Process, Registry, Security, free_port, programs, until};
+use crate::harness::chart::{self, NAME};
+use crate::harness::{self, ApiServer, Pki, Process, Registry, Security, free_port, programs, until};
 use crate::source;
 use crate::tarball::Image;
 
@@ -39,7 +39,7 @@ async fn the_image_registers_a_schema_read_only_as_a_non_root_user() {
     let command = container_command(&bwrap, &image, &server, &pod, &address);
     let mut container = Process::start("the container", command, &server.folder().join("container.log"));
 
-    let http = bed::http();
+    let http = harness::http();
     for probe in [&pod.containers[0].liveness_probe, &pod.containers[0].readiness_probe] {
         let path = probe.clone().unwrap().http_get.unwrap().path.unwrap();
         until(&path, TIMEOUT, async || {

@@ -7,7 +7,7 @@ use std::process::Command;
 use rstest::rstest;
 use serde_json::Value;
 
-use crate::bed::{Output, Scratch, programs, tools};
+use crate::harness::{Output, Scratch, programs, tools};
 use crate::source;
 
 const BINARY: &str = env!("CARGO_BIN_EXE_schema-registrar");

@@ -1,11 +1,11 @@
 //! OAuth2 client credentials against real Keycloak and Apicurio Registry: `make test-oauth`.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 use std::time::Duration;
 
-use bed::{ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, chart, until};
+use harness::{ApiServer, Auth, Keycloak, OAuthClient, Registry, Role, Security, chart, until};
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
@@ -50,7 +50,8 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
     let token = keycloak.token(client.id, client.secret).await.unwrap();
     let issued = keycloak.tokens_issued(client.id);
     until("the token to expire", Duration::from_secs(30), async || {
-        let status = bed::http().get(registry.url() + "/subjects").bearer_auth(&token).send().await.unwrap().status();
+        let status =
+            harness::http().get(registry.url() + "/subjects").bearer_auth(&token).send().await.unwrap().status();
         (status == StatusCode::UNAUTHORIZED).then_some(()).ok_or(status)
     })
     .await;

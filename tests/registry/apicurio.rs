@@ -9,7 +9,7 @@ use schema_registrar::registry::{
     RegistryError, SetLevel, Unknown,
 };
 
-use crate::bed::{Registry, Release, Storage};
+use crate::harness::{Registry, Release, Storage};
 use crate::support::*;
 
 const NONE: GlobalSettings = GlobalSettings { level: Some(Level::None), mode: Mode::Readwrite };
@@ -176,7 +176,7 @@ async fn levels_are_found_where_they_come_from(client: &Client, release: Release
 }
 
 async fn set_global(client: &Client, level: &str) {
-    let request = crate::bed::http().put(format!("{}/config", client.base().identity()));
+    let request = crate::harness::http().put(format!("{}/config", client.base().identity()));
     let body = format!(r#"{{"compatibility":"{level}"}}"#);
     let answer = request.header("content-type", "application/json").body(body).send().await.expect("an answer");
     assert!(answer.status().is_success(), "{}", answer.status());
@@ -261,7 +261,7 @@ async fn outages_are_what_they_are(registry: &Registry) {
     let unknown = matches!(error, RegistryError::OutcomeUnknown { why: Unknown::NoAnswer(_), .. });
     assert!(unknown, "it may be done when it wakes up: {error:?}");
     registry.resume();
-    crate::bed::until("the registry to answer again", TIMEOUT, async || client.ping().await).await;
+    crate::harness::until("the registry to answer again", TIMEOUT, async || client.ping().await).await;
     registry.stop().await;
     let error = client.register(&orders, &avro(BARGE), Placement::Append).await.expect_err("it is gone");
     assert!(matches!(error, RegistryError::Unreachable { .. }), "{error:?}");

@@ -6,7 +6,7 @@ use rstest::rstest;
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::registry::{Candidate, Check, Client, Placement, Register};
 
-use crate::bed::{Registry, Release, Storage};
+use crate::harness::{Registry, Release, Storage};
 use crate::support::*;
 
 /// A change, and whether it passes BACKWARD, FORWARD and FULL.

@@ -2,10 +2,10 @@
 
 #![allow(clippy::panic)]
 
-#[path = "../bed/mod.rs"]
-mod bed;
 #[path = "../fake/mod.rs"]
 mod fake;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 mod apicurio;
 mod calls;

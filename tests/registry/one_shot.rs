@@ -13,7 +13,7 @@ fn resource<K: DeserializeOwned>(name: &str, spec: Value) -> K {
 }
 
 fn manifests(fake: &Fake) -> Manifests {
-    crate::bed::install_crypto();
+    crate::harness::install_crypto();
     let mut manifests = Manifests::default();
     manifests.registries.push(resource("default", json!({"urls": [fake.url()]})));
     manifests

@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::bed;
 use crate::fake::{Fake, Flavour};
+use crate::harness;
 use format::{Answered, Asked, Scenario, Step, load, repeated};
 use placeholders::Placeholders;
 use verdicts::Verdicts;
@@ -114,7 +114,7 @@ async fn run(flavour: Flavour, scenario: &Scenario, verdicts: &Verdicts) -> Resu
     fake.ids_from(if scenario.isolated { 1 } else { 1000 });
     let verdicts = verdicts.clone();
     fake.judge(move |comparison| verdicts.differences(comparison));
-    let client = bed::http();
+    let client = harness::http();
     let mut known = Placeholders::default();
     for (at, step) in scenario.steps.iter().enumerate() {
         let times = step.times.unwrap_or(1);

@@ -7,8 +7,8 @@ use schema_registrar::registry::{BaseUrl, Candidate, Client, ClientConfig, DEFAU
 use schema_registrar::schema::{Subject, Version};
 use serde_json::{Value, json};
 
-use crate::bed;
 use crate::fake::{Answer, Fake};
+use crate::harness;
 
 /// A record with one field.
 pub const BARGE: &str = r#"{"type":"record","name":"Barge","fields":[{"name":"hull","type":"string"}]}"#;
@@ -25,7 +25,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(20);
 pub const SHORT: Duration = Duration::from_millis(600);
 
 pub fn config(url: &str, timeout: Duration) -> ClientConfig {
-    bed::install_crypto();
+    harness::install_crypto();
     let base = BaseUrl::parse(url).expect("a base URL");
     ClientConfig { base, timeout, requests_per_second: 10_000, max_reply_bytes: DEFAULT_MAX_REPLY_BYTES }
 }

@@ -1,12 +1,12 @@
 //! Real confluent-kafka serializers, with auto.register.schemas=false, find what the operator registered in real Apicurio.
 //! Protobuf needs the client workaround in docs/clients.md.
 
-#[path = "../bed/mod.rs"]
-mod bed;
+#[path = "../harness/mod.rs"]
+mod harness;
 
 use std::process::Command;
 
-use bed::{ApiServer, Registry, Release, Scratch, Storage, cache, chart, programs, tools};
+use harness::{ApiServer, Registry, Release, Scratch, Storage, cache, chart, programs, tools};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 

@@ -18,7 +18,7 @@ use super::{AuditEntry, Output, Process, Scratch, audit, free_port, programs, to
 /// How long a server may take to start or to end. It takes a second or two on an idle machine.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-const ADMIN_TOKEN: &str = "admin-of-this-test-bed";
+const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
 
 const AUDIT_POLICY: &str = "\
 apiVersion: audit.k8s.io/v1
@@ -189,12 +189,12 @@ fn kubeconfig(port: u16, certificate: &Path, token: &str) -> String {
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [{
-            "name": "bed",
+            "name": "harness",
             "cluster": {"server": format!("https://127.0.0.1:{port}"), "certificate-authority": certificate},
         }],
-        "users": [{"name": "bed", "user": {"token": token}}],
-        "contexts": [{"name": "bed", "context": {"cluster": "bed", "user": "bed"}}],
-        "current-context": "bed",
+        "users": [{"name": "harness", "user": {"token": token}}],
+        "contexts": [{"name": "harness", "context": {"cluster": "harness", "user": "harness"}}],
+        "current-context": "harness",
     });
     format!("{config:#}\n")
 }

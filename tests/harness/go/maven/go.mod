@@ -1,4 +1,4 @@
-module schemaregistrar.dev/bed/maven
+module schemaregistrar.dev/harness/maven
 
 go 1.26.3
 

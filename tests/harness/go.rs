@@ -51,7 +51,7 @@ pub fn mtlsproxy() -> PathBuf {
     Module::read("mtlsproxy", "go").built(&["."], "").join("mtlsproxy")
 }
 
-/// One folder of `tests/bed/go`.
+/// One folder of `tests/harness/go`.
 struct Module {
     name: &'static str,
     folder: PathBuf,
@@ -61,8 +61,9 @@ struct Module {
 
 impl Module {
     fn read(name: &'static str, dependency: &str) -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/bed/go").join(name);
-        let requirements = fs::read_to_string(folder.join("go.mod")).expect("each folder of tests/bed/go has a go.mod");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/harness/go").join(name);
+        let requirements =
+            fs::read_to_string(folder.join("go.mod")).expect("each folder of tests/harness/go has a go.mod");
         let version = requirements.lines().find_map(|line| {
             let (path, rest) = line.trim().trim_start_matches("require ").split_once(' ')?;
             (path == dependency && !rest.starts_with("=>")).then(|| rest.split(' ').next().unwrap_or(rest).to_owned())

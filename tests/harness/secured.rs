@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use reqwest::RequestBuilder;
 
-use crate::bed::{self, Auth, Pki, Registry, Role, Security, TokenIssuer, User};
+use crate::harness::{self, Auth, Pki, Registry, Role, Security, TokenIssuer, User};
 
 async fn status(request: RequestBuilder) -> u16 {
     request.send().await.expect("the registry responds").status().as_u16()
@@ -29,7 +29,7 @@ async fn tls_and_basic_auth_are_enforced_after_a_restart() {
         User { name: "reader", password: "secret", role: Role::ReadOnly },
     ];
     let security = Security { tls: Some(&pki), auth: Auth::Basic(&users), ..Security::default() };
-    let registry = Registry::start_secured("bed-basic", security).await;
+    let registry = Registry::start_secured("harness-basic", security).await;
     registry.restart().await;
     assert_admin_access(&registry).await;
 
@@ -50,7 +50,7 @@ async fn tls_and_basic_auth_are_enforced_after_a_restart() {
 async fn a_client_certificate_is_required() {
     let pki = Pki::new();
     let security = Security { tls: Some(&pki), client_ca: Some(&pki), ..Security::default() };
-    let registry = Registry::start_secured("bed-mtls", security).await;
+    let registry = Registry::start_secured("harness-mtls", security).await;
     assert_admin_access(&registry).await;
 
     let issued_by = |ca: &Pki| pki.http().identity((&ca.client("operator")).into()).build().unwrap();
@@ -63,7 +63,7 @@ async fn a_client_certificate_is_required() {
 async fn a_client_certificate_does_not_replace_a_password() {
     let pki = Pki::new();
     let security = Security { tls: Some(&pki), client_ca: Some(&pki), auth: Auth::Basic(&[]) };
-    let registry = Registry::start_secured("bed-mtls-basic", security).await;
+    let registry = Registry::start_secured("harness-mtls-basic", security).await;
     assert_admin_access(&registry).await;
 
     let client = pki.http().identity((&pki.client("operator")).into()).build().unwrap();
@@ -74,14 +74,14 @@ async fn a_client_certificate_does_not_replace_a_password() {
 async fn bearer_tokens_are_verified() {
     let issuer = TokenIssuer::new();
     let security = Security { auth: Auth::Bearer(&issuer), ..Security::default() };
-    let registry = Registry::start_secured("bed-bearer", security).await;
+    let registry = Registry::start_secured("harness-bearer", security).await;
     assert_admin_access(&registry).await;
 
-    let with = |token: String| register(&bed::http(), &registry).bearer_auth(token);
+    let with = |token: String| register(&harness::http(), &registry).bearer_auth(token);
     let past = SystemTime::now() - Duration::from_secs(60);
     assert_eq!(status(with(issuer.token("operator", Role::Developer))).await, 200);
     assert_eq!(status(with(issuer.token("operator", Role::ReadOnly))).await, 403);
     assert_eq!(status(with(issuer.token_until("operator", Role::Developer, past))).await, 401);
     assert_eq!(status(with(TokenIssuer::new().token("operator", Role::Developer))).await, 401);
-    assert_eq!(status(register(&bed::http(), &registry)).await, 401);
+    assert_eq!(status(register(&harness::http(), &registry)).await, 401);
 }

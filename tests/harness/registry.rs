@@ -15,7 +15,7 @@ use super::{Process, Scratch, free_port, java, until};
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// Marks a line of the access log among the others.
-const ACCESS: &str = "bed-access ";
+const ACCESS: &str = "harness-access ";
 
 /// A release of Apicurio Registry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -161,7 +161,7 @@ impl Registry {
         assert!(answer.status().is_success(), "the global level could not be set to {level}: {}", answer.status());
     }
 
-    /// Every request answered so far, in the order of the answers, by the access log; the bed's own readiness checks apart.
+    /// Every request answered so far, in the order of the answers, by the access log; the harness's own readiness checks apart.
     /// One that was just answered may be missing for a moment.
     pub fn requests(&self) -> Vec<Request> {
         let log = fs::read(self.scratch.join("registry.log")).expect("the log is readable");

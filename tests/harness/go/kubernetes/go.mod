@@ -1,4 +1,4 @@
-module schemaregistrar.dev/bed/kubernetes
+module schemaregistrar.dev/harness/kubernetes
 
 go 1.26
 

@@ -1,4 +1,4 @@
-module schemaregistrar.dev/bed/helm
+module schemaregistrar.dev/harness/helm
 
 go 1.26.0
 

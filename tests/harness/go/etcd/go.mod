@@ -1,4 +1,4 @@
-module schemaregistrar.dev/bed/etcd
+module schemaregistrar.dev/harness/etcd
 
 go 1.26.0
 

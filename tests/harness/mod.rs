@@ -5,9 +5,9 @@
 //! ([`scratch`]), and end when their value is dropped, or when the process that started them is gone ([`process`]).
 //! A failure panics, with the tail of the log of what failed.
 //!
-//! Included by a test binary with `#[path = "../bed/mod.rs"] mod bed;`.
+//! Included by a test binary with `#[path = "../harness/mod.rs"] mod harness;`.
 
-// Each test binary uses a part of the bed, and a bed that cannot be laid fails the test.
+// Each test binary uses a part of the harness, and a harness that cannot be laid fails the test.
 #![allow(dead_code, unused_imports, clippy::panic)]
 
 pub mod apiserver;

@@ -8,14 +8,14 @@ use kube::{Api, Resource};
 use serde_json::json;
 use tokio::sync::OnceCell;
 
-use crate::bed::{self, ApiServer, until};
+use crate::harness::{self, ApiServer, until};
 
 const PATIENCE: Duration = Duration::from_secs(150);
 
 /// One control plane for the tests that do not stop it.
 async fn server() -> &'static ApiServer {
     static SERVER: OnceCell<ApiServer> = OnceCell::const_new();
-    SERVER.get_or_init(|| ApiServer::start("bed-cluster")).await
+    SERVER.get_or_init(|| ApiServer::start("harness-cluster")).await
 }
 
 fn named<K: Resource + Default>(name: &str) -> K {
@@ -52,12 +52,12 @@ async fn a_custom_resource_definition_is_served() {
         .await
         .ok();
 
-    let bed = |spec: &str| {
+    let harness = |spec: &str| {
         json!({"apiVersion": "test.schemaregistrar.dev/v1", "kind": "Bed", "metadata": {"name": "one"}, "spec": spec})
             .to_string()
     };
-    server.kubectl(&["create", "-f", "-"], &bed("yes")).await.ok();
-    let refusal = server.kubectl(&["apply", "-f", "-"], &bed("far too long")).await.refused();
+    server.kubectl(&["create", "-f", "-"], &harness("yes")).await.ok();
+    let refusal = server.kubectl(&["apply", "-f", "-"], &harness("far too long")).await.refused();
     assert!(refusal.contains("Too long"), "{refusal}");
 }
 
@@ -95,12 +95,13 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
     server.kubectl(&binding, "").await.ok();
 
     let kubeconfig = server.service_account("rights", "reader").await;
-    bed::kubectl(&kubeconfig, &["-n", "rights", "get", "configmaps"], "").await.ok();
-    let refusal = bed::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.refused();
+    harness::kubectl(&kubeconfig, &["-n", "rights", "get", "configmaps"], "").await.ok();
+    let refusal = harness::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.refused();
     assert!(refusal.contains("Forbidden") || refusal.contains("forbidden"), "{refusal}");
 
-    let of_reader =
-        |entry: &bed::AuditEntry| entry.user == "system:serviceaccount:rights:reader" && entry.resource == "configmaps";
+    let of_reader = |entry: &harness::AuditEntry| {
+        entry.user == "system:serviceaccount:rights:reader" && entry.resource == "configmaps"
+    };
     let asked: Vec<_> = server.audit().into_iter().filter(of_reader).map(|entry| (entry.verb, entry.code)).collect();
     assert_eq!(asked, [("list".to_owned(), 200), ("create".to_owned(), 403)]);
 }
@@ -108,7 +109,7 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
 #[tokio::test]
 async fn a_watch_is_in_the_audit_log_while_it_lasts() {
     let watches_namespaces =
-        |entry: &bed::AuditEntry| entry.verb == "watch" && entry.resource == "namespaces" && entry.code == 200;
+        |entry: &harness::AuditEntry| entry.verb == "watch" && entry.resource == "namespaces" && entry.code == 200;
     until("the controllers to watch namespaces", PATIENCE, async || {
         if server().await.audit().iter().any(watches_namespaces) { Ok(()) } else { Err("no such entry") }
     })
@@ -117,7 +118,7 @@ async fn a_watch_is_in_the_audit_log_while_it_lasts() {
 
 #[tokio::test]
 async fn a_killed_api_server_comes_back_with_its_data() {
-    let server = ApiServer::start("bed-restart").await;
+    let server = ApiServer::start("harness-restart").await;
     namespace(&server, "durable").await;
     let client = server.client().await;
     let namespaces: Api<Namespace> = Api::all(client);
@@ -134,12 +135,12 @@ async fn a_killed_api_server_comes_back_with_its_data() {
         accounts.get_opt("default").await.unwrap().map(drop).ok_or("no ServiceAccount default")
     })
     .await;
-    bed::kubectl(&kubeconfig.await, &["auth", "whoami"], "").await.ok();
+    harness::kubectl(&kubeconfig.await, &["auth", "whoami"], "").await.ok();
 }
 
 #[tokio::test]
 async fn helm_knows_the_version_of_the_cluster() {
-    let version = bed::helm_offline(&["version", "--short"]).await.ok();
+    let version = harness::helm_offline(&["version", "--short"]).await.ok();
     assert!(version.starts_with("v4."), "{version}");
     server().await.helm(&["list", "--all-namespaces"]).await.ok();
     let version = server().await.kubectl(&["version", "--output=json"], "").await.ok();
@@ -158,6 +159,6 @@ async fn kstatus_tells_the_three_states_apart() {
     };
     let ready = json!([{"type": "Ready", "status": "True"}]);
     let stalled = json!([{"type": "Ready", "status": "False"}, {"type": "Stalled", "status": "True", "message": "a person is needed"}]);
-    let answers = bed::kstatus(&[object(1, ready.clone()), object(2, ready), object(2, stalled)]).await;
+    let answers = harness::kstatus(&[object(1, ready.clone()), object(2, ready), object(2, stalled)]).await;
     assert_eq!(answers, ["InProgress", "Current", "Failed"]);
 }

@@ -8,7 +8,8 @@ use reqwest::header::{AUTHORIZATION, HeaderMap};
 use super::{Identity, Keycloak, Pki, Process, Scratch, TokenIssuer, free_port, go, pki};
 
 /// The harness's own account, added to the caller's.
-pub(super) const ADMIN: User<'static> = User { name: "bed-admin", password: "bed-admin-password", role: Role::Admin };
+pub(super) const ADMIN: User<'static> =
+    User { name: "harness-admin", password: "harness-admin-password", role: Role::Admin };
 
 /// How a registry is secured. The default is plain HTTP without authentication.
 #[derive(Debug, Clone, Copy, Default)]

@@ -75,7 +75,7 @@ fn with_progress<E>(name: &str, install: impl FnOnce() -> Result<(), E>) -> Resu
 
 /// Tells the person who waits. Written past the test harness, which would keep it until the test has failed.
 pub fn say(message: &str) {
-    let _ = writeln!(std::io::stderr(), "bed: {message}");
+    let _ = writeln!(std::io::stderr(), "harness: {message}");
 }
 
 /// SHA-256 in hexadecimal.

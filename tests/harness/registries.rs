@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::bed::{self, BlackHole, Registry, Release, Request, Storage, until};
+use crate::harness::{self, BlackHole, Registry, Release, Request, Storage, until};
 
 /// How long the access log may be behind.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -13,14 +13,16 @@ const SCHEMA: &str = r#"{"type": "record", "name": "Bed", "fields": [{"name": "l
 
 async fn register(registry: &Registry, subject: &str) {
     let url = format!("{}/subjects/{subject}/versions", registry.url());
-    let request =
-        bed::http().post(url).header("content-type", "application/json").body(json!({"schema": SCHEMA}).to_string());
+    let request = harness::http()
+        .post(url)
+        .header("content-type", "application/json")
+        .body(json!({"schema": SCHEMA}).to_string());
     let answer = request.send().await.expect("the registry answers");
     answer.error_for_status().expect("a valid schema is registered");
 }
 
 async fn get(registry: &Registry, path: &str) -> Value {
-    let answer = bed::http().get(format!("{}{path}", registry.url())).send().await.expect("the registry answers");
+    let answer = harness::http().get(format!("{}{path}", registry.url())).send().await.expect("the registry answers");
     serde_json::from_str(&answer.text().await.expect("the answer is text")).expect("the registry answers in JSON")
 }
 
@@ -35,7 +37,7 @@ async fn release_3_0_9_survives_being_killed() {
 }
 
 async fn survives_being_killed(release: Release) {
-    let registry = Registry::start("bed-registry", release, Storage::File).await;
+    let registry = Registry::start("harness-registry", release, Storage::File).await;
     registry.set_global_level("FULL").await;
     register(&registry, "beds%2Fone").await;
     // The log is a moment behind the answers, and what was not written yet dies with the server.
@@ -46,7 +48,7 @@ async fn survives_being_killed(release: Release) {
     .await;
 
     registry.kill();
-    bed::http().get(registry.url()).send().await.expect_err("nobody answers");
+    harness::http().get(registry.url()).send().await.expect_err("nobody answers");
     registry.restart().await;
 
     assert_eq!(get(&registry, "/subjects").await, json!(["beds/one"]));
@@ -73,12 +75,12 @@ async fn survives_being_killed(release: Release) {
 
 #[tokio::test]
 async fn a_registry_in_memory_forgets_and_can_be_paused() {
-    let registry = Registry::start("bed-registry", Release::V3_3_3, Storage::Memory).await;
+    let registry = Registry::start("harness-registry", Release::V3_3_3, Storage::Memory).await;
     register(&registry, "beds").await;
 
     registry.pause();
     let answer =
-        bed::http().get(format!("{}/subjects", registry.url())).timeout(Duration::from_millis(500)).send().await;
+        harness::http().get(format!("{}/subjects", registry.url())).timeout(Duration::from_millis(500)).send().await;
     assert!(answer.expect_err("a paused registry answers nothing").is_timeout());
     registry.resume();
     assert_eq!(get(&registry, "/subjects").await, json!(["beds"]));
@@ -91,6 +93,6 @@ async fn a_registry_in_memory_forgets_and_can_be_paused() {
 async fn a_black_hole_connects_and_never_answers() {
     let hole = BlackHole::open().await;
     let answer =
-        bed::http().get(hole.url()).timeout(Duration::from_millis(500)).send().await.expect_err("it never answers");
+        harness::http().get(hole.url()).timeout(Duration::from_millis(500)).send().await.expect_err("it never answers");
     assert!(answer.is_timeout() && !answer.is_connect(), "{answer:?}");
 }

@@ -1,4 +1,4 @@
-module schemaregistrar.dev/bed/kstatus
+module schemaregistrar.dev/harness/kstatus
 
 go 1.26.0
 

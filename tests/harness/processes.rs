@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
-use crate::bed::{Process, Scratch, until};
+use crate::harness::{Process, Scratch, until};
 
 const PATIENCE: Duration = Duration::from_secs(10);
 
@@ -30,7 +30,7 @@ async fn wait_until_gone(pid: &str) {
 
 #[tokio::test]
 async fn a_dropped_process_is_gone() {
-    let process = sleeper(&Scratch::new("bed-process"));
+    let process = sleeper(&Scratch::new("harness-process"));
     let pid = process.pid().to_string();
     assert!(is_running(&pid));
     drop(process);
@@ -39,7 +39,7 @@ async fn a_dropped_process_is_gone() {
 
 #[tokio::test]
 async fn a_test_that_dies_leaves_nothing_running() {
-    let scratch = Scratch::new("bed-process");
+    let scratch = Scratch::new("harness-process");
     if let Some(file) = std::env::var_os(DIE) {
         let [ended, left] = [sleeper(&scratch), sleeper(&scratch)];
         fs::write(file, left.pid().to_string()).unwrap();
@@ -56,7 +56,7 @@ async fn a_test_that_dies_leaves_nothing_running() {
 
 #[tokio::test]
 async fn time_and_memory_of_a_process_are_known() {
-    let scratch = Scratch::new("bed-process");
+    let scratch = Scratch::new("harness-process");
     let mut command = Command::new("sh");
     command.args(["-c", "while :; do :; done"]);
     let process = Process::start("busy sh", command, &scratch.join("log"));

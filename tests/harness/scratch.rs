@@ -1,4 +1,4 @@
-//! Where a server of the bed lives: a folder of its own, and ports that nobody else has.
+//! Where a server of the harness lives: a folder of its own, and ports that nobody else has.
 
 use std::collections::HashSet;
 use std::fs;

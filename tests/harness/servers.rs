@@ -7,8 +7,8 @@ use axum::Router;
 use axum::routing::get;
 use tokio::net::TcpListener;
 
-use crate::bed::registry::Release;
-use crate::bed::{Output, Scratch, go, java, keycloak, programs, tools};
+use crate::harness::registry::Release;
+use crate::harness::{Output, Scratch, go, java, keycloak, programs, tools};
 
 #[test]
 #[ignore = "a set-up step, run by `make servers` before the other tests"]
@@ -35,18 +35,22 @@ fn every_server_and_tool_is_in_the_cache() {
 async fn a_file_is_downloaded_from_a_maven_repository() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let repository = format!("http://{}/maven", listener.local_addr().unwrap());
-    let files = Router::new().route("/maven/org/example/bed/1.0/bed-1.0-all.tar.gz", get(async || "an archive"));
+    let files =
+        Router::new().route("/maven/org/example/harness/1.0/harness-1.0-all.tar.gz", get(async || "an archive"));
     tokio::spawn(async { axum::serve(listener, files).await });
 
-    let scratch = Scratch::new("bed-maven");
+    let scratch = Scratch::new("harness-maven");
     let file = scratch.join("archive");
     let download = async |version: &str| -> Output {
         let mut command = Command::new(go::maven());
-        command.env("MAVEN_REPOSITORY", &repository).args(["org.example", "bed", version, "-all.tar.gz"]).arg(&file);
+        command
+            .env("MAVEN_REPOSITORY", &repository)
+            .args(["org.example", "harness", version, "-all.tar.gz"])
+            .arg(&file);
         tools::run("maven", command, "").await
     };
     download("1.0").await.ok();
     assert_eq!(fs::read_to_string(&file).unwrap(), "an archive");
     let refusal = download("2.0").await.refused();
-    assert!(refusal.contains("org.example:bed@2.0"), "{refusal}");
+    assert!(refusal.contains("org.example:harness@2.0"), "{refusal}");
 }
