@@ -1,5 +1,6 @@
 //! The engine's front: any format, by a registry's profile.
 
+use super::explain::sides::Sides;
 use super::explain::{avro, json, protobuf};
 use super::model::budget::Effort;
 use super::model::direction::Direction;
@@ -166,16 +167,15 @@ pub fn sentence(difference: &Finding, direction: Direction, version: Version) ->
 
 /// The same, with what the older schema is called: `version 3`, `the old schema`.
 pub fn sentence_about(difference: &Finding, direction: Direction, old: &str) -> String {
-    let (reader, writer) = if direction == Direction::Backward { ("this schema", old) } else { (old, "this schema") };
+    let sides = Sides::new(direction, old);
     match difference.rule {
         Rule::SchemaTypeChanged => {
             let Operands { reader, writer, .. } = &difference.facts;
-            let (new, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
-            format!("the type is {new} now and {was} in {old}, and a subject keeps its type")
+            format!("the schema type changed {}, so it cannot be compared with {old}", sides.change(reader, writer))
         }
         Rule::Avro(_) => avro::sentence(difference, direction, old),
-        Rule::Protobuf(_) => protobuf::sentence(difference, reader, writer),
-        Rule::Json(_) => json::sentence(difference, reader, writer),
+        Rule::Protobuf(_) => protobuf::sentence(difference, sides),
+        Rule::Json(_) => json::sentence(difference, sides),
     }
 }
 

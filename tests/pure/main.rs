@@ -3,3 +3,5 @@
 mod crd_rules;
 mod crds;
 mod docs;
+mod layers;
+mod public_paths;

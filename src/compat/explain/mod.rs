@@ -4,3 +4,4 @@ pub mod avro;
 pub mod json;
 pub mod locate;
 pub mod protobuf;
+pub mod sides;

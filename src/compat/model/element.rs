@@ -98,10 +98,6 @@ impl Element {
     pub fn bytes(&self) -> usize {
         self.0.iter().map(Segment::label).map(|(noun, name)| noun.len() + 1 + name.map_or(3, str::len)).sum()
     }
-
-    pub fn bare(&self) -> String {
-        self.to_string().trim_start_matches("field ").to_owned()
-    }
 }
 
 impl Segment {
@@ -130,9 +126,25 @@ impl Segment {
 impl fmt::Display for Element {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_root() {
-            f.write_str("the schema")
-        } else {
-            f.write_str(&crate::compat::model::released::facts::write_element(self))
+            return f.write_str("the schema");
         }
+        let (mut rest, mut of) = (&self.0[..], "");
+        while let [segment, outer @ ..] = rest {
+            rest = outer;
+            match (segment, segment.label(), outer) {
+                (Segment::Field(name) | Segment::Oneof(name), (noun, _), [Segment::Parent(parent)]) => {
+                    return write!(f, "{of}{noun} \"{parent}.{name}\"");
+                }
+                (Segment::Number(number), _, [Segment::Type(..)]) => write!(f, "{of}value {number}"),
+                (Segment::Number(number), ..) => write!(f, "{of}field number {number}"),
+                (Segment::Item(index), ..) => write!(f, "{of}item {}", index + 1),
+                (Segment::Parent(name), ..) => write!(f, "{of}\"{name}\""),
+                (Segment::IfSet(name), ..) => write!(f, " (when \"{name}\" is set)"),
+                (_, (noun, Some(name)), _) => write!(f, "{of}{noun} \"{name}\""),
+                (_, (noun, None), _) => write!(f, "{of}{noun}"),
+            }?;
+            of = " of ";
+        }
+        Ok(())
     }
 }

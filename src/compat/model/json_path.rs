@@ -133,9 +133,9 @@ mod tests {
     fn a_path_is_named_as_a_person_would() {
         for (path, expected) in [
             ("", ""),
-            ("properties/a", "property a"),
-            ("properties/a/maxLength", "property a"),
-            ("required/a", "property a"),
+            ("properties/a", r#"property "a""#),
+            ("properties/a/maxLength", r#"property "a""#),
+            ("required/a", r#"property "a""#),
             ("properties/a/items", "items of property a"),
             ("properties/a/items/properties/b/minimum", "property a[].b"),
             ("items/0", "item 1"),

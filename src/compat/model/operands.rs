@@ -153,7 +153,22 @@ impl From<Description> for Operand {
 
 impl fmt::Display for Operand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&crate::compat::model::released::facts::write_operand(self.clone()))
+        match self {
+            Operand::None => Ok(()),
+            Operand::Literal(text) => f.write_str(text),
+            Operand::Described(description) => description.fmt(f),
+            Operand::Element(element) => element.fmt(f),
+            Operand::Names(names, 0) => write!(f, "\"{}\"", names.join("\", \"")),
+            Operand::Names(names, more) => write!(f, "\"{}\" and {more} more", names.join("\", \"")),
+            Operand::Values(values) => f.write_str(&values.join(", ")),
+            Operand::Fields(fields) => f.write_str(
+                &fields.iter().map(|it| Element(vec![it.clone()]).to_string()).collect::<Vec<_>>().join(", "),
+            ),
+            Operand::InOneof(name) => write!(f, "in oneof \"{name}\""),
+            Operand::OutsideOneof(None) => f.write_str("outside the oneof"),
+            Operand::OutsideOneof(Some(field_type)) => write!(f, "outside the oneof, as {field_type},"),
+            Operand::Renumbered(number) => write!(f, "number {number}"),
+        }
     }
 }
 

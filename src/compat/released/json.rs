@@ -1,6 +1,7 @@
 //! JSON Schema comparison, as released in 0.1.0.
 
 use crate::compat::explain::json;
+use crate::compat::explain::sides::Sides;
 use crate::compat::hint::json::{fix, revert};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::budget::Effort;
@@ -53,7 +54,7 @@ pub fn without_shortcuts(
 
 /// Renders the message for a difference.
 pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
-    json::sentence(&difference.finding(), reader, writer)
+    json::sentence(&difference.finding(), Sides::named(reader, writer))
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.

@@ -1,6 +1,7 @@
 //! Protobuf comparison, as released in 0.1.0.
 
 use crate::compat::explain::protobuf;
+use crate::compat::explain::sides::Sides;
 use crate::compat::hint::model::Mended;
 use crate::compat::hint::protobuf::{fix, revert};
 use crate::compat::model::budget::Effort;
@@ -36,6 +37,6 @@ pub mod words {
 
     /// Renders the message for a difference.
     pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
-        protobuf::sentence(&difference.finding(), reader, writer)
+        protobuf::sentence(&difference.finding(), Sides::named(reader, writer))
     }
 }

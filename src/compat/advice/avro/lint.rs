@@ -138,7 +138,7 @@ fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, Stri
                 "{subject} is a union with the default {what}, over which Java's Avro 1.12.1 fails when it reads data \
                  without the field"
             ),
-            format!("let {} be null by default, or an array without a union", subject.bare()),
+            format!("let {} be null by default, or an array without a union", subject),
         ),
         Fault::Default(DefaultFit::Fits) => return None,
         Fault::Default(DefaultFit::OtherBranch) => (
@@ -160,13 +160,13 @@ fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, Stri
         }
         Fault::Default(DefaultFit::NoSymbol) => (
             format!("{subject} has the default {what}, which its enum lacks: reading data without the field fails"),
-            format!("give {} a default that is a symbol, or add {what} to the enum", subject.bare()),
+            format!("give {} a default that is a symbol, or add {what} to the enum", subject),
         ),
         Fault::Default(DefaultFit::Misfit) => (
             format!(
                 "{subject} has the default {what}, which is no value of its type: reading data without the field fails"
             ),
-            format!("give {} a default of its own type", subject.bare()),
+            format!("give {} a default of its own type", subject),
         ),
     })
 }

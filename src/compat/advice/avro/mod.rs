@@ -87,7 +87,7 @@ fn told(change: &Change<'_>, noted: Noted) -> Option<Advice> {
 fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String, String)> {
     let Operands { subject, reader, writer } = facts;
     let old = change.old_name;
-    let (subject, name) = (subject, subject.bare());
+    let (subject, name) = (subject, subject);
     Some(match code {
         Code::NeedsAlias => (
             format!(
@@ -209,8 +209,8 @@ fn renamed(by_name: bool, is_readable: bool, facts: &Operands, change: &Change<'
     let remedy = match change.promises(Direction::Forward) {
         // Readers of the old schema know no alias of this one.
         true => format!("keep the name {writer}"),
-        false if reader.is_none() => format!("give {} the alias {writer}", subject.bare()),
-        false => format!("give {} the alias {writer} and {reader}", subject.bare()),
+        false if reader.is_none() => format!("give {} the alias {writer}", subject),
+        false => format!("give {} the alias {writer} and {reader}", subject),
     };
     // Where the type changed as well, an alias alone makes the registry refuse it.
     let remedy = if is_readable { remedy } else { format!("{remedy} and the type that it had") };
@@ -249,7 +249,7 @@ fn default_fails(Operands { subject, writer, .. }: &Operands, old: &str) -> (Str
             "{subject} is gone and has the default {writer} in {old}, which does not fit its type: readers with {old} \
              may fail on data without the field"
         ),
-        format!("keep {}, or upgrade every reader before anything is written with this schema", subject.bare()),
+        format!("keep {}, or upgrade every reader before anything is written with this schema", subject),
     )
 }
 

@@ -118,7 +118,7 @@ fn a_long_chain_of_reasons_is_told_by_its_last_one() {
         let reason = last.because.as_ref().unwrap();
         assert_eq!(
             (reason.rule.name(), &*reason.facts.subject.to_string(), &reason.because),
-            ("TYPE_MISMATCH", "field x of R0", &None)
+            ("TYPE_MISMATCH", r#"field "R0.x""#, &None)
         );
     };
     thread.spawn(compare_chains).unwrap().join().unwrap();

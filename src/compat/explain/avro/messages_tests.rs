@@ -48,85 +48,85 @@ fn in_union(fields: &[&str]) -> String {
 
 #[rstest]
 #[case::field_added(order(&[]), order(&["currency: string"]),
-    "field currency is new and has no default, so data written with version 3 cannot be read",
+    r#"field "currency" was added without a default, so data written with version 3 cannot be read"#,
     "give currency a default")]
 #[case::field_added_within(order(&[&format!("a: {}", record("Address", &[]))]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
-    "field zip of Address is new and has no default, so data written with version 3 cannot be read",
+    r#"field "Address.zip" was added without a default, so data written with version 3 cannot be read"#,
     "give zip of Address a default")]
 #[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
-    "field orderId is new and has no default, so data written with version 3 cannot be read",
+    r#"field "orderId" was added without a default, so data written with version 3 cannot be read"#,
     "give field orderId the alias order_id")]
 #[case::enum_field_renamed(order(&[&format!("kind_: {}", symbols("Kind", "A"))]), order(&[&format!("kind: {}", symbols_or("Kind", "A", "A"))]),
-    "field kind is new and has no default of its own; that of enum Kind does not count, so data written with version 3 cannot be read",
+    r#"field "kind" was added without a default (the default of enum "Kind" does not count), so data written with version 3 cannot be read"#,
     "give field kind the alias kind_")]
 #[case::enum_field_added(order(&[]), order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]),
-    "field k is new and has no default of its own; that of enum Kind does not count, so data written with version 3 cannot be read",
+    r#"field "k" was added without a default (the default of enum "Kind" does not count), so data written with version 3 cannot be read"#,
     "give k a default")]
 #[case::field_of_a_similar_name_is_another_one(order(&["charge: double"]), order(&["chargeback: double"]),
-    "field chargeback is new and has no default, so data written with version 3 cannot be read",
+    r#"field "chargeback" was added without a default, so data written with version 3 cannot be read"#,
     "give chargeback a default, unless it is charge under a new name")]
 #[case::record_added(order(&[]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
-    "field a is new and has no default, so data written with version 3 cannot be read",
+    r#"field "a" was added without a default, so data written with version 3 cannot be read"#,
     "make a nullable, with the default null")]
 #[case::fixed_or_null_added(order(&[]), order(&[&format!("h: {}", union(&[&fixed("Hash", 4), "null"]))]),
-    "field h is new and has no default, so data written with version 3 cannot be read",
+    r#"field "h" was added without a default, so data written with version 3 cannot be read"#,
     "put null first in the type of h and give h the default null")]
 #[case::field_added_within_one_of_two(two_addresses(&[]), two_addresses(&["zip: int"]),
-    "field zip of b.Address is new and has no default, so data written with version 3 cannot be read",
+    r#"field "b.Address.zip" was added without a default, so data written with version 3 cannot be read"#,
     "give zip of b.Address a default")]
 #[case::type_changed(order(&["amount: double"]), order(&["amount: int = 1"]),
-    "field amount is now int, which cannot be read from double, so data written with version 3 cannot be read",
+    r#"field "amount" changed from double to int, so data written with version 3 cannot be read"#,
     "keep field amount double")]
 #[case::no_longer_nullable(order(&[r#"note: ["null","string"]"#]), order(&["note: string"]),
-    "field note may be null in version 3, and is only string now, so data written with version 3 cannot be read",
+    r#"field "note" can no longer be null (now string), so data written with version 3 cannot be read"#,
     "keep null in field note")]
 #[case::one_wider_type_left(order(&[r#"sum: ["int","string"]"#]), order(&["sum: long"]),
-    "field sum may be string in version 3, and is only long now, so data written with version 3 cannot be read",
+    r#"field "sum" can no longer be string (now long), so data written with version 3 cannot be read"#,
     "keep string in field sum")]
 #[case::items_changed(order(&[&format!("tags: {}", array("string"))]), order(&[&format!("tags: {}", array("int"))]),
-    "items of field tags are now int, which cannot be read from string, so data written with version 3 cannot be read",
+    r#"items of field "tags" changed from string to int, so data written with version 3 cannot be read"#,
     "keep items of field tags string")]
 #[case::whole_type_changed("\"int\"".into(), "\"string\"".into(),
-    "the schema is now string, which cannot be read from int, so data written with version 3 cannot be read",
+    "the schema changed from int to string, so data written with version 3 cannot be read",
     "keep the schema int")]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
-    "record Two is shop.One in version 3 and has no alias for that, so data written with version 3 cannot be read",
+    r#"record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
     "give record Two the alias shop.One, unless it is another record")]
 #[case::renamed_again(record("shop.One", &[]), aka(&record("shop.Two", &[]), "Zero"),
-    "record Two is shop.One in version 3 and has no alias for that, so data written with version 3 cannot be read",
+    r#"record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
     "give record Two the alias shop.One, unless it is another record")]
 #[case::size(
     fixed("Hash", 16),
     fixed("Hash", 32),
-    "fixed Hash has 32 bytes, and 16 in version 3, so data written with version 3 cannot be read",
+    r#"fixed "Hash" changed from 16 to 32 bytes, so data written with version 3 cannot be read"#,
     "keep the size 16 of fixed Hash"
 )]
 #[case::symbols_gone(
     symbols("Kind", "A C B"),
     symbols("Kind", "A"),
-    "enum Kind lacks B, C and has no default, so data written with version 3 cannot be read",
+    r#"enum "Kind" lost "B", "C" and has no default, so data written with version 3 cannot be read"#,
     "keep B, C in enum Kind"
 )]
 #[case::branch_gone(order(&[&format!("s: {}", union(&["null", "int", "string"]))]), order(&[&format!("s: {}", union(&["null", "int"]))]),
-    "field s is null or int, which lacks string, so data written with version 3 cannot be read",
+    r#"field "s" can no longer be string (now null or int), so data written with version 3 cannot be read"#,
     "keep string in field s")]
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
-    "field s cannot read record One as version 3 has it (record Two has no alias shop.One), so data written with version 3 cannot be read",
+    r#"in field "s", record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
     "give record Two the alias shop.One, unless it is another record")]
 #[case::branch_gone_beside_another_one(union(&[&record("One", &[]), &record("Two", &[])]), union(&[&record("One", &[]), "null"]),
-    "the schema is record One or null, which lacks record Two, so data written with version 3 cannot be read",
+    r#"the schema can no longer be record "Two" (now record "One" or null), so data written with version 3 cannot be read"#,
     "keep record Two in the schema")]
 #[case::branch_changed_inside(in_union(&["n: int"]), in_union(&["n: int", "z: int"]),
-    "field s cannot read record S as version 3 has it (field z of S has no default, and the writer lacks it), so data written with version 3 cannot be read",
+    r#"in field "s", field "S.z" was added without a default, so data written with version 3 cannot be read"#,
     "give z of S a default")]
 #[case::type_changed_inside_a_branch(in_union(&["n: int"]), in_union(&["n: string"]),
-    "field s cannot read record S as version 3 has it (field n of S is string for the reader and int for the writer), so data written with version 3 cannot be read",
+    r#"in field "s", field "S.n" changed from int to string, so data written with version 3 cannot be read"#,
     "keep field n of S int")]
 #[case::changed_inside_a_branch_of_the_schema(union(&["null", &record("S", &["n: int"])]), union(&["null", &record("S", &["n: string"])]),
-    "the schema cannot read record S as version 3 has it (field n of S is string for the reader and int for the writer), so data written with version 3 cannot be read",
+    r#"in the schema, field "S.n" changed from int to string, so data written with version 3 cannot be read"#,
     "keep field n of S int")]
 #[case::ambiguous(order(&["x: int", "y: int"]), order(&["y: int aka x"]),
-    "field y matches more than one field of version 3 by name and alias (y, x), so the registry cannot compare them",
+    r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
     "take the alias x off field y")]
 fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: &str) {
     assert_eq!(sentence(&difference(&old, &new, Backward), Backward, "version 3"), said);
@@ -135,58 +135,58 @@ fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case
 
 #[rstest]
 #[case::field_gone(order(&["id: int", "status: string"]), order(&["id: int"]),
-    "field status is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    r#"field "status" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some("keep status"))]
 #[case::last_field_gone(order(&["tags: {\"type\":\"array\",\"items\":[\"null\",\"int\"]}"]), order(&[]),
-    "field tags is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    r#"field "tags" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some("keep tags"))]
 #[case::enum_field_gone(order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]), order(&[]),
-    "field k is gone and has no default of its own in version 3; that of enum Kind does not count, so readers with version 3 cannot read new data",
+    r#"field "k" was removed and had no default (the default of enum "Kind" does not count), so readers with version 3 cannot read new data"#,
     None)]
 #[case::type_changed(order(&["amount: int"]), order(&["amount: long = 1"]),
-    "field amount is now long, which cannot be read as int, so readers with version 3 cannot read new data",
+    r#"field "amount" changed from int to long, so readers with version 3 cannot read new data"#,
     Some("keep field amount int"))]
 #[case::made_nullable(order(&["amount: int"]), order(&["amount: [\"null\",\"int\"]"]),
-    "field amount may now be null, and is only int in version 3, so readers with version 3 cannot read new data",
+    r#"field "amount" can now be null (previously int), so readers with version 3 cannot read new data"#,
     Some("keep field amount int"))]
 #[case::made_nullable_with_a_default(order(&["amount: int = 0"]), order(&["amount: [\"null\",\"int\"] = null"]),
-    "field amount may now be null, and is only int in version 3, so readers with version 3 cannot read new data",
+    r#"field "amount" can now be null (previously int), so readers with version 3 cannot read new data"#,
     Some("keep field amount int"))]
 #[case::values_changed(order(&[&format!("m: {}", map("int"))]), order(&[&format!("m: {}", map("long"))]),
-    "values of field m are now long, which cannot be read as int, so readers with version 3 cannot read new data",
+    r#"values of field "m" changed from int to long, so readers with version 3 cannot read new data"#,
     Some("keep values of field m int"))]
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
-    "field s may hold the new record Two, which version 3 cannot read (record One has no alias shop.Two), so readers with version 3 cannot read new data",
+    r#"in field "s", record "shop.One" was renamed to "shop.Two", so readers with version 3 cannot read new data"#,
     Some("keep the name shop.One, unless it is another record"))]
 #[case::nothing_but_null_would_be_left(order(&["s: [\"null\",\"int\"]"]), order(&["s: [\"null\",\"string\"]"]),
-    "field s may now be string, and is only null or int in version 3, so readers with version 3 cannot read new data",
+    r#"field "s" can now be string (previously null or int), so readers with version 3 cannot read new data"#,
     None)]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
-    "record One is now shop.Two, and version 3 has no alias for that, so readers with version 3 cannot read new data",
+    r#"record "shop.One" was renamed to "shop.Two", so readers with version 3 cannot read new data"#,
     Some("keep the name shop.One, unless it is another record"))]
 #[case::size(
     fixed("Hash", 16),
     fixed("Hash", 32),
-    "fixed Hash has now 32 bytes, and 16 in version 3, so readers with version 3 cannot read new data",
+    r#"fixed "Hash" changed from 16 to 32 bytes, so readers with version 3 cannot read new data"#,
     Some("keep the size 16 of fixed Hash")
 )]
 #[case::symbols_added(
     symbols("Kind", "A"),
     symbols("Kind", "A B"),
-    "enum Kind has now B, which version 3 lacks without a default, so readers with version 3 cannot read new data",
+    r#"enum "Kind" gained "B" and had no default, so readers with version 3 cannot read new data"#,
     Some("leave B out of enum Kind until its readers have a default")
 )]
 #[case::branch_added(order(&[&format!("s: {}", union(&["null", "int"]))]), order(&[&format!("s: {}", union(&["null", "int", "string"]))]),
-    "field s may now be string, and is only null or int in version 3, so readers with version 3 cannot read new data",
+    r#"field "s" can now be string (previously null or int), so readers with version 3 cannot read new data"#,
     Some("leave string out of field s"))]
 #[case::branch_changed_inside(in_union(&["n: int", "z: int"]), in_union(&["n: int"]),
-    "field s may hold the new record S, which version 3 cannot read (field z of S has no default, and the writer lacks it), so readers with version 3 cannot read new data",
+    r#"in field "s", field "S.z" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some("keep z of S"))]
 #[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
-    "field order_id is gone and has no default in version 3, so readers with version 3 cannot read new data",
+    r#"field "order_id" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some("keep the name order_id"))]
 #[case::ambiguous(order(&["y: int aka x"]), order(&["x: int", "y: int"]),
-    "field y of version 3 matches more than one field by name and alias (y, x), so the registry cannot compare them",
+    r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
     None)]
 fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: Option<&str>) {
     assert_eq!(sentence(&difference(&old, &new, Forward), Forward, "version 3"), said);
@@ -241,8 +241,7 @@ fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
     let found = difference(&both, &left, Backward);
     assert_eq!(
         sentence(&found, Backward, "version 3"),
-        "field c may be record v1.Card in version 3, and is only record Card now, so data written with version 3 \
-         cannot be read"
+        r#"field "c" can no longer be record "v1.Card" (now record "Card"), so data written with version 3 cannot be read"#
     );
     assert_eq!(hint(&both, &left, Backward).as_deref(), Some("keep record v1.Card in field c"));
     let found = difference(&before, &both, Forward);
@@ -263,8 +262,8 @@ fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
     assert_eq!(
         told,
         [
-            "record X is now b.Y, and version 3 has no alias for that, so readers with version 3 cannot read new data",
-            "field c is gone and has no default in version 3, so readers with version 3 cannot read new data"
+            r#"record "a.X" was renamed to "b.Y", so readers with version 3 cannot read new data"#,
+            r#"field "c" was removed and had no default, so readers with version 3 cannot read new data"#
         ]
     );
 }
@@ -310,7 +309,7 @@ fn what_breaks_in_one_type_is_told_once() {
     let found = compare(&change("string"), &change("int"));
     let texts: Vec<String> = found.iter().map(|one| one.facts.subject.to_string()).collect();
     let told: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
-    assert_eq!(told, [("field before", 0), ("field after", 0), ("field id of Value", 3)]);
+    assert_eq!(told, [(r#"field "before""#, 0), (r#"field "after""#, 0), (r#"field "Value.id""#, 3)]);
 }
 
 #[test]

@@ -104,6 +104,6 @@ fn a_failure_names_the_field() {
     let old = read(&record("R", &["x: int", "y: int"]), profile, Reading::Stored).unwrap();
     let new = read(&record("R", &["y: int aka x"]), profile, Reading::New).unwrap();
     let failure = differences(&new, &old, &profile.avro.unwrap()).unwrap_err();
-    let words = "the registry fails over this pair: field y matches more than one field by name and alias (y, x)";
+    let words = r#"the registry fails over this pair: field "y" matches more than one field by name or alias ("y", "x")"#;
     assert_eq!(failure.to_string(), words);
 }

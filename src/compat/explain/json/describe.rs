@@ -77,12 +77,9 @@ pub fn only_value(schema: &Schema, id: NodeId) -> Option<&str> {
 }
 
 /// The JSON text of a value, from the key that the loader stores for it.
-pub fn json(key: &str) -> String {
+pub fn value(key: &str) -> String {
     let value = shown(key);
     if key.starts_with('s') { serde_json::Value::from(value).to_string() } else { value }
-}
-pub fn value(key: &str) -> String {
-    crate::compat::model::released::facts::write_value(&json(key)).to_owned()
 }
 
 /// The branches of one part that another one has no like of, by what they are called. What is no combination is one.

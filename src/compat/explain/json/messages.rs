@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use crate::compat::explain::sides::Sides;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::{Finding, Others, Unlisted, Whose};
 use crate::compat::model::impact::Harm;
@@ -13,16 +14,17 @@ use crate::compat::model::rule::json::{Bound, Change, Listing, Opening, Part, Re
 
 /// One sentence: what differs, and what follows. The sides are named as they stand in it, such as `this schema` and
 /// `version 3`.
-pub fn sentence(difference: &Finding, reader: &str, writer: &str) -> String {
+pub fn sentence(difference: &Finding, sides: Sides<'_>) -> String {
     let told = difference.reason().unwrap_or(difference);
     match told.rule.of_json() {
-        Some(rule) => Told::of(told, reader, writer).sentence(rule),
+        Some(rule) => Told::of(told, sides).sentence(rule),
         None => told.rule.to_string(),
     }
 }
 
 /// What a sentence is made of.
 struct Told<'a> {
+    sides: Sides<'a>,
     subject: &'a Element,
     /// What the reader has there.
     here: &'a Operand,
@@ -40,7 +42,8 @@ struct Told<'a> {
 }
 
 impl<'a> Told<'a> {
-    fn of(difference: &'a Finding, reader: &'a str, writer: &'a str) -> Told<'a> {
+    fn of(difference: &'a Finding, sides: Sides<'a>) -> Told<'a> {
+        let Sides { reader, writer, .. } = sides;
         let place = |whose: Whose, name: &'a str| match difference.unlisted {
             Some(Unlisted { by, others: Others::Properties }) if by == whose => {
                 format!("undeclared properties of {name}").into()
@@ -50,6 +53,7 @@ impl<'a> Told<'a> {
         };
         let facts = &difference.facts;
         Told {
+            sides,
             subject: &facts.subject,
             here: &facts.reader,
             there: &facts.writer,
@@ -196,7 +200,7 @@ impl<'a> Told<'a> {
             Some(Unlisted { by: Whose::Reader, others }) => {
                 format!("{subject} {is} {there} in {writer}, and {}", of_others(reader, here, others))
             }
-            None => format!("{subject} {is} {here} in {reader} and {there} in {writer}"),
+            None => format!("{subject} changed {}", self.sides.change(here, there)),
         }
     }
 

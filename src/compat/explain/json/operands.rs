@@ -76,7 +76,7 @@ fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
                 if keys.is_empty() {
                     Operand::None
                 } else {
-                    Operand::Values(keys.into_iter().map(describe::json).collect())
+                    Operand::Values(keys.into_iter().map(describe::value).collect())
                 }
             };
             (shown(only_in(&new, &old)), shown(only_in(&old, &new)))

@@ -3,6 +3,7 @@
 
 use super::compare;
 use super::messages::sentence;
+use crate::compat::explain::sides::Sides;
 use crate::compat::hint::json::fix::{is_accepted_by_lenient, mended};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::budget::Effort;
@@ -437,7 +438,7 @@ fn every_difference_has_a_sentence_and_what_mends_it_does() {
         for direction in [Direction::Backward, Direction::Forward] {
             let (reader, writer) = if direction == Direction::Backward { (new, old) } else { (old, new) };
             for difference in differences(&read(reader), &read(writer), &rules, Policy::Strict).unwrap() {
-                let told = sentence(&difference, "this schema", "version 3");
+                let told = sentence(&difference, Sides::new(Direction::Backward, "version 3"));
                 assert_ne!(told, difference.rule.name(), "{name}");
                 assert!(!told.contains("  ") && !told.contains("is  "), "{name}: {told}");
                 // What mends the reason for another difference may not be enough for that.
@@ -464,7 +465,7 @@ fn values_that_an_enum_beside_a_type_lost_are_told() {
     let rules = rules(&CONFLUENT_8_3);
     let backward = differences(&read(new), &read(old), &rules, Policy::Strict).unwrap();
     assert_eq!(
-        sentence(&backward[0], "this schema", "version 3"),
+        sentence(&backward[0], Sides::new(Direction::Backward, "version 3")),
         "property a allows B, C in version 3 and not in this schema, so this schema refuses data that version 3 allows"
     );
     let Mended { hint, text } = mended(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();

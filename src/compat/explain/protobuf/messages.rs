@@ -1,222 +1,142 @@
-//! What a person reads about a difference, and what they can do about it.
-//!
-//! The rules speak of a reader and a writer; which of the two is the schema at hand, and which an earlier version, is
-//! told by the [`Direction`].
+//! The messages for Protobuf findings: element, change, consequence.
 
-use crate::compat::model::element::Element;
+use crate::compat::explain::sides::Sides;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::protobuf::Rule;
-use crate::compat::source::protobuf::last_word;
+use crate::compat::source::protobuf::{last_step, last_word};
 
-/// One sentence: what differs, and what follows. The sides are named as they stand in it, such as `this schema` and
-/// `version 3`.
-pub fn sentence(difference: &Finding, reader: &str, writer: &str) -> String {
-    let Operands { subject, reader: here, writer: there } = &difference.facts;
-    let (here, there) = match &difference.names {
-        Some(names) => (&format!("{here} {}", names.0).into(), &format!("{there} {}", names.1).into()),
-        None => (here, there),
-    };
-    let told = Told { difference, subject, here, there, reader, writer };
-    let said = difference.rule.of_protobuf().and_then(|rule| {
-        types(rule, &told)
-            .or_else(|| fields(rule, &told))
-            .or_else(|| values(rule, &told))
-            .or_else(|| oneofs(rule, &told))
-    });
-    said.unwrap_or_else(|| format!("{subject}: {}", difference.rule))
-}
+const BY_NAME: &str = "the registry compares messages by name";
+const STILL_READABLE: &str = "the data is still readable, but the registry rejects this";
 
-/// What a sentence is made of.
-struct Told<'a> {
-    difference: &'a Finding,
-    subject: &'a Element,
-    /// What the reader has.
-    here: &'a Operand,
-    /// What the writer has.
-    there: &'a Operand,
-    reader: &'a str,
-    writer: &'a str,
-}
-
-impl Told<'_> {
-    fn is_harmless(&self) -> bool {
-        self.difference.harm == Harm::None
-    }
-
-    fn unreadable(&self) -> String {
-        format!("so data written with {} cannot be read", self.writer)
-    }
-
-    fn refused(&self) -> String {
-        format!("which the registry refuses, though data written with {} can be read", self.writer)
-    }
-}
-
-/// Of packages, messages and enums.
-fn types(rule: Rule, told: &Told<'_>) -> Option<String> {
-    let Told { subject, here, there, reader, writer, .. } = told;
-    Some(match rule {
+/// Renders a finding.
+pub fn sentence(finding: &Finding, sides: Sides<'_>) -> String {
+    let Operands { subject, reader, writer } = &finding.facts;
+    let Some(rule) = finding.rule.of_protobuf() else { return format!("{subject}: {}", finding.rule) };
+    let (reader_only, writer_only, written_with) = (sides.reader_only(), sides.writer_only(), sides.writer);
+    let renamed = || sides.change(quoted(reader), quoted(writer));
+    match rule {
         Rule::PackageChanged => {
-            let (here, there) = (package(here.literal()), package(there.literal()));
-            format!(
-                "{subject} is {here} in {reader} and {there} in {writer}: the data is the same, but every message has \
-                 another full name"
-            )
+            format!("{subject} changed {}; the data is the same, but every message has a new full name", renamed())
         }
-        Rule::MessageAdded => format!("{subject} is in {reader} and not in {writer}"),
-        Rule::MessageRemoved if here.literal().starts_with('.') => {
-            format!("{subject} of {writer} is imported by {reader}, and the registry looks for it in the schema itself")
+        Rule::FieldAdded if !writer.is_none() => {
+            format!("{subject} is {writer} in {written_with}, but not in {}", sides.reader)
         }
-        Rule::MessageRemoved if !here.is_none() && last_word(here.literal()) != last_word(subject.as_type()?.1) => {
-            format!(
-                "{subject} of {writer} is missing in {reader}, where {here} has the same fields: if that is its new name, its \
-             data is the same, but the registry compares messages by name, and generated code follows it"
-            )
+        Rule::MessageAdded | Rule::EnumAdded | Rule::OneofAdded | Rule::OneofFieldAdded => {
+            format!("{subject} was {reader_only}")
         }
-        Rule::MessageRemoved if !here.is_none() => format!(
-            "{subject} of {writer} is called {here} in {reader}: its data is the same, but the registry compares \
-             messages by name, and generated code follows it"
-        ),
-        Rule::MessageRemoved if told.is_harmless() => format!(
-            "{subject} of {writer} is missing in {reader}, which the registry refuses, though it is written only \
-             within other messages"
-        ),
-        Rule::MessageRemoved => {
-            let name = subject.as_type()?.1;
-            format!("{subject} of {writer} is missing in {reader}, so data written as {name} cannot be read")
-        }
+        Rule::EnumRemoved | Rule::OneofRemoved => format!("{subject} was {writer_only}"),
+        Rule::MessageRemoved => message_removed(finding, sides),
         Rule::MessageMoved => format!(
-            "{subject} has place {here} among its neighbours in {reader} and place {there} in {writer}, so the index \
-             before each value changes"
+            "{subject} changed position {}, which changes its index in the wire format",
+            sides.change(reader, writer)
         ),
-        Rule::EnumAdded => format!("{subject} is in {reader} and not in {writer}"),
-        Rule::EnumRemoved => format!("{subject} is in {writer} and not in {reader}"),
-        Rule::EnumConstAdded => format!("{subject} is {here} in {reader} and unknown in {writer}"),
-        Rule::EnumConstRemoved => format!("{subject} is {there} in {writer} and unknown in {reader}"),
-        Rule::EnumConstChanged => format!("{subject} is {here} in {reader} and {there} in {writer}"),
-        _ => return None,
-    })
-}
-
-/// Of fields that one side has, or calls otherwise.
-fn fields(rule: Rule, told: &Told<'_>) -> Option<String> {
-    let Told { subject, here, there, reader, writer, .. } = told;
-    let (unreadable, refused) = (told.unreadable(), told.refused());
-    Some(match rule {
-        Rule::FieldAdded if !there.is_none() => {
-            format!("{subject} is outside of oneofs in {reader} and {there} in {writer}")
-        }
-        Rule::FieldAdded => {
-            format!("{subject} is in {reader} and not in {writer}, so it is unset in data written with {writer}")
-        }
-        Rule::FieldRemoved => {
-            format!("{subject} is in {writer} and not in {reader}, so what it holds is skipped")
-        }
-        Rule::RequiredFieldAdded if !there.is_none() => {
-            format!("{subject} is required in {reader} and {there} in {writer}, so data that lacks it cannot be read")
-        }
-        Rule::RequiredFieldAdded => {
-            format!("{subject} is required in {reader} and missing in {writer}, {unreadable}")
-        }
-        Rule::RequiredFieldRemoved => {
-            format!("{subject} is required in {writer} and missing in {reader}, {refused}")
-        }
-        Rule::FieldNameChanged => {
-            format!("{subject} is named {there} in {writer}: what was written as {there} is read as {here}")
-        }
-        _ => return None,
-    })
-}
-
-/// Of what fields hold.
-fn values(rule: Rule, told: &Told<'_>) -> Option<String> {
-    let Told { subject, here, there, reader, writer, .. } = told;
-    let (unreadable, refused) = (told.unreadable(), told.refused());
-    Some(match rule {
-        Rule::FieldKindChanged if told.difference.harm == Harm::Possible => format!(
-            "{subject} is {here} in {reader} and {there} in {writer}, which the registry refuses even where their bytes \
-             are the same"
-        ),
-        Rule::FieldKindChanged => format!(
-            "{subject} is {here} in {reader} and {there} in {writer}, and a scalar, a message and a map cannot be read \
-             as one another, {unreadable}"
-        ),
-        Rule::FieldScalarKindChanged => {
-            format!("{subject} is {here} in {reader} and {there} in {writer}, which have other bytes, {unreadable}")
-        }
-        Rule::FieldNamedTypeChanged if here == there => {
-            let so = if told.is_harmless() { refused } else { unreadable };
-            format!("{subject} holds {here}, which differs between {reader} and {writer}, {so}")
-        }
-        Rule::FieldNamedTypeChanged if told.is_harmless() => format!(
-            "{subject} is {here} in {reader} and {there} in {writer}: their data is the same, but the registry compares \
-             messages by name"
-        ),
-        Rule::FieldNamedTypeChanged if told.difference.harm == Harm::Certain => format!(
-            "{subject} is {here} in {reader} and {there} in {writer}, which hold other things, so what was written as \
-             {there} is misread"
-        ),
-        Rule::FieldNamedTypeChanged => format!(
-            "{subject} is {here} in {reader} and {there} in {writer}: the registry compares messages by name, and data \
-             written with {writer} can be read only as far as their fields agree"
-        ),
-        Rule::FieldNumericLabelChanged => {
-            let so = match told.difference.facts.reader.literal() {
-                _ if told.is_harmless() => &*refused,
-                "required" => "so data that lacks it cannot be read",
-                _ => "so of several values readers see the last, and of packed ones none",
-            };
-            format!("{subject} is {here} in {reader} and {there} in {writer}, {so}")
-        }
-        Rule::FieldStringOrBytesLabelChanged => {
-            format!("{subject} is {here} in {reader} and {there} in {writer}")
-        }
-        _ => return None,
-    })
-}
-
-/// Of oneofs and their members.
-fn oneofs(rule: Rule, told: &Told<'_>) -> Option<String> {
-    let Told { subject, here, reader, writer, .. } = told;
-    Some(match rule {
-        Rule::OneofAdded => format!("{subject} is in {reader} and not in {writer}"),
-        Rule::OneofRemoved => format!("{subject} is in {writer} and not in {reader}"),
-        Rule::OneofFieldAdded => format!("{subject} is in {reader} and not in {writer}"),
-        Rule::OneofFieldRemoved if told.is_harmless() => {
-            format!("{subject} is {here} in {reader}, {}", told.refused())
-        }
-        Rule::OneofFieldRemoved if matches!(here, Operand::Renumbered(_)) => {
-            let number = told.difference.path.rsplit('/').next().unwrap_or_default();
+        Rule::EnumConstAdded => format!("{subject} (\"{reader}\") was {reader_only}"),
+        Rule::EnumConstRemoved => format!("{subject} (\"{writer}\") was {writer_only}"),
+        Rule::EnumConstChanged | Rule::FieldNameChanged => format!("{subject} was renamed {}", renamed()),
+        Rule::FieldAdded => format!("{subject} was {reader_only}, so it is unset in data written with {written_with}"),
+        Rule::FieldRemoved => format!("{subject} was {writer_only}, so readers with {} skip it", sides.reader),
+        Rule::RequiredFieldAdded if !writer.is_none() => {
             format!(
-                "{subject} has {here} in {reader} and {number} in {writer}, so where it is set, readers see none of the \
-                 oneof's fields"
+                "{subject} is required in {} but {writer} in {written_with}, so data without it cannot be read",
+                sides.reader
             )
         }
-        Rule::OneofFieldRemoved if !here.is_none() => {
-            format!("{subject} is {here} in {reader}, and the registry lets no field change its oneof")
+        Rule::RequiredFieldAdded => format!("required {subject} was {reader_only}, {}", sides.unreadable()),
+        Rule::RequiredFieldRemoved => format!("required {subject} was {writer_only}; {STILL_READABLE}"),
+        Rule::FieldKindChanged
+        | Rule::FieldScalarKindChanged
+        | Rule::FieldNamedTypeChanged
+        | Rule::FieldNumericLabelChanged
+        | Rule::FieldStringOrBytesLabelChanged => field_changed(rule, finding, sides),
+        Rule::OneofFieldRemoved => member_removed(finding, sides),
+        Rule::OneofFieldMovedToTopLevel => format!("{subject} was moved {} the oneof", sides.pick("out of", "into")),
+        Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof => {
+            let fields = if reader.is_none() { "fields of several oneofs".to_owned() } else { reader.to_string() };
+            format!(
+                "{fields} moved {} {subject}, so if data written with {written_with} sets several of its fields, all but one are lost",
+                sides.pick("into", "out of")
+            )
         }
-        Rule::OneofFieldRemoved => format!(
-            "{subject} is in {writer} and missing in {reader}, so where it is set, readers see none of the oneof's fields"
-        ),
-        Rule::OneofFieldMovedToTopLevel => format!("{subject} is outside of it in {reader}"),
-        Rule::MultipleFieldsMovedToOneof => format!(
-            "{subject} takes in {here}, which are outside of it in {writer}: data written with {writer} may hold \
-             several of them, and all but one are lost"
-        ),
-        Rule::FieldMovedToExistingOneof if here.is_none() => format!(
-            "{subject} takes in fields of several oneofs of {writer}: data written with {writer} may hold several of \
-             them, and all but one are lost"
-        ),
-        Rule::FieldMovedToExistingOneof => format!(
-            "{subject} takes in {here}, which is outside of it in {writer}: data written with {writer} may hold it \
-             beside another field of the oneof, and one of them is lost"
-        ),
-        _ => return None,
-    })
+    }
 }
 
-fn package(name: &str) -> &str {
-    if name.is_empty() { "none" } else { name }
+/// The writer has a message that the reader lacks. The reader's operand is its name there, if it was recognised.
+fn message_removed(finding: &Finding, sides: Sides<'_>) -> String {
+    let (subject, in_reader) = (&finding.facts.subject, finding.facts.reader.literal());
+    let in_writer = subject.as_type().map_or("", |(_, name)| name);
+    let (old, new) = sides.pick((in_writer, in_reader), (in_reader, in_writer));
+    let writer_only = sides.writer_only();
+    match in_reader {
+        "" if finding.harm == Harm::None => {
+            format!("{subject} was {writer_only}; it is only used inside other messages, but the registry rejects this")
+        }
+        "" => format!("{subject} was {writer_only}, so readers with {} cannot read records of that type", sides.reader),
+        imported if imported.starts_with('.') => {
+            format!(
+                "{subject} was moved {} an imported file, where the registry does not look for it",
+                sides.pick("to", "from")
+            )
+        }
+        _ if last_word(old) == last_word(new) => {
+            format!("message \"{old}\" was moved to \"{new}\"; the data is the same, but {BY_NAME}")
+        }
+        _ => format!("message \"{old}\" appears to be renamed to \"{new}\"; the fields are the same, but {BY_NAME}"),
+    }
+}
+
+/// The type or the label of a field changed.
+fn field_changed(rule: Rule, finding: &Finding, sides: Sides<'_>) -> String {
+    let Operands { subject, reader, writer } = &finding.facts;
+    let change = match &finding.names {
+        Some(names) => format!(
+            "{subject} changed {}",
+            sides.change(format!("{reader} \"{}\"", names.0), format!("{writer} \"{}\"", names.1))
+        ),
+        None if reader == writer => format!("the definition of {reader} changed in {subject}"),
+        None => format!("{subject} changed {}", sides.change(reader, writer)),
+    };
+    match (rule, finding.harm) {
+        (Rule::FieldStringOrBytesLabelChanged, _) => change,
+        (Rule::FieldKindChanged, Harm::Possible) => {
+            format!("{change}; the registry rejects this even if the wire formats match")
+        }
+        (Rule::FieldKindChanged | Rule::FieldScalarKindChanged, _) => {
+            format!("{change}; the wire formats differ, {}", sides.unreadable())
+        }
+        (Rule::FieldNamedTypeChanged, harm) if reader != writer => match harm {
+            Harm::None => format!("{change}; the data is the same, but {BY_NAME}"),
+            Harm::Possible => format!("{change}; {BY_NAME}, and only fields that match can be read"),
+            Harm::Certain => format!("{change}; the messages differ, so data written with {} is misread", sides.writer),
+        },
+        (_, Harm::None) => format!("{change}; {STILL_READABLE}"),
+        (Rule::FieldNamedTypeChanged, _) => format!("{change}, {}", sides.unreadable()),
+        _ if reader.literal() == "required" => format!("{change}, so data without it cannot be read"),
+        _ => format!(
+            "{change}, so readers with {} get only the last value, or none if the values are packed",
+            sides.reader
+        ),
+    }
+}
+
+/// The writer has a field in a oneof, and the reader does not have it there.
+fn member_removed(finding: &Finding, sides: Sides<'_>) -> String {
+    let Operands { subject, reader, .. } = &finding.facts;
+    let unset = format!("so readers with {} see the oneof as unset when that field is set", sides.reader);
+    match reader {
+        Operand::None if finding.harm == Harm::None => {
+            format!("{subject} was {}; {STILL_READABLE}", sides.writer_only())
+        }
+        Operand::None => format!("{subject} was {}, {unset}", sides.writer_only()),
+        Operand::Renumbered(number) => {
+            format!("{subject} was renumbered {}, {unset}", sides.change(number, last_step(&finding.path)))
+        }
+        _ if finding.harm == Harm::None => format!("{subject} is {reader} in {}; {STILL_READABLE}", sides.reader),
+        _ => format!("{subject} is {reader} in {}; the registry does not let a field change its oneof", sides.reader),
+    }
+}
+
+fn quoted(name: &Operand) -> String {
+    if name.is_none() { "none".to_owned() } else { format!("\"{name}\"") }
 }

@@ -4,6 +4,7 @@ use rstest::rstest;
 
 use super::differences;
 use super::messages::sentence;
+use crate::compat::explain::sides::Sides;
 use crate::compat::hint::model::Mended;
 use crate::compat::hint::protobuf::fix::mended;
 use crate::compat::model::budget::Effort;
@@ -28,11 +29,7 @@ fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, Str
     let rules = [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap());
     let found = rules.into_iter().flat_map(|rules| all(old, new, direction, rules));
     let difference = found.into_iter().find(|difference| difference.rule.name() == rule).expect("the rule speaks");
-    let sides = match direction {
-        Backward => ["this schema", "version 3"],
-        Forward => ["version 3", "this schema"],
-    };
-    let sentence = sentence(&difference, sides[0], sides[1]);
+    let sentence = sentence(&difference, Sides::new(direction, "version 3"));
     (difference, sentence)
 }
 
@@ -43,395 +40,395 @@ fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, Str
     "package b;",
     Backward,
     "PACKAGE_CHANGED",
-    "the package is b in this schema and a in version 3: the data is the same, but every message has another full name"
+    r#"the package changed from "a" to "b"; the data is the same, but every message has a new full name"#
 )]
 #[case(
     "package a;",
     "",
     Forward,
     "PACKAGE_CHANGED",
-    "the package is a in version 3 and none in this schema: the data is the same, but every message has another full name"
+    r#"the package changed from "a" to none; the data is the same, but every message has a new full name"#
 )]
-#[case("", "message A {}", Backward, "MESSAGE_ADDED", "message A is in this schema and not in version 3")]
+#[case("", "message A {}", Backward, "MESSAGE_ADDED", r#"message "A" was added"#)]
 #[case(
     "message A { message B {} }",
     "message A {}",
     Backward,
     "MESSAGE_REMOVED",
-    "message A.B of version 3 is missing in this schema, so data written as A.B cannot be read"
+    r#"message "A.B" was removed, so readers with this schema cannot read records of that type"#
 )]
 #[case(
     "",
     "message A {}",
     Forward,
     "MESSAGE_REMOVED",
-    "message A of this schema is missing in version 3, so data written as A cannot be read"
+    r#"message "A" was added, so readers with version 3 cannot read records of that type"#
 )]
 #[case(
     "message A { message B { optional int32 a = 1; optional B b = 2; } }",
     "message A { message C { /* the same */ optional int32 a = 1; optional C b = 2; } }",
     Backward,
     "MESSAGE_REMOVED",
-    "message A.B of version 3 is missing in this schema, where A.C has the same fields: if that is its new name, its data is the same, but the registry compares messages by name, and generated code follows it"
+    r#"message "A.B" appears to be renamed to "A.C"; the fields are the same, but the registry compares messages by name"#
 )]
 #[case(
     "message A {} message Deleted {}",
     "message A {} message Created {}",
     Backward,
     "MESSAGE_REMOVED",
-    "message Deleted of version 3 is missing in this schema, so data written as Deleted cannot be read"
+    r#"message "Deleted" was removed, so readers with this schema cannot read records of that type"#
 )]
 #[case(
     "message A { optional B b = 1; } message B { optional int32 a = 1; }",
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
     Backward,
     "MESSAGE_REMOVED",
-    "message B of version 3 is called A.B in this schema: its data is the same, but the registry compares messages by name, and generated code follows it"
+    r#"message "B" was moved to "A.B"; the data is the same, but the registry compares messages by name"#
 )]
 #[case(
     "message A {}",
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
     Forward,
     "MESSAGE_REMOVED",
-    "message A.B of this schema is missing in version 3, which the registry refuses, though it is written only within other messages"
+    r#"message "A.B" was added; it is only used inside other messages, but the registry rejects this"#
 )]
 #[case(
     "message A {} message Events { message Created { optional Events all = 1; } }",
     "message A {}",
     Backward,
     "MESSAGE_REMOVED",
-    "message Events of version 3 is missing in this schema, so data written as Events cannot be read"
+    r#"message "Events" was removed, so readers with this schema cannot read records of that type"#
 )]
 #[case(
     "message A { optional Customer b = 1; } message Customer { optional string name = 1; }",
     "message A { optional Company b = 1; } message Company { optional string vat = 1; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field b of A is Company in this schema and Customer in version 3, which hold other things, so what was written as Customer is misread"
+    r#"field "A.b" changed from Customer to Company; the messages differ, so data written with version 3 is misread"#
 )]
 #[case(
     "message A { optional google.protobuf.Duration b = 1; }",
     "message A { optional google.protobuf.Timestamp b = 1; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field b of A is google.protobuf.Timestamp in this schema and google.protobuf.Duration in version 3, which hold other things, so what was written as google.protobuf.Duration is misread"
+    r#"field "A.b" changed from google.protobuf.Duration to google.protobuf.Timestamp; the messages differ, so data written with version 3 is misread"#
 )]
 #[case(
     "message A { optional B b = 1; } message B { optional int32 a = 1; }",
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field b of A is A.B in this schema and B in version 3: their data is the same, but the registry compares messages by name"
+    r#"field "A.b" changed from B to A.B; the data is the same, but the registry compares messages by name"#
 )]
 #[case(
     "message A { map<string, B> b = 1; } message B { optional int32 a = 1; }",
     "message A { map<string, B> b = 1; message B { optional string a = 1; } }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field b of A is map<string, A.B> in this schema and map<string, B> in version 3: the registry compares messages by name, and data written with version 3 can be read only as far as their fields agree"
+    r#"field "A.b" changed from map<string, B> to map<string, A.B>; the registry compares messages by name, and only fields that match can be read"#
 )]
 #[case(
     "message A {} message B {}",
     "message B {} message A {}",
     Backward,
     "MESSAGE_MOVED",
-    "message A has place 2 among its neighbours in this schema and place 1 in version 3, so the index before each value changes"
+    r#"message "A" changed position from 1 to 2, which changes its index in the wire format"#
 )]
-#[case("", "enum E { X = 0; }", Backward, "ENUM_ADDED", "enum E is in this schema and not in version 3")]
-#[case("enum E { X = 0; }", "", Backward, "ENUM_REMOVED", "enum E is in version 3 and not in this schema")]
+#[case("", "enum E { X = 0; }", Backward, "ENUM_ADDED", r#"enum "E" was added"#)]
+#[case("enum E { X = 0; }", "", Backward, "ENUM_REMOVED", r#"enum "E" was removed"#)]
 #[case(
     "enum E { X = 0; }",
     "enum E { X = 0; Y = 1; }",
     Backward,
     "ENUM_CONST_ADDED",
-    "number 1 of enum E is Y in this schema and unknown in version 3"
+    r#"value 1 of enum "E" ("Y") was added"#
 )]
 #[case(
     "enum E { X = 0; Y = 1; }",
     "enum E { X = 0; }",
     Backward,
     "ENUM_CONST_REMOVED",
-    "number 1 of enum E is Y in version 3 and unknown in this schema"
+    r#"value 1 of enum "E" ("Y") was removed"#
 )]
 #[case(
     "enum E { X = 0; }",
     "enum E { Y = 0; }",
     Backward,
     "ENUM_CONST_CHANGED",
-    "number 0 of enum E is Y in this schema and X in version 3"
+    r#"value 0 of enum "E" was renamed from "X" to "Y""#
 )]
 #[case(
     "message A {}",
     "message A { optional int32 a = 1; }",
     Backward,
     "FIELD_ADDED",
-    "field a of A is in this schema and not in version 3, so it is unset in data written with version 3"
+    r#"field "A.a" was added, so it is unset in data written with version 3"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A {}",
     Backward,
     "FIELD_REMOVED",
-    "field a of A is in version 3 and not in this schema, so what it holds is skipped"
+    r#"field "A.a" was removed, so readers with this schema skip it"#
 )]
 #[case(
     "message A {}",
     "message A { required int32 a = 1; }",
     Backward,
     "REQUIRED_FIELD_ADDED",
-    "field a of A is required in this schema and missing in version 3, so data written with version 3 cannot be read"
+    r#"required field "A.a" was added, so data written with version 3 cannot be read"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { required int32 a = 1; oneof o { int32 b = 2; } }",
     Backward,
     "REQUIRED_FIELD_ADDED",
-    "field a of A is required in this schema and in oneof o in version 3, so data that lacks it cannot be read"
+    r#"field "A.a" is required in this schema but in oneof "o" in version 3, so data without it cannot be read"#
 )]
 #[case(
     "message A { required int32 a = 1; }",
     "message A { oneof o { int32 b = 1; } }",
     Forward,
     "REQUIRED_FIELD_ADDED",
-    "number 1 of A is required in version 3 and in oneof o in this schema, so data that lacks it cannot be read"
+    r#"field number 1 of "A" is required in version 3 but in oneof "o" in this schema, so data without it cannot be read"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 b = 2; } optional int32 a = 1; }",
     Backward,
     "FIELD_ADDED",
-    "field a of A is outside of oneofs in this schema and in oneof o in version 3"
+    r#"field "A.a" is in oneof "o" in version 3, but not in this schema"#
 )]
 #[case(
     "message A { required int32 a = 1; }",
     "message A {}",
     Backward,
     "REQUIRED_FIELD_REMOVED",
-    "field a of A is required in version 3 and missing in this schema, which the registry refuses, though data written with version 3 can be read"
+    r#"required field "A.a" was removed; the data is still readable, but the registry rejects this"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional int32 b = 1; }",
     Backward,
     "FIELD_NAME_CHANGED",
-    "field b of A is named a in version 3: what was written as a is read as b"
+    r#"field "A.b" was renamed from "a" to "b""#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { map<string, A> a = 1; }",
     Backward,
     "FIELD_KIND_CHANGED",
-    "field a of A is map<string, A> in this schema and int32 in version 3, and a scalar, a message and a map cannot be read as one another, so data written with version 3 cannot be read"
+    r#"field "A.a" changed from int32 to map<string, A>; the wire formats differ, so data written with version 3 cannot be read"#
 )]
 #[case(
     "message A { map<string, int32> a = 1; }",
     "message A { repeated B a = 1; } message B { optional string key = 1; optional int32 value = 2; }",
     Backward,
     "FIELD_KIND_CHANGED",
-    "field a of A is repeated B in this schema and map<string, int32> in version 3, which the registry refuses even where their bytes are the same"
+    r#"field "A.a" changed from map<string, int32> to repeated B; the registry rejects this even if the wire formats match"#
 )]
 #[case(
     "message A { map<string, A> a = 1; }",
     "message A { map<string, int32> a = 1; }",
     Backward,
     "FIELD_KIND_CHANGED",
-    "field a of A is map<string, int32> in this schema and map<string, A> in version 3, and a scalar, a message and a map cannot be read as one another, so data written with version 3 cannot be read"
+    r#"field "A.a" changed from map<string, A> to map<string, int32>; the wire formats differ, so data written with version 3 cannot be read"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional string a = 1; }",
     Forward,
     "FIELD_SCALAR_KIND_CHANGED",
-    "field a of A is int32 in version 3 and string in this schema, which have other bytes, so data written with this schema cannot be read"
+    r#"field "A.a" changed from int32 to string; the wire formats differ, so readers with version 3 cannot read new data"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional string b = 1; optional int32 a = 2; }",
     Backward,
     "FIELD_SCALAR_KIND_CHANGED",
-    "number 1 of A is string b in this schema and int32 a in version 3, which have other bytes, so data written with version 3 cannot be read"
+    r#"field number 1 of "A" changed from int32 "a" to string "b"; the wire formats differ, so data written with version 3 cannot be read"#
 )]
 #[case(
     "message A { repeated B a = 1; } message B { optional int32 x = 1; }",
     "message A { optional C a = 1; } message C { optional int32 x = 1; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field a of A is C in this schema and repeated B in version 3: the registry compares messages by name, and data written with version 3 can be read only as far as their fields agree"
+    r#"field "A.a" changed from repeated B to C; the registry compares messages by name, and only fields that match can be read"#
 )]
 #[case(
     "message A { oneof e { Ping a = 1; Ping b = 2; } } message Ping {}",
     "message A { oneof e { Pong a = 1; Pong b = 2; } } message Pong {}",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field a of A is Pong in this schema and Ping in version 3: their data is the same, but the registry compares messages by name"
+    r#"field "A.a" changed from Ping to Pong; the data is the same, but the registry compares messages by name"#
 )]
 #[case(
     "message A { optional A a = 1; } message B {}",
     "message A { optional B a = 1; } message B {}",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field a of A is B in this schema and A in version 3: the registry compares messages by name, and data written with version 3 can be read only as far as their fields agree"
+    r#"field "A.a" changed from A to B; the registry compares messages by name, and only fields that match can be read"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { repeated int32 a = 1; }",
     Backward,
     "FIELD_NUMERIC_LABEL_CHANGED",
-    "field a of A is repeated in this schema and optional in version 3, which the registry refuses, though data written with version 3 can be read"
+    r#"field "A.a" changed from optional to repeated; the data is still readable, but the registry rejects this"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { repeated int32 a = 1; }",
     Forward,
     "FIELD_NUMERIC_LABEL_CHANGED",
-    "field a of A is optional in version 3 and repeated in this schema, so of several values readers see the last, and of packed ones none"
+    r#"field "A.a" changed from optional to repeated, so readers with version 3 get only the last value, or none if the values are packed"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { required int32 a = 1; }",
     Backward,
     "FIELD_NUMERIC_LABEL_CHANGED",
-    "field a of A is required in this schema and optional in version 3, so data that lacks it cannot be read"
+    r#"field "A.a" changed from optional to required, so data without it cannot be read"#
 )]
 #[case(
     "message A { required int32 a = 1; }",
     "message A { optional int32 a = 1; }",
     Backward,
     "FIELD_NUMERIC_LABEL_CHANGED",
-    "field a of A is optional in this schema and required in version 3, which the registry refuses, though data written with version 3 can be read"
+    r#"field "A.a" changed from required to optional; the data is still readable, but the registry rejects this"#
 )]
 #[case(
     "message A { optional string a = 1; }",
     "message A { required string a = 1; }",
     Backward,
     "FIELD_STRING_OR_BYTES_LABEL_CHANGED",
-    "field a of A is required in this schema and optional in version 3"
+    r#"field "A.a" changed from optional to required"#
 )]
 #[case(
     "message A {}",
     "message A { oneof o { int32 a = 1; } }",
     Backward,
     "ONEOF_ADDED",
-    "oneof o of A is in this schema and not in version 3"
+    r#"oneof "A.o" was added"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A {}",
     Backward,
     "ONEOF_REMOVED",
-    "oneof o of A is in version 3 and not in this schema"
+    r#"oneof "A.o" was removed"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "ONEOF_FIELD_ADDED",
-    "field b of oneof o of A is in this schema and not in version 3"
+    r#"field "b" of oneof "A.o" was added"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A is in version 3 and missing in this schema, so where it is set, readers see none of the oneof's fields"
+    r#"field "b" of oneof "A.o" was removed, so readers with this schema see the oneof as unset when that field is set"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A is outside of it in this schema, which the registry refuses, though data written with version 3 can be read"
+    r#"field "b" of oneof "A.o" is outside the oneof in this schema; the data is still readable, but the registry rejects this"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } optional string c = 2; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "number 2 of oneof o of A is outside of it as optional string in this schema, and the registry lets no field change its oneof"
+    r#"field number 2 of oneof "A.o" is outside the oneof, as optional string, in this schema; the registry does not let a field change its oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } repeated int32 b = 2; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A is outside of it as repeated int32 in this schema, and the registry lets no field change its oneof"
+    r#"field "b" of oneof "A.o" is outside the oneof, as repeated int32, in this schema; the registry does not let a field change its oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } oneof p { int32 c = 3; } }",
     "message A { oneof o { int32 a = 1; } oneof p { int32 b = 2; int32 c = 3; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A is in oneof p in this schema, and the registry lets no field change its oneof"
+    r#"field "b" of oneof "A.o" is in oneof "p" in this schema; the registry does not let a field change its oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } oneof p { int32 b = 2; int32 c = 3; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A is in oneof p in this schema, which the registry refuses, though data written with version 3 can be read"
+    r#"field "b" of oneof "A.o" is in oneof "p" in this schema; the data is still readable, but the registry rejects this"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; int32 b = 3; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A has number 3 in this schema and 2 in version 3, so where it is set, readers see none of the oneof's fields"
+    r#"field "b" of oneof "A.o" was renumbered from 2 to 3, so readers with this schema see the oneof as unset when that field is set"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } optional int32 b = 3; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "field b of oneof o of A has number 3 in this schema and 2 in version 3, so where it is set, readers see none of the oneof's fields"
+    r#"field "b" of oneof "A.o" was renumbered from 2 to 3, so readers with this schema see the oneof as unset when that field is set"#
 )]
 #[case(
     "import \"google/protobuf/wrappers.proto\"; message A { optional google.protobuf.Int32Value a = 1; }",
     "import \"google/protobuf/wrappers.proto\"; message A { optional google.protobuf.Int64Value a = 1; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field a of A is google.protobuf.Int64Value in this schema and google.protobuf.Int32Value in version 3: their data is the same, but the registry compares messages by name"
+    r#"field "A.a" changed from google.protobuf.Int32Value to google.protobuf.Int64Value; the data is the same, but the registry compares messages by name"#
 )]
 #[case(
     "import \"google/protobuf/wrappers.proto\"; message A { optional google.protobuf.Int32Value a = 1; }",
     "import \"google/protobuf/wrappers.proto\"; message A { optional google.protobuf.Int64Value a = 1; }",
     Forward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "field a of A is google.protobuf.Int32Value in version 3 and google.protobuf.Int64Value in this schema: the registry compares messages by name, and data written with this schema can be read only as far as their fields agree"
+    r#"field "A.a" changed from google.protobuf.Int32Value to google.protobuf.Int64Value; the registry compares messages by name, and only fields that match can be read"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A { optional int32 a = 1; }",
     Backward,
     "ONEOF_FIELD_MOVED_TO_TOP_LEVEL",
-    "field a of oneof o of A is outside of it in this schema"
+    r#"field "a" of oneof "A.o" was moved out of the oneof"#
 )]
 #[case(
     "message A { optional int32 a = 1; optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
-    "oneof o of A takes in a, b, which are outside of it in version 3: data written with version 3 may hold several of them, and all but one are lost"
+    r#"field "a", field "b" moved into oneof "A.o", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
 #[case(
     "message A { optional int32 a = 1; optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 c = 2; } }",
     Backward,
     "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
-    "oneof o of A takes in a, number 2, which are outside of it in version 3: data written with version 3 may hold several of them, and all but one are lost"
+    r#"field "a", field number 2 moved into oneof "A.o", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
-    "oneof o of A takes in b, which is outside of it in version 3: data written with version 3 may hold it beside another field of the oneof, and one of them is lost"
+    r#"field "b" moved into oneof "A.o", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } oneof p { int32 b = 2; } }",
     "message A { oneof q { int32 a = 1; int32 b = 2; } }",
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
-    "oneof q of A takes in fields of several oneofs of version 3: data written with version 3 may hold several of them, and all but one are lost"
+    r#"fields of several oneofs moved into oneof "A.q", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
 fn every_rule_is_told(
     #[case] old: &str,
@@ -459,9 +456,9 @@ fn every_rule_is_told(
     "message A {\n}",
     Backward,
     "MESSAGE_REMOVED",
-    "keep message A.B"
+    r#"keep message "A.B""#
 )]
-#[case("message A {} message B {}", "message B {}", Backward, "MESSAGE_REMOVED", "keep message A")]
+#[case("message A {} message B {}", "message B {}", Backward, "MESSAGE_REMOVED", r#"keep message "A""#)]
 #[case(
     "message A { optional B b = 1; } message B { optional int32 a = 1; }",
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
@@ -495,86 +492,86 @@ fn every_rule_is_told(
     "message A { required int32 a = 1; }",
     Backward,
     "REQUIRED_FIELD_ADDED",
-    "make field a of A optional"
+    r#"make field "A.a" optional"#
 )]
 #[case(
     "message A {}",
     "message A { required int32 a = 1; }",
     Forward,
     "REQUIRED_FIELD_REMOVED",
-    "make field a of A optional"
+    r#"make field "A.a" optional"#
 )]
-#[case("message A { required int32 a = 1; }", "message A {}", Backward, "REQUIRED_FIELD_REMOVED", "keep field a of A")]
+#[case("message A { required int32 a = 1; }", "message A {}", Backward, "REQUIRED_FIELD_REMOVED", r#"keep field "A.a""#)]
 #[case(
     "message A { optional google.protobuf.Any a = 1; }",
     "message A { optional B a = 1; } message B { optional string kind = 1; optional bytes body = 2; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "keep type google.protobuf.Any of field a of A, and give a field of another type its own number"
+    r#"keep type google.protobuf.Any of field "A.a", and give a field of another type its own number"#
 )]
-#[case("message A { required int32 a = 1; }", "message A {}", Forward, "REQUIRED_FIELD_ADDED", "keep field a of A")]
+#[case("message A { required int32 a = 1; }", "message A {}", Forward, "REQUIRED_FIELD_ADDED", r#"keep field "A.a""#)]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional string a = 1; }",
     Backward,
     "FIELD_SCALAR_KIND_CHANGED",
-    "keep type int32 of field a of A, and give a field of another type its own number"
+    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
 )]
 #[case(
     "message A { repeated int32 a = 1; }",
     "message A { optional string a = 1; }",
     Backward,
     "FIELD_SCALAR_KIND_CHANGED",
-    "keep type repeated int32 of field a of A, and give a field of another type its own number"
+    r#"keep type repeated int32 of field "A.a", and give a field of another type its own number"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { repeated string a = 1; }",
     Forward,
     "FIELD_SCALAR_KIND_CHANGED",
-    "keep type int32 of field a of A, and give a field of another type its own number"
+    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional A a = 1; }",
     Forward,
     "FIELD_KIND_CHANGED",
-    "keep type int32 of field a of A, and give a field of another type its own number"
+    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
 )]
 #[case(
     "message A { optional A a = 1; } message B {}",
     "message A { optional B a = 1; } message B {}",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "keep type A of field a of A, and give a field of another type its own number"
+    r#"keep type A of field "A.a", and give a field of another type its own number"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { repeated int32 a = 1 [packed = true]; }",
     Backward,
     "FIELD_NUMERIC_LABEL_CHANGED",
-    "keep field a of A optional"
+    r#"keep field "A.a" optional"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "keep field b of oneof o of A"
+    r#"keep field "b" of oneof "A.o""#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "keep field b of oneof o of A in it"
+    r#"keep field "b" of oneof "A.o" in it"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Forward,
     "ONEOF_FIELD_REMOVED",
-    "declare field b of oneof o of A outside of the oneof"
+    r#"declare field "b" of oneof "A.o" outside of the oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
@@ -595,14 +592,14 @@ fn every_rule_is_told(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
-    "leave a, b outside of oneof o of A"
+    r#"leave field "a", field "b" outside of oneof "A.o""#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
-    "leave b outside of oneof o of A"
+    r#"leave field "b" outside of oneof "A.o""#
 )]
 fn what_a_hint_names_mends(
     #[case] old: &str,

@@ -3,6 +3,7 @@
 use rstest::rstest;
 
 use super::differences;
+use crate::compat::explain::sides::Sides;
 use crate::compat::model::budget::Effort;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::{Failure, Finding};
@@ -62,9 +63,8 @@ fn a_message_that_is_imported_now_holds_the_same() {
     let [gone] = &between(&new, &old, by_name())[..] else { panic!("one message is gone") };
     assert_eq!(gone.harm, Harm::None);
     assert_eq!(
-        crate::compat::explain::protobuf::messages::sentence(gone, "this schema", "version 3"),
-        "message N of version 3 is imported by this schema, and the registry looks for it in the \
-         schema itself"
+        crate::compat::explain::protobuf::sentence(gone, Sides::new(Direction::Backward, "version 3")),
+        r#"message "N" was moved to an imported file, where the registry does not look for it"#
     );
 }
 

@@ -11,7 +11,7 @@ use crate::compat::model::rule::avro::Rule;
 pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String> {
     let Finding { rule, facts, .. } = difference;
     let subject = &difference.facts.subject;
-    let (named, reader, writer) = (subject.bare(), &facts.reader, &facts.writer);
+    let (named, reader, writer) = (subject, &facts.reader, &facts.writer);
     Some(match (rule.of_avro()?, direction) {
         (Rule::MissingDefault, Direction::Backward) => match &difference.names {
             Some(names) => format!("give {named} a default, unless it is {} under a new name", names.1),
@@ -64,7 +64,7 @@ pub(crate) fn hint_at_name(difference: &Finding, direction: Direction) -> Option
 /// The same for a new field whose type has no value that says nothing, and whether that may be null already.
 pub(crate) fn hint_at_nullable(difference: &Finding, direction: Direction, is_nullable: bool) -> Option<String> {
     let is_new = difference.rule == Rule::MissingDefault.into() && direction == Direction::Backward;
-    let named = difference.facts.subject.bare();
+    let named = &difference.facts.subject;
     is_new.then(|| match is_nullable {
         true => format!("put null first in the type of {named} and give {named} the default null"),
         false => format!("make {named} nullable, with the default null"),

@@ -42,7 +42,7 @@ pub(super) fn read(facts: &Facts, rule: Rule, path: &str) -> Operands {
     Operands::new(element, operand(&facts.reader), operand(&facts.writer))
 }
 
-pub fn write_element(element: &Element) -> String {
+fn write_element(element: &Element) -> String {
     let mut text = String::with_capacity(element.bytes() + 4 * element.0.len());
     for (at, segment) in element.0.iter().enumerate() {
         let of = if at == 0 { "" } else { " of " };
@@ -86,7 +86,7 @@ fn read_json_element(text: &str, path: &str) -> Element {
     }
 }
 
-pub fn write_operand(operand: Operand) -> String {
+fn write_operand(operand: Operand) -> String {
     let field = |it: &Segment| it.label().1.map_or_else(|| write_element(&Element(vec![it.clone()])), str::to_owned);
     match operand {
         Operand::None => String::new(),
@@ -148,7 +148,7 @@ fn read_operand(text: &str, rule: Rule) -> Option<Operand> {
 }
 
 /// A string loses its quotes unless it could be mistaken for another value.
-pub fn write_value(json: &str) -> &str {
+fn write_value(json: &str) -> &str {
     let is_plain =
         |it: &&str| !it.is_empty() && !it.contains([' ', ',', '\\']) && serde_json::from_str::<IgnoredAny>(it).is_err();
     json.strip_prefix('"').and_then(|it| it.strip_suffix('"')).filter(is_plain).unwrap_or(json)

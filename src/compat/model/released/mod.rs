@@ -141,3 +141,35 @@ impl Verdict {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::compat::formats;
+    use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
+    use crate::schema::Reading;
+
+    #[test]
+    fn recorded_findings_survive_the_round_trip() {
+        let mut count = 0;
+        for line in include_str!("../../../../tests/conformance/slice/confluent-verdicts.jsonl").lines() {
+            let case: serde_json::Value = serde_json::from_str(line).unwrap();
+            let schema_type = case["format"].as_str().unwrap().parse().unwrap();
+            let parse = |key: &str| {
+                formats::read(schema_type, case[key].as_str().unwrap(), &[], Reading::Stored, &CONFLUENT_8_3)
+            };
+            let (Ok(old), Ok(new)) = (parse("old"), parse("new")) else { continue };
+            for finding in formats::differences(&new, &old, &CONFLUENT_8_3, Policy::Strict).unwrap_or_default() {
+                let released = Difference::of(finding.clone());
+                let message = |it: &Finding| formats::sentence_about(it, Direction::Backward, "version 1");
+                assert_eq!(Difference::of(released.finding()), released);
+                assert_eq!(
+                    (message(&released.finding()), released.finding().facts.subject),
+                    (message(&finding), finding.facts.subject)
+                );
+                count += 1;
+            }
+        }
+        assert!(count > 500, "only {count} findings");
+    }
+}
