@@ -1,4 +1,4 @@
-# What a person and CI run. Needs Rust, Go, a JDK and Python; everything else is fetched from package registries
+# Needs Rust, Go, a JDK and Python; everything else is fetched from package registries
 # and kept in the user's cache folder.
 
 CACHE := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/schema-registrar
@@ -6,9 +6,9 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: demo test test-debug test-oauth test-release image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
-## demo: the operator on real servers, as a story; `make demo KEEP=1` leaves it all running, to play with
+## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
 
@@ -23,9 +23,13 @@ test-debug: servers
 test-oauth:
 	cargo test --locked --test oauth
 
-## test-release: the tests of optimised code, from one build: time and memory limits, and the image
+## test-release: the tests of optimised code, from one build: resource limits, and the image
 test-release:
 	cargo test --locked --no-fail-fast --release --test bombs --test image
+
+## test-random: the generated tests with a new seed, which is printed; CI keeps its seed fixed
+test-random:
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 
@@ -36,7 +40,7 @@ image: $(if $(BINARY),,release-binary)
 release-binary:
 	cargo build --locked --release
 
-## check: what needs no server, under a minute once it has run before; for each commit
+## check: lints and the tests that need no server; run it before each commit
 check: lint unit
 
 lint: fmt clippy deny
@@ -44,7 +48,7 @@ lint: fmt clippy deny
 fmt:
 	cargo fmt --check
 
-# What is fuzzed is of another workspace. The fuzzer's own library is not needed to check it, nor a compiler of C++.
+# fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
 clippy:
 	cargo clippy --locked --all-targets -- -D warnings
 	cargo clippy --locked --test oauth --test bombs --test image -- -D warnings
@@ -65,7 +69,7 @@ servers:
 $(DENY):
 	env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(CACHE)/cargo-deny-$(DENY_VERSION)
 
-## bench: what the compatibility engine costs; then what 1,000 new Schemas cost on the real servers, beside a bare loop
+## bench: the compatibility engine, then the convergence of 1,000 Schemas against a plain HTTP loop
 bench:
 	cargo bench --locked --bench engine
 	cargo bench --locked --bench converge
@@ -76,7 +80,7 @@ FUZZ_VERSION := 0.13.2
 FUZZ := $(CACHE)/cargo-fuzz-$(FUZZ_VERSION)/bin/cargo-fuzz
 FUZZ_TARGETS := parse_avro parse_json parse_protobuf compare
 
-## fuzz: any text through each parser, and any pair through the comparison; needs a nightly toolchain; `MINUTES=1` is a try
+## fuzz: fuzzes the parsers and the comparison; needs a nightly toolchain
 fuzz: $(addprefix fuzz-,$(FUZZ_TARGETS))
 
 fuzz-%: $(FUZZ)

@@ -1,14 +1,14 @@
-//! Schema Registrar: a Kubernetes operator that owns what a Kafka Schema Registry holds.
+//! Schema Registrar: a Kubernetes operator for Kafka schema registries. See docs/architecture.md.
 //!
-//! The map of the code; dependencies point one way, from the bottom of this list to its top:
+//! A module imports only those listed before it:
 //!
-//! - [`api`]: the resources as users write them: types, CEL rules, columns, conditions. No logic, no IO.
-//! - [`schema`]: schema text, what makes two texts the same schema, subjects and versions. Pure.
-//! - [`compat`]: whether a reader can read what a writer wrote, as the registry would answer. Pure.
-//! - [`registry`]: the only module that speaks to a registry.
-//! - `reconcile`: reconcile decisions that need no Kubernetes client.
-//! - [`controller`]: observe, plan, apply, report, for each kind; and what they share.
-//! - [`telemetry`]: logs, metrics and health.
+//! - [`api`]: the custom resources, with their CEL rules, columns and conditions.
+//! - [`schema`]: parsers, canonical form, subjects and versions. No IO.
+//! - [`compat`]: compatibility verdicts, explanations, hints and advice. No IO.
+//! - [`registry`]: the REST client.
+//! - `reconcile`: observe, plan and apply, without a Kubernetes client.
+//! - [`telemetry`]: logs, metrics and health endpoints.
+//! - [`controller`]: watches, status writes and events.
 //! - [`cli`]: the command line.
 #![forbid(unsafe_code)]
 

@@ -1,5 +1,6 @@
-//! What can be told without any server.
+//! Tests that need no server.
 
+mod citations;
 mod crd_rules;
 mod crds;
 mod docs;
