@@ -1,4 +1,4 @@
-//! Arguments, the crypto provider, and what the arguments say.
+//! The entry point: parses arguments and installs the TLS provider.
 
 use std::process::ExitCode;
 
@@ -7,9 +7,8 @@ use schema_registrar::cli::{self, Arguments};
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // One provider everywhere; another could only have been installed before main.
     if rustls::crypto::ring::default_provider().install_default().is_err() {
-        eprintln!("schema-registrar: another TLS provider is installed already");
+        eprintln!("schema-registrar: another TLS provider is already installed");
         return ExitCode::FAILURE;
     }
     cli::main(arguments)

@@ -1,4 +1,4 @@
-//! What several kinds share: the reference to a registry, conditions in a schema with bounds, and names of annotations.
+//! Types shared by all kinds: object references, conditions and annotation names.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 /// The API group of every kind.
 pub const GROUP: &str = "schemaregistrar.dev";
 
-/// With any value but `false`, nothing is looked at or written for the resource.
+/// Pauses reconciling of a resource, with any value except `false`.
 pub const PAUSED_ANNOTATION: &str = "schemaregistrar.dev/paused";
 
-/// Any new value asks for a look at once.
+/// A new value triggers an immediate reconcile.
 pub const RECONCILE_ANNOTATION: &str = "schemaregistrar.dev/reconcile-requested-at";
 
 /// A new value accepts the current content of a registry that was wiped, restored or replaced.
@@ -48,7 +48,7 @@ pub struct KeyRef {
     pub key: String,
 }
 
-/// Which registry a resource speaks of.
+/// A reference to a registry resource.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct RegistryRef {
@@ -79,7 +79,7 @@ fn default_registry_name() -> String {
     "default".to_owned()
 }
 
-/// The schema of a list of conditions: a map by type, every string bounded, as in metav1. The field describes it.
+/// The OpenAPI schema of a list of metav1 conditions, keyed by type.
 pub fn conditions_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "array",
@@ -92,7 +92,7 @@ pub fn conditions_schema(_: &mut SchemaGenerator) -> Schema {
             "required": ["type", "status", "lastTransitionTime", "reason", "message"],
             "properties": {
                 "type": {
-                    "description": "The aspect, such as Ready, Compatible, Stalled, Reconciling or Drifted.",
+                    "description": "The condition type, such as Ready, Compatible, Stalled, Reconciling or Drifted.",
                     "type": "string",
                     "maxLength": 316,
                 },
@@ -102,19 +102,19 @@ pub fn conditions_schema(_: &mut SchemaGenerator) -> Schema {
                     "enum": ["True", "False", "Unknown"],
                 },
                 "reason": {
-                    "description": "One word that says why.",
+                    "description": "The machine-readable reason for the status.",
                     "type": "string",
                     "minLength": 1,
                     "maxLength": 1024,
                     "pattern": "^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$",
                 },
                 "message": {
-                    "description": "One line for a person: what is the case, and what to do about it.",
+                    "description": "A one-line explanation, with the action to take.",
                     "type": "string",
                     "maxLength": 32768,
                 },
                 "observedGeneration": {
-                    "description": "The generation of the resource that the condition speaks of.",
+                    "description": "The generation of the resource that the condition describes.",
                     "type": "integer",
                     "format": "int64",
                     "minimum": 0,
@@ -130,13 +130,13 @@ pub fn conditions_schema(_: &mut SchemaGenerator) -> Schema {
     })
 }
 
-/// The schema of a list of times, in RFC 3339. The field describes it.
+/// The OpenAPI schema of a list of RFC 3339 timestamps.
 pub fn times_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "array",
         "maxItems": 8,
         "items": {
-            "description": "One such moment.",
+            "description": "A timestamp.",
             "type": "string",
             "format": "date-time",
             "maxLength": 64,
@@ -144,23 +144,23 @@ pub fn times_schema(_: &mut SchemaGenerator) -> Schema {
     })
 }
 
-/// The names of condition types, in one place.
+/// The condition types.
 pub mod condition {
-    /// Whether the registry holds what the spec says.
+    /// Whether the registry matches the spec.
     pub const READY: &str = "Ready";
-    /// Whether the spec passes the level in force.
+    /// Whether the spec passes the effective level.
     pub const COMPATIBLE: &str = "Compatible";
-    /// Only a person can help. Present only while true.
+    /// A user has to act. Present only while true.
     pub const STALLED: &str = "Stalled";
-    /// Work is under way. Present only while true.
+    /// The operator is working or retrying. Present only while true.
     pub const RECONCILING: &str = "Reconciling";
-    /// Someone else moved the subject. Present only while true.
+    /// Another client registered a newer version. Present only while true.
     pub const DRIFTED: &str = "Drifted";
     /// The registry's certificate is not verified. Present only while true.
     pub(crate) const INSECURE: &str = "Insecure";
 }
 
-/// The condition of that type, where there is one.
+/// Finds a condition by type.
 pub fn find_condition<'a>(conditions: &'a [Condition], condition_type: &str) -> Option<&'a Condition> {
     conditions.iter().find(|condition| condition.type_ == condition_type)
 }

@@ -28,21 +28,21 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
     all
 }
 
-/// One YAML document for a definition. Written so that YAML 1.1 readers (kubectl, Helm) read the same.
+/// Serializes a CRD as YAML that YAML 1.1 parsers (kubectl, Helm) read correctly.
 pub fn to_yaml(crd: &CustomResourceDefinition) -> Result<String, Error> {
     let mut value = serde_json::to_value(crd).map_err(Error::custom)?;
     write_whole_numbers_whole(&mut value);
     serde_saphyr::to_string(&value)
 }
 
-/// Tools that wait see a fresh resource as done unless its status says that no generation was looked at (kstatus).
+/// Without `observedGeneration: -1`, kstatus considers a new resource reconciled.
 fn default_the_status(root: &mut JSONSchemaProps) {
     if let Some(status) = root.properties.as_mut().and_then(|properties| properties.get_mut("status")) {
         status.default = Some(JSON(serde_json::json!({"observedGeneration": -1})));
     }
 }
 
-/// Calls `mend` for a schema and everything in it: fields, and what lists hold.
+/// Visits a schema and all nested field and item schemas.
 fn walk(schema: &mut JSONSchemaProps, mend: &mut impl FnMut(&mut JSONSchemaProps)) {
     mend(schema);
     for field in schema.properties.iter_mut().flat_map(|properties| properties.values_mut()) {
@@ -53,7 +53,7 @@ fn walk(schema: &mut JSONSchemaProps, mend: &mut impl FnMut(&mut JSONSchemaProps
     }
 }
 
-/// Lines break where the source has a margin; whoever shows a description has another.
+/// Removes the line breaks of doc comments from a description.
 fn join_lines(schema: &mut JSONSchemaProps) {
     if let Some(description) = &mut schema.description {
         let paragraphs = description.split("\n\n").map(|paragraph| paragraph.replace('\n', " "));
@@ -61,13 +61,12 @@ fn join_lines(schema: &mut JSONSchemaProps) {
     }
 }
 
-/// The API server drops null from a field that is not nullable, which is what an author means who writes nothing after
-/// a colon. In a nullable one it keeps null, and refuses it where there is a list of values.
+/// Makes `field:` without a value mean unset. In a nullable enum field, the API server would reject it.
 fn count_null_as_unset(schema: &mut JSONSchemaProps) {
     schema.nullable = None;
 }
 
-/// Bounds are floating point in a definition's type, and people write and diff 600, not 600.0.
+/// Writes bounds as 600 instead of 600.0.
 fn write_whole_numbers_whole(value: &mut Value) {
     match value {
         Value::Number(number) => {

@@ -1,6 +1,6 @@
 //! The resources as users write them: types, CEL rules, columns and conditions. No logic, no IO.
 
-#![allow(clippy::duplicated_attributes, reason = "each printer column says its type anew")]
+#![allow(clippy::duplicated_attributes, reason = "each printer column repeats its type")]
 
 mod common;
 mod crds;

@@ -5,58 +5,57 @@ use std::fmt;
 /// Why a condition has its status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reason {
-    /// The registry's latest version is the spec, or the level is the spec's.
+    /// The registry matches the spec.
     InSync,
-    /// A newer version that someone else registered is accepted (`driftPolicy: Ignore`).
+    /// A newer external version is accepted (`driftPolicy: Ignore`).
     Superseded,
-    /// The registry answers and is understood.
+    /// The registry is reachable.
     Connected,
-    /// The change breaks the compatibility level in force.
+    /// The change violates the effective compatibility level.
     Incompatible,
-    /// The registry would take the change; the operator's own check finds that it breaks the level in force, or the one that
-    /// the SubjectConfig demands and the registry does not hold.
+    /// The registry would accept the change, but the operator finds that it violates the effective or a declared level.
     RefusedByEngine,
-    /// No registry can take this text.
+    /// The schema text is invalid.
     InvalidSchema,
-    /// The subject cannot be addressed in a registry.
+    /// The subject name is invalid.
     InvalidSubject,
-    /// The resource does not decode into what its kind says.
+    /// The resource cannot be decoded.
     InvalidResource,
     /// The URL cannot be used.
     InvalidUrl,
-    /// The spec is an older version, and the registry's latest is not to be moved back, or cannot be.
+    /// The spec is an older version, and a rollback is not allowed or not supported.
     NotLatest,
-    /// The subject has versions that this resource did not make.
+    /// The subject has versions that this resource did not register.
     NotAdopted,
-    /// The spec changed while the latest version is someone else's.
+    /// The edited spec would undo the changes of an external version.
     OverwritesForeign,
-    /// Someone else registered a newer version.
+    /// Another client registered a newer version.
     Drifted,
-    /// The version that this resource brought about is gone.
+    /// The last applied version no longer exists.
     VersionMissing,
     /// Another resource owns the subject.
     SubjectConflict,
-    /// The subject has no version yet, and the registry takes no level before the first.
+    /// The registry accepts no level until the subject has a version.
     SubjectMissing,
-    /// A SubjectConfig of the subject is not settled yet, or its level is to be put back.
+    /// The subject's SubjectConfig has not been applied yet.
     WaitingForConfig,
-    /// The registry's mode takes no writes.
+    /// The registry's mode forbids writes.
     RegistryReadOnly,
-    /// `registryRef` names nothing that is there and allowed.
+    /// The registry resource does not exist or may not be used.
     RegistryNotFound,
     /// The registry cannot be reached or is overloaded.
     RegistryUnavailable,
-    /// The registry refused the credentials.
+    /// The registry rejected the credentials.
     RegistryUnauthorized,
-    /// The registry answered what it should not.
+    /// The registry returned an unexpected response.
     RegistryError,
     /// A write's outcome is not known yet.
     AwaitingReadback,
-    /// `management: Observe`: this is what would be done.
+    /// A change is planned but not written, because of `management: Observe`.
     Planned,
-    /// The registry took a value and holds another. Of a Schema: only the registry could judge it by that value.
+    /// A declared setting is not in effect in the registry.
     NotHeld,
-    /// Work is under way.
+    /// A change is being applied.
     Progressing,
     /// Reconciling is paused by annotation.
     Paused,
@@ -77,7 +76,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// The word.
+    /// The reason as it appears in conditions.
     pub fn as_str(self) -> &'static str {
         match self {
             Reason::InSync => "InSync",

@@ -1,4 +1,4 @@
-//! `Schema`: what the latest version of one subject is to be.
+//! `Schema`: the desired latest version of one subject.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use kube::{CustomResource, KubeSchema};
@@ -9,7 +9,7 @@ use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::vocabulary::{Level, SchemaType};
 
-/// What the latest version of one subject of a registry is to be.
+/// The desired latest version of one subject.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "schemaregistrar.dev",
@@ -19,7 +19,7 @@ use super::vocabulary::{Level, SchemaType};
     status = "SchemaStatus",
     shortname = "rschema",
     category = "registrar",
-    doc = "What the latest version of one subject of a Kafka Schema Registry is to be.",
+    doc = "The desired latest version of one subject in a Kafka schema registry.",
     printcolumn(name = "Ready", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].status"),
     printcolumn(name = "Subject", type_ = "string", json_path = ".status.subject"),
     printcolumn(name = "Type", type_ = "string", json_path = ".spec.schemaType"),
@@ -51,11 +51,11 @@ use super::vocabulary::{Level, SchemaType};
 )]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaSpec {
-    /// The registry that holds the subject. Immutable. Default: the SchemaRegistry named default in the same namespace.
+    /// The registry of the subject. Immutable. Default: the SchemaRegistry named default in the same namespace.
     #[serde(default)]
     pub registry_ref: RegistryRef,
 
-    /// The subject, such as orders-value, as the registry spells it. Immutable. Unset: the name of this resource.
+    /// The subject, such as orders-value. Immutable. Unset: the name of this resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 1024))]
     pub subject: Option<String>,
@@ -64,9 +64,8 @@ pub struct SchemaSpec {
     #[serde(default)]
     pub schema_type: SchemaType,
 
-    /// The text of the schema, at most 524,288 characters. A changed text becomes a new version only if it is another
-    /// schema: indentation and the order of keys make none, and comments in Protobuf neither. Above 256 KiB, kubectl
-    /// apply needs --server-side.
+    /// The schema text, at most 524,288 characters. Changing only indentation, key order or Protobuf comments registers
+    /// no version. Above 256 KiB, kubectl apply needs --server-side.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = 524288))]
     pub schema: String,
@@ -89,24 +88,24 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
 
-    /// What to do with a subject whose versions this resource did not make. IfLatest (default): take it over only if
-    /// this schema is its latest version. Update: take it over, and make this schema its next version.
+    /// How to treat a subject that already has versions. IfLatest (default): adopt it only if this schema is its latest
+    /// version. Update: adopt it and register this schema as the next version.
     #[serde(default)]
     pub adoption: Adoption,
 
-    /// What to do when someone else registers a newer version. Report (default): say so, and write nothing. Revert:
-    /// make this schema the latest version again, if it is compatible and the registry can do that (Confluent from
-    /// 7.6.4 on); else as Report. Ignore: accept the newer version.
+    /// What to do when another client registers a newer version. Report (default): report it and write nothing. Revert:
+    /// make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4
+    /// or newer). Ignore: accept the newer version.
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
-    /// Advice of status.advice that was read and accepted, and is not reported again.
+    /// Entries of status.advice to silence.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub acknowledge: Vec<Acknowledgement>,
 }
 
-/// Advice that was read and accepted.
+/// Advice to silence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Acknowledgement {
@@ -114,30 +113,30 @@ pub struct Acknowledgement {
     #[schemars(length(min = 1, max = 64), regex(pattern = "^[A-Z][A-Za-z]*$"))]
     pub code: String,
 
-    /// The path of the advice, such as /fields/1. Unset: wherever it is.
+    /// The path of the advice, such as /fields/1. Unset: any path.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
 
-    /// Why it is accepted, for those who read this later.
+    /// Why the risk is acceptable.
     #[schemars(length(min = 1, max = 512))]
     pub reason: String,
 }
 
-/// How a subject with versions of unknown making is met.
+/// The policy for a subject that already has versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Adoption {
-    /// Taken over only if the schema is its latest version.
+    /// Adopt it only if the schema is its latest version.
     #[default]
     IfLatest,
-    /// Evolved: the schema becomes its next version.
+    /// Register the schema as its next version.
     Update,
 }
 
-/// How a newer version by someone else is met.
+/// The policy for a newer version registered by another client.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum DriftPolicy {
-    /// Told, nothing is written.
+    /// Report it and write nothing.
     #[default]
     Report,
     /// The schema is made the latest again.
@@ -146,11 +145,11 @@ pub enum DriftPolicy {
     Ignore,
 }
 
-/// What the registry holds for the subject, and how the schema stands to it.
+/// The observed state of the subject, and the verdict on the schema.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaStatus {
-    /// The generation that the status speaks of; -1 before the first look.
+    /// The generation that the status describes; -1 before the first reconcile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
@@ -170,7 +169,7 @@ pub struct SchemaStatus {
     #[schemars(length(max = 16), extend("items" = {"description": "A setting and a digest of its value: name@digest.", "type": "string", "maxLength": 64}))]
     pub inherited_settings: Option<Vec<String>>,
 
-    /// The subject that was looked at in the registry.
+    /// The resolved subject.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]
     pub subject: Option<String>,
@@ -183,7 +182,7 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<i64>,
 
-    /// The version that this resource last registered, or found to be its schema. It stays while a change is refused.
+    /// The version that this resource last registered or adopted. It is kept while a change is rejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_applied: Option<LastApplied>,
 
@@ -211,55 +210,55 @@ pub struct SchemaStatus {
     #[schemars(length(max = 128))]
     pub candidate: Option<String>,
 
-    /// How the schema stands to the compatibility level in force.
+    /// The compatibility verdict.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<CompatibilityStatus>,
 
-    /// What would be written, where the registry has management: Observe.
+    /// The pending change, if the registry has management: Observe.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]
     pub plan: Option<String>,
 
-    /// When the operator put its version back over someone else's, within the last hour.
+    /// The times at which an external version was reverted, within the last hour.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "times_schema")]
     pub reverts: Vec<Time>,
 
-    /// What is worth knowing about the schema or its last change, though it stops nothing. A long list is cut.
+    /// Warnings about the schema or its last change. They block nothing. A long list is truncated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
 
-    /// What is true of the resource. Ready and Compatible are always there once it was looked at; Stalled (only a
-    /// person can help), Reconciling (work is under way) and Drifted (someone else registered a version) while true.
+    /// Ready and Compatible are always present after the first reconcile. Stalled (a user has to act), Reconciling (in
+    /// progress) and Drifted (another client registered a version) are present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,
 }
 
-/// One schema that this resource brought about.
+/// A version that this resource registered or adopted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct LastApplied {
-    /// The same for every text of the same schema, however it is formatted.
+    /// A hash of the schema that ignores formatting.
     #[schemars(length(max = 128))]
     pub fingerprint: String,
     /// The version of the subject.
     pub version: i64,
     /// The registry's id of the version.
     pub id: i64,
-    /// The fingerprint of what the registry keeps for it, where that is another text.
+    /// The fingerprint of the text that the registry stored, if that differs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub stored: Option<String>,
 }
 
-/// How the schema stands to the level in force.
+/// The compatibility verdict.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct CompatibilityStatus {
-    /// Whether the schema passes the level, as a change of the versions before it. False for a version that was taken under
-    /// another level and is known to break this one. Absent while it is not judged.
+    /// Whether the schema passes the level against the earlier versions. False also for a registered version that
+    /// violates a level set later. Absent until it is checked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatible: Option<bool>,
 
@@ -268,19 +267,18 @@ pub struct CompatibilityStatus {
     #[schemars(length(max = 256))]
     pub compared_versions: Option<String>,
 
-    /// The level that the schema is held to. It is in force, unless levelSource says otherwise.
+    /// The level that the schema must pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
 
-    /// Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which
-    /// management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it.
-    /// Schema: spec.compatibility is stricter than the registry.
-    /// Unknown: the account may not read the level.
+    /// The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is
+    /// Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter
+    /// than the registry. Unknown: the account may not read the level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub level_source: Option<String>,
 
-    /// What each of the seven levels would say to the last change.
+    /// The verdict on the last change under each of the seven levels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub levels: Option<LevelVerdicts>,
 
@@ -289,18 +287,18 @@ pub struct CompatibilityStatus {
     #[schemars(length(max = 1024))]
     pub summary: Option<String>,
 
-    /// Who is upgraded first. ConsumersFirst, ProducersFirst, AnyOrder or Coordinated, for the last change.
+    /// The rollout order for the last change: ConsumersFirst, ProducersFirst, AnyOrder or Coordinated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub upgrade_order: Option<String>,
 
-    /// What breaks, one entry a violation. A long list is cut; the summary says how many there are.
+    /// The violations of the level. A long list is truncated; the summary has the count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub violations: Vec<ViolationStatus>,
 }
 
-/// What each level would say to a change.
+/// The verdict on a change under each level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub struct LevelVerdicts {
@@ -329,17 +327,17 @@ impl From<[LevelVerdict; 7]> for LevelVerdicts {
 }
 
 impl LevelVerdicts {
-    /// What this level says.
+    /// The verdict under one level.
     pub fn of(mut self, level: Level) -> LevelVerdict {
         *self.slot(level)
     }
 
-    /// Whether the change passes whatever the level.
+    /// Whether the change passes every level.
     pub fn pass_all(self) -> bool {
         Level::ALL.into_iter().all(|level| self.of(level) == LevelVerdict::Compatible)
     }
 
-    /// The same where nothing was known of this level, with what follows for others.
+    /// Fills unknown verdicts from the known verdict for one level and the levels that it implies.
     pub fn or(mut self, level: Level, known: LevelVerdict) -> LevelVerdicts {
         let follows = |other: Level| match known {
             LevelVerdict::Compatible => level.implies(other),
@@ -368,33 +366,33 @@ impl LevelVerdicts {
     }
 }
 
-/// What one level would say to a change.
+/// The verdict on a change under one level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum LevelVerdict {
     /// The change passes.
     Compatible,
-    /// The change is refused.
+    /// The change is rejected.
     Incompatible,
-    /// The registry fails over the change.
+    /// The registry would return an internal error.
     RegistryError,
-    /// It cannot be told here; the registry decides.
+    /// The operator cannot determine the verdict; the registry decides.
     Unknown,
 }
 
-/// One thing that breaks.
+/// One violation of the compatibility level.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ViolationStatus {
-    /// What would mend it, where a change of the schema does.
+    /// A verified edit that fixes the violation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub hint: Option<String>,
 
-    /// What breaks: in our own words where our own check finds it too, else in the registry's.
+    /// The change and its consequence, as found by the operator or quoted from the registry.
     #[schemars(length(max = 1024))]
     pub message: String,
 
-    /// Where in the schema, such as /fields/2.
+    /// The location in the schema, such as /fields/2.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
@@ -409,19 +407,19 @@ pub struct ViolationStatus {
     pub version: Option<i64>,
 }
 
-/// One thing worth knowing.
+/// A warning that blocks nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct AdviceStatus {
-    /// One word for it, such as RegistryIgnoredChange.
+    /// The advice code, such as RegistryIgnoredChange.
     #[schemars(length(max = 64))]
     pub code: String,
 
-    /// What it means and what can be done.
+    /// The risk and the suggested action.
     #[schemars(length(max = 1024))]
     pub message: String,
 
-    /// Where in the schema, such as /fields/1. Absent where it is about the schema as a whole.
+    /// The location in the schema, such as /fields/1. Absent for the schema as a whole.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,

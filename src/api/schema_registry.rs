@@ -1,4 +1,4 @@
-//! `SchemaRegistry`: a connection to one registry, and what is true for the whole of it.
+//! `SchemaRegistry`: a connection to one registry, and its registry-wide settings.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{CustomResource, KubeSchema};
@@ -63,19 +63,19 @@ pub struct SchemaRegistrySpec {
     #[schemars(length(max = 16))]
     pub headers: Vec<Header>,
 
-    /// Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what
-    /// would be written is reported in the column PLAN (-o wide), and nothing is written.
+    /// Whether the operator writes to the registry. Full (default): it applies the resources. Observe: it only reports
+    /// planned changes, in the column PLAN (-o wide).
     #[serde(default)]
     pub management: Management,
 
-    /// Which product answers: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default): found out by asking.
-    /// Name it where a gateway hides who answers.
+    /// The registry product: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default) detects it. Set it if a
+    /// gateway prevents detection.
     #[serde(default)]
     pub implementation: ImplementationChoice,
 
-    /// Who has to accept a change. Auto (default): the registry, and the operator's own check too where it knows the
-    /// registry's rules. Both: both, also where those rules are not known for sure; what the own check cannot tell, the
-    /// registry decides. Registry: the registry alone; the own check only explains.
+    /// The checks that a change must pass. Auto (default): the registry's, and the operator's if it knows the
+    /// registry's rules. Both: the operator's too, even for an unrecognised release. Registry: only the registry's; the
+    /// operator just explains.
     #[serde(default)]
     pub verdict: VerdictChoice,
 
@@ -83,14 +83,13 @@ pub struct SchemaRegistrySpec {
     #[serde(default)]
     pub limits: Limits,
 
-    /// Seconds between two looks at a subject that is as it should be. Default 600, 5 to 86,400. A
-    /// tenth more or less, at random.
+    /// Seconds between drift checks of a converged subject, with 10% jitter. Default 600, 5 to 86,400.
     #[serde(default = "default_drift_check_seconds")]
     #[schemars(range(min = 5, max = 86400))]
     pub drift_check_seconds: i32,
 }
 
-/// The schema of the URLs. Rules and not a pattern: they say what to write, and do not repeat a password in a URL.
+/// Uses CEL rules, because the error for a pattern would echo a password in the URL.
 fn urls_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "array",
@@ -104,23 +103,23 @@ fn urls_schema(_: &mut SchemaGenerator) -> Schema {
             "x-kubernetes-validations": [
                 {
                     "rule": r"self.matches(r'^(?i:https?)://[^/?#\s]')",
-                    "message": "a URL starts with http:// or https:// and a host, such as http://registry.kafka:8081",
+                    "message": "a URL must start with http:// or https:// and a host, such as http://registry.kafka:8081",
                 },
                 {
                     "rule": "!self.contains('@')",
-                    "message": "a URL has no user and password: everyone who may read this resource would see them",
+                    "message": "a URL must not contain a user or password; use spec.auth",
                 },
                 {
                     "rule": r"!self.matches(r'[?#\s]')",
-                    "message": "a URL has no query, no fragment and no white space; write only the base of the registry's paths",
+                    "message": "a URL must not contain a query, fragment or whitespace; use the registry's base URL",
                 },
                 {
                     "rule": "isURL(self) && url(self).getHostname() != ''",
-                    "message": "this is not a URL; write it like http://registry.kafka:8081",
+                    "message": "not a valid URL; expected a form like http://registry.kafka:8081",
                 },
                 {
                     "rule": "!isURL(self) || url(self).getPort() == '' || (url(self).getPort().size() <= 5 && int(url(self).getPort()) >= 1 && int(url(self).getPort()) <= 65535)",
-                    "message": "the port of a URL is a number from 1 to 65535",
+                    "message": "the port must be a number from 1 to 65535",
                 },
                 {
                     "rule": r"!self.matches(r'(?i)/contexts/([.:]|%2e|%3a)')",
@@ -134,14 +133,14 @@ fn urls_schema(_: &mut SchemaGenerator) -> Schema {
 /// Whether the operator writes to the registry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Management {
-    /// The registry is brought to what the resources say.
+    /// The resources are applied to the registry.
     #[default]
     Full,
     /// Everything is planned and reported, nothing is written.
     Observe,
 }
 
-/// Who has to accept a change.
+/// The checks that a change must pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum VerdictChoice {
     /// Both where the registry's rules are known, else the registry.
@@ -153,10 +152,10 @@ pub enum VerdictChoice {
     Registry,
 }
 
-/// The implementations whose answers are known, and Auto.
+/// The registry product.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum ImplementationChoice {
-    /// Found out by asking the registry.
+    /// Detected by probing the registry.
     #[default]
     Auto,
     /// Confluent Schema Registry.
@@ -169,19 +168,19 @@ pub enum ImplementationChoice {
     Apicurio,
 }
 
-/// How hard one registry may be asked.
+/// Limits on the load on one registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Limits {
-    /// Requests a second at most, on average. Default 100, 1 to 100,000.
+    /// The maximum average request rate. Default 100, 1 to 100,000.
     #[serde(default = "default_requests_per_second")]
     #[schemars(range(min = 1, max = 100000))]
     pub requests_per_second: i32,
-    /// Subjects worked on at the same time at most. Default 16, 1 to 1,024.
+    /// The maximum number of subjects reconciled concurrently. Default 16, 1 to 1,024.
     #[serde(default = "default_max_in_flight")]
     #[schemars(range(min = 1, max = 1024))]
     pub max_in_flight: i32,
-    /// Seconds that one request may take. Default 15, 1 to 120.
+    /// The timeout of one request, in seconds. Default 15, 1 to 120.
     #[serde(default = "default_timeout_seconds")]
     #[schemars(range(min = 1, max = 120))]
     pub timeout_seconds: i32,
@@ -213,19 +212,19 @@ fn default_timeout_seconds() -> i32 {
     15
 }
 
-/// What was last seen of the registry.
+/// The observed state of the registry.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistryStatus {
-    /// The generation that the status speaks of; -1 before the first look.
+    /// The generation that the status describes; -1 before the first reconcile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
-    /// Which product answers, as far as it says.
+    /// The detected registry product.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub implementation: Option<ImplementationStatus>,
 
-    /// By what two resources are known to speak of one registry: its cluster id, else its URL.
+    /// Identifies the registry across resources: spec.identity, else its cluster id, else its URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2048))]
     pub identity: Option<String>,
@@ -238,25 +237,25 @@ pub struct SchemaRegistryStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
 
-    /// What is true of the connection. Ready is always there once it was tried; Stalled (only a person can help) and
-    /// Reconciling (work is under way) while true.
+    /// Ready is always present after the first connection attempt. Stalled (a user has to act) and Reconciling (in
+    /// progress) are present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,
 }
 
-/// Who answers.
+/// The detected registry product.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ImplementationStatus {
-    /// Whose rules the operator's own check goes by.
+    /// The rule set that the operator's compatibility check uses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub profile: Option<String>,
     /// The product: Confluent, Karapace, Redpanda, Apicurio or Unknown.
     #[schemars(length(max = 64))]
     pub name: String,
-    /// The release, where the registry tells it.
+    /// The release, if the registry reports it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub version: Option<String>,

@@ -1,4 +1,4 @@
-//! `SubjectConfig`: how one subject may change.
+//! `SubjectConfig`: the configuration of one subject.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use kube::{CustomResource, KubeSchema};
@@ -9,7 +9,7 @@ use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::schema::AdviceStatus;
 use super::vocabulary::Level;
 
-/// How one subject of a registry may change: its compatibility level.
+/// The configuration of one subject.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "schemaregistrar.dev",
@@ -19,7 +19,7 @@ use super::vocabulary::Level;
     status = "SubjectConfigStatus",
     shortname = "rsubject",
     category = "registrar",
-    doc = "How one subject of a Kafka Schema Registry may change: its compatibility level.",
+    doc = "The configuration of one subject in a Kafka schema registry, such as its compatibility level.",
     printcolumn(name = "Ready", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].status"),
     printcolumn(name = "Subject", type_ = "string", json_path = ".status.subject"),
     printcolumn(name = "Level", type_ = "string", json_path = ".spec.compatibility"),
@@ -44,41 +44,40 @@ use super::vocabulary::Level;
 )]
 #[serde(rename_all = "camelCase")]
 pub struct SubjectConfigSpec {
-    /// The registry that holds the subject. Immutable. Default: the SchemaRegistry named default in the same namespace.
+    /// The registry of the subject. Immutable. Default: the SchemaRegistry named default in the same namespace.
     #[serde(default)]
     pub registry_ref: RegistryRef,
 
-    /// The subject, such as orders-value, as the registry spells it. Immutable. Unset: the name of this resource.
+    /// The subject, such as orders-value. Immutable. Unset: the name of this resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 1024))]
     pub subject: Option<String>,
 
-    /// How far the next version of the subject may differ from what it has. BACKWARD: readers with the next version
-    /// can read what was written with the latest. FORWARD: readers with the latest can read what is written with the
-    /// next. FULL: both. BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE: the same with every version, not
-    /// only the latest. NONE: anything goes. Unset: not managed, what the registry has stays.
+    /// The compatibility level. BACKWARD: the new version can read data written with the latest. FORWARD: the latest
+    /// can read data written with the new version. FULL: both. BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE,
+    /// FULL_TRANSITIVE: the same against every version. NONE: no check. Unset: not managed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
 }
 
-/// What the registry holds for the subject.
+/// The observed configuration of the subject.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SubjectConfigStatus {
-    /// The generation that the status speaks of; -1 before the first look.
+    /// The generation that the status describes; -1 before the first reconcile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
 
-    /// The subject that was looked at in the registry.
+    /// The resolved subject.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]
     pub subject: Option<String>,
 
-    /// The compatibility level in force when last read.
+    /// The effective compatibility level when last read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<LevelStatus>,
 
-    /// How the versions that the subject had stand to the level that it was given.
+    /// The result of checking the existing versions against the level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryStatus>,
 
@@ -93,62 +92,62 @@ pub struct SubjectConfigStatus {
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
 
-    /// What would be written, where the registry has management: Observe.
+    /// The pending change, if the registry has management: Observe.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1024))]
     pub plan: Option<String>,
 
-    /// When someone else's change of the level was undone, within the last hour.
+    /// The times at which an external change was reverted, within the last hour.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "times_schema")]
     pub put_backs: Vec<Time>,
 
-    /// What is true of the resource. Ready is always there once it was looked at; Stalled (only a person can help)
-    /// and Reconciling (work is under way) while true.
+    /// Ready is always present after the first reconcile. Stalled (a user has to act) and Reconciling (in progress) are
+    /// present while true.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "conditions_schema")]
     pub conditions: Vec<Condition>,
 }
 
-/// How versions stand to a level that was set after them. The level holds all the same: it is about the next version.
+/// The result of checking existing versions against a level. The level is applied regardless.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct HistoryStatus {
-    /// What is worth knowing about the versions together. SubjectFrozen: no next version could pass.
+    /// Warnings about the history. SubjectFrozen: no new version could pass the level.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     pub advice: Vec<AdviceStatus>,
 
-    /// The versions that were looked at, such as 1, 2, 3.
+    /// The versions that were checked, such as 1, 2, 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 256))]
     pub compared_versions: Option<String>,
 
-    /// The level that they were held to.
+    /// The level that they were checked against.
     pub level: Level,
 
     /// The finding in one line.
     #[schemars(length(max = 1024))]
     pub summary: String,
 
-    /// What breaks the level. A long list is cut; the summary says how many versions there are.
+    /// The violations of the level. A long list is truncated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub violations: Vec<HistoryViolation>,
 }
 
-/// One thing that breaks a level within a history.
+/// A violation between two existing versions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct HistoryViolation {
-    /// The earlier version, against which the later one breaks the level.
+    /// The earlier version.
     pub against: i64,
 
-    /// What breaks.
+    /// The change and its consequence.
     #[schemars(length(max = 1024))]
     pub message: String,
 
-    /// Where in the schema, such as /fields/2.
+    /// The location in the schema, such as /fields/2.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512))]
     pub path: Option<String>,
@@ -165,7 +164,7 @@ pub struct HistoryViolation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct LevelStatus {
-    /// The level in force.
+    /// The effective level.
     pub level: Level,
     /// Where the level comes from: Subject, Global or RegistryDefault.
     #[schemars(length(max = 64))]

@@ -1,4 +1,4 @@
-//! The registry's own vocabulary. Its spelling is ours, in YAML, on the wire and in messages.
+//! Schema types, levels and modes, in the registry's spelling.
 
 use std::fmt;
 use std::str::FromStr;
@@ -19,7 +19,7 @@ pub enum SchemaType {
     Protobuf,
 }
 
-/// How far a new version of a subject may differ from earlier ones.
+/// A compatibility level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 #[schemars(transform = leave_the_description_to_the_field)]
@@ -40,7 +40,7 @@ pub enum Level {
     FullTransitive,
 }
 
-/// The description of an optional field would otherwise give way to the one of its type.
+/// Otherwise the type's description replaces that of an optional field.
 fn leave_the_description_to_the_field(schema: &mut Schema) {
     schema.remove("description");
 }
@@ -62,7 +62,7 @@ impl Level {
         matches!(self, Level::BackwardTransitive | Level::ForwardTransitive | Level::FullTransitive)
     }
 
-    /// The same way against the latest version only.
+    /// The non-transitive level with the same directions.
     pub fn of_latest(self) -> Level {
         match self {
             Level::BackwardTransitive => Level::Backward,
@@ -72,7 +72,7 @@ impl Level {
         }
     }
 
-    /// Whether all that passes this level passes the other one.
+    /// Whether every change that passes this level also passes `other`.
     pub fn implies(self, other: Level) -> bool {
         use Level::{Backward, BackwardTransitive, Forward, ForwardTransitive, Full, FullTransitive};
         let implied: &[Level] = match self {
@@ -98,25 +98,25 @@ impl Level {
     }
 }
 
-/// What a registry lets clients do with a subject.
+/// The write mode of a subject or registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 #[schemars(transform = leave_the_description_to_the_field)]
 pub enum Mode {
-    /// Everything.
+    /// Reads and writes are allowed.
     Readwrite,
-    /// Nothing is written.
+    /// Writes are rejected.
     Readonly,
-    /// Nothing is written, whatever the subjects' own modes say.
+    /// Writes are rejected, regardless of the subjects' own modes.
     ReadonlyOverride,
-    /// Only writes that name their id: another registry is being copied in.
+    /// Only writes with an explicit id are accepted, for migrations.
     Import,
     /// Writes go to another registry.
     Forward,
 }
 
 impl Mode {
-    /// Whether a plain register is taken in this mode.
+    /// Whether the registry accepts an ordinary new version in this mode.
     pub fn takes_writes(self) -> bool {
         self == Mode::Readwrite
     }
@@ -161,7 +161,7 @@ impl fmt::Display for Mode {
     }
 }
 
-/// A word that is not in the registry's vocabulary.
+/// An unrecognised level, mode or schema type.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{word} is not a {what}")]
 pub struct UnknownWord {
@@ -174,7 +174,7 @@ pub struct UnknownWord {
 impl FromStr for Level {
     type Err = UnknownWord;
 
-    /// Case does not matter: registries take and echo either.
+    /// Case-insensitive, like registries.
     fn from_str(word: &str) -> Result<Self, UnknownWord> {
         let found = Level::ALL.into_iter().find(|level| level.spelling().eq_ignore_ascii_case(word));
         found.ok_or_else(|| UnknownWord { what: "compatibility level", word: word.to_owned() })

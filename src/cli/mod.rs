@@ -12,7 +12,7 @@ use clap::{Parser, Subcommand};
 use crate::api::{crds, to_yaml};
 use crate::telemetry::{DEFAULT_FILTER, LogFormat};
 
-/// Owns what a Kafka Schema Registry holds, from Kubernetes resources.
+/// Manages a Kafka schema registry from Kubernetes resources.
 #[derive(Debug, Parser)]
 #[command(name = "schema-registrar", version)]
 pub struct Arguments {
@@ -24,22 +24,22 @@ pub struct Arguments {
 enum Command {
     /// Runs the operator.
     Run(RunArguments),
-    /// Compares schemas as a registry would, without one.
+    /// Checks two schemas for compatibility, without a registry.
     Compare(compare::CompareArguments),
     /// Prints the CustomResourceDefinitions as YAML.
     Crd,
 }
 
-/// How the operator runs.
+/// The arguments of `run`.
 #[derive(Debug, clap::Args)]
 pub struct RunArguments {
-    /// Where /metrics, /healthz and /readyz are served.
+    /// The address for /metrics, /healthz and /readyz.
     #[arg(long, default_value = "0.0.0.0:8080", env = "SCHEMA_REGISTRAR_LISTEN")]
     listen: SocketAddr,
-    /// How log lines look.
+    /// The log format.
     #[arg(long, value_enum, default_value_t, env = "SCHEMA_REGISTRAR_LOG_FORMAT")]
     log_format: LogFormat,
-    /// What is logged: a level, or levels by part, such as debug,kube=info.
+    /// The log filter: a level, or levels by module, such as debug,kube=info.
     #[arg(long, default_value = DEFAULT_FILTER, env = "SCHEMA_REGISTRAR_LOG")]
     log: String,
     /// Allow registry and token URLs with link-local addresses (169.254.0.0/16, fe80::/10).
@@ -47,7 +47,7 @@ pub struct RunArguments {
     allow_link_local: bool,
 }
 
-/// Does what the arguments say.
+/// Runs the selected command.
 pub fn main(arguments: Arguments) -> ExitCode {
     match arguments.command {
         Command::Run(arguments) => operator::run(&arguments),
@@ -64,10 +64,10 @@ fn print_crds() -> ExitCode {
     let yaml: Result<Vec<String>, _> = crds().iter().map(to_yaml).collect();
     let text = match yaml {
         Ok(all) => all.iter().map(|yaml| format!("---\n{}\n", yaml.trim_end())).collect::<String>(),
-        Err(error) => return failed(format!("a definition cannot be written as YAML: {error}")),
+        Err(error) => return failed(format!("cannot serialize the CRDs: {error}")),
     };
     match output::print(&text) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(error) => failed(format!("the definitions cannot be written: {error}")),
+        Err(error) => failed(format!("cannot write the CRDs: {error}")),
     }
 }

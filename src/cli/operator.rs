@@ -14,19 +14,19 @@ use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::registry::network::PROXY;
 use crate::telemetry::{self, Metrics};
 
-/// How long looks that are under way may take to end.
+/// The time that running reconciles get to finish at shutdown.
 const DRAIN: Duration = Duration::from_secs(25);
 
 /// Why the operator could not run.
 #[derive(Debug, thiserror::Error)]
 enum RunError {
-    #[error("no way to the API server: {0}")]
+    #[error("cannot find a Kubernetes configuration: {0}")]
     Config(#[from] kube::config::InferConfigError),
-    #[error("no client for the API server: {0}")]
+    #[error("cannot create the Kubernetes client: {0}")]
     Client(#[from] kube::Error),
     #[error("cannot listen on {address}: {error}")]
     Listen { address: std::net::SocketAddr, error: std::io::Error },
-    #[error("the system refuses what every process needs: {0}")]
+    #[error("system error: {0}")]
     System(#[from] std::io::Error),
 }
 
@@ -45,7 +45,7 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
 
 async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let mut config = kube::Config::infer().await?;
-    // Every call has a time limit of its own, and is tried again by whoever made it.
+    // Each caller has its own timeout and retries.
     config.default_retry = false;
     config.proxy_url = api_server_proxy(&config.cluster_url);
     let client = Client::try_from(config)?;
@@ -69,7 +69,7 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
         tracing::info!("stopping");
         stop.send_replace(true);
         tokio::time::sleep(DRAIN).await;
-        tracing::warn!("looks that do not end are left");
+        tracing::warn!("shutdown timed out; abandoning running reconciles");
     };
     let work = async {
         let (served, ()) = tokio::join!(server, controllers);

@@ -1,25 +1,22 @@
-//! How commands write what they found: whole, to a pipe that may close early, and never so that a schema's text drives
-//! the terminal.
+//! Terminal output: colour, width, closed pipes, and sanitizing of control characters.
 
 use std::io::{self, IsTerminal, Write};
 
 /// The longest message, in characters: unions and enums can have any number of members.
 const MAX_MESSAGE: usize = 1_000;
 
-/// The width of what is shown, where the terminal does not say its own.
+/// The default terminal width.
 const WIDTH: usize = 120;
 
-/// How a report is to look.
+/// The display settings of standard output.
 #[derive(Clone, Copy, Debug)]
 pub struct Look {
-    /// With colours.
     pub is_coloured: bool,
     /// In columns.
     pub width: usize,
 }
 
 impl Look {
-    /// For what standard output is.
     pub fn of_standard_output() -> Look {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let is_terminal = io::stdout().is_terminal();
@@ -38,13 +35,13 @@ fn width(columns: Option<&str>) -> usize {
     columns.and_then(|columns| columns.parse().ok()).unwrap_or(WIDTH).clamp(60, 200)
 }
 
-/// Writes to standard output. A reader that has seen enough closes the pipe, which is no error.
+/// Writes to standard output, ignoring a closed pipe.
 pub fn print(text: &str) -> io::Result<()> {
     let mut output = io::stdout().lock();
     unless_closed(output.write_all(text.as_bytes()).and_then(|()| output.flush()))
 }
 
-/// The same of what was written already.
+/// Treats a broken pipe as success.
 pub fn unless_closed(written: io::Result<()>) -> io::Result<()> {
     match written {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
@@ -52,7 +49,7 @@ pub fn unless_closed(written: io::Result<()>) -> io::Result<()> {
     }
 }
 
-/// Text on one line without characters that a terminal obeys, and not too long.
+/// Replaces control characters and truncates to one message line.
 pub fn bounded(text: &str) -> String {
     let mut characters = text.chars();
     let mut line: String = characters.by_ref().take(MAX_MESSAGE).map(visible).collect();
@@ -63,9 +60,9 @@ pub fn bounded(text: &str) -> String {
     line
 }
 
-/// A schema's text for display, byte for byte as long as it was.
+/// Replaces control characters without changing byte offsets.
 pub fn harmless(text: &str) -> String {
-    // What is below U+0080 is replaced by whoever lays it out; what is from there to U+009F has two bytes.
+    // The renderer handles ASCII controls. C1 controls have two bytes, like the replacement.
     text.chars().map(|character| if is_upper_control(character) { '·' } else { character }).collect()
 }
 
@@ -75,7 +72,7 @@ fn is_upper_control(character: char) -> bool {
 
 fn visible(character: char) -> char {
     match character {
-        // Marks that turn the direction of what follows.
+        // Bidirectional overrides.
         '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => '\u{fffd}',
         character if character.is_control() => '\u{fffd}',
         character => character,

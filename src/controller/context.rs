@@ -1,4 +1,4 @@
-//! What all controllers share.
+//! The state that all controllers share.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -16,7 +16,7 @@ use crate::reconcile::subject_config::state::ConfigMemory;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
 
-/// What tells two states of an object's spec apart: its uid and generation.
+/// The UID and generation that identify one revision of a spec.
 pub type Stamp = (Option<String>, Option<i64>);
 
 /// Operator settings in addition to the public `Settings`, which cannot gain fields.
@@ -26,7 +26,7 @@ pub struct Options {
     pub allow_link_local: bool,
 }
 
-/// What all controllers share.
+/// The state that all controllers share.
 pub struct Context {
     pub cluster: Arc<Cluster>,
     pub env: Arc<Env>,
@@ -56,12 +56,12 @@ pub struct States {
 }
 
 impl Context {
-    /// Whether everything was listed for the first time.
+    /// Whether every watch has finished its initial list.
     pub fn is_listed(&self) -> bool {
         self.cluster.registries.is_filled() && self.cluster.configs.is_filled() && self.cluster.schemas.is_filled()
     }
 
-    /// Has everything that names a registry resource looked at again.
+    /// Enqueues every resource that uses a registry resource.
     pub fn wake_dependents(&self, registry: &ObjectKey) {
         let of = |claims: &Mutex<Ownership>| -> Vec<ObjectKey> {
             lock(claims).of_registry(registry).map(|claimant| claimant.object.clone()).collect()
@@ -71,8 +71,7 @@ impl Context {
         self.queues.schemas.wake_all(of(&self.env.schema_claims));
     }
 
-    /// Has every resource that shares its subject's name looked at again: which of them speak of one registry, and so
-    /// who owns what, may have changed.
+    /// Enqueues every resource whose subject name is claimed more than once, after a change that can move ownership.
     pub fn wake_contested(&self) {
         self.queues.configs.wake_all(lock(&self.env.config_claims).contested());
         self.queues.schemas.wake_all(lock(&self.env.schema_claims).contested());

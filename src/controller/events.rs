@@ -1,4 +1,4 @@
-//! Tells transitions as Kubernetes events. An event that cannot be told stops nothing.
+//! Publishes Kubernetes events, best effort.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
@@ -12,19 +12,18 @@ use tokio::sync::Semaphore;
 use crate::api::Reason;
 use crate::reconcile::conditions::one_line;
 
-/// Events carry at most 1 kB of note.
+/// The API server limits an event's note to 1 kB.
 const MAX_NOTE: usize = 1000;
 
 /// kube's recorder appends 17 characters to the object's name, and an event's name may have 253.
 const MAX_RECORDER_NAME: usize = 236;
 
-/// How many events are told at once: each call takes a connection of its own.
+/// Bounds concurrent publishes: each needs its own connection.
 const AT_ONCE: usize = 8;
 
-/// How long an event may keep its object waiting.
+/// The longest that publishing may delay a reconcile.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// Tells transitions.
 pub struct Events {
     recorder: Recorder,
     client: Client,
@@ -32,31 +31,25 @@ pub struct Events {
     turns: Semaphore,
 }
 
-/// One transition.
+/// The content of one event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// Whether a person should care.
     pub warning: bool,
-    /// One word.
     pub reason: &'static str,
-    /// One line.
     pub note: String,
 }
 
 impl Transition {
-    /// Something went as it should.
     pub fn normal(reason: &'static str, note: String) -> Transition {
         Transition { warning: false, reason, note }
     }
 
-    /// Something needs a person.
     pub fn warning(reason: Reason, note: String) -> Transition {
         Transition { warning: true, reason: reason.as_str(), note }
     }
 }
 
 impl Events {
-    /// Tells in our name.
     pub fn new(client: Client) -> Events {
         let reporter = Reporter { controller: "schema-registrar".to_owned(), instance: std::env::var("POD_NAME").ok() };
         Events {
@@ -86,7 +79,6 @@ impl Events {
         api.create(&Default::default(), &event).await.map(drop)
     }
 
-    /// Tells a transition of an object.
     pub async fn tell(&self, transition: &Transition, object: &ObjectReference) {
         let note = one_line(&transition.note, MAX_NOTE);
         let event = Event {
@@ -97,7 +89,6 @@ impl Events {
             secondary: None,
         };
         let publish = async {
-            // Closed it never is.
             let _turn = self.turns.acquire().await;
             if object.name.as_ref().is_some_and(|name| name.len() > MAX_RECORDER_NAME) {
                 return self.create(event, object).await;
@@ -106,14 +97,13 @@ impl Events {
         };
         match tokio::time::timeout(PATIENCE, publish).await {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::debug!(%error, "an event could not be told"),
-            Err(_) => tracing::debug!("an event could not be told in time"),
+            Ok(Err(error)) => tracing::debug!(%error, "failed to publish an event"),
+            Err(_) => tracing::debug!("timed out publishing an event"),
         }
     }
 }
 
-/// Different for different notes. The recorder counts events that differ in nothing but their note as one, under the
-/// first one's note: "registered version 1, 3 times".
+/// A hash of the note. Otherwise the recorder merges events that differ only in their note, and keeps the first.
 fn action(note: &str) -> String {
     let mut hasher = DefaultHasher::new();
     note.hash(&mut hasher);

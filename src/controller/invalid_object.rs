@@ -1,4 +1,4 @@
-//! Reports an object that does not decode, which only a definition other than ours lets in.
+//! Reports an object that cannot be decoded, which happens only with a modified CRD.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::reconcile::messages::without_values;
 use crate::reconcile::object::ObjectKey;
 use crate::sync::lock;
 
-/// Says on the object that it cannot be read. Once a generation: what the status was before is not known.
+/// Sets `InvalidResource` on the object, once per generation.
 pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) -> Action {
     let meta = &invalid.metadata;
     let key = ObjectKey {
@@ -34,7 +34,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         progress: Progress::Stalled,
         reason: Reason::InvalidResource,
         message: format!(
-            "this {kind} does not fit its definition: {why}; correct it, and see that the definitions installed are those of this release"
+            "cannot decode this {kind}: {why}; correct it, and install the CRDs of this release"
         ),
         compatible: None,
         drifted: false,
@@ -44,7 +44,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
     match status_write::write_conditions(&api, meta, generation, &all).await {
         Ok(()) => context.metrics.status_written(&kind),
         Err(error) => {
-            tracing::warn!(%error, "status not written, trying again");
+            tracing::warn!(%error, "failed to write the status; retrying");
             lock(&context.states.unreadable).remove(&(kind, key));
             return Action::requeue(crate::reconcile::retry::backoff(2, fastrand::f64()));
         }

@@ -1,4 +1,4 @@
-//! What a kind has to say for itself to be watched and looked at.
+//! The per-kind hooks of the generic controller.
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -20,14 +20,12 @@ use crate::reconcile::subject_config::readiness;
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
-    /// What follows from a watched event beyond a look at the object itself.
+    /// Updates indexes and enqueues related objects.
     fn on_event(context: &Context, event: &Event<Guarded<Self>>);
 
-    /// After a watch listed anew: what came while nobody watched was triggered before the store held it. At the first
-    /// listing every look waits for its end.
+    /// Enqueues objects after a relist: their triggers fired before the store contained them.
     fn on_listed_anew(context: &Context);
 
-    /// Looks at an object, does what is to be done, and reports.
     fn look(&self, context: &Arc<Context>) -> impl Future<Output = Action> + Send;
 }
 

@@ -1,6 +1,4 @@
-//! Brings the registry to what the resources say: observe, plan, apply, report, for each kind; and what they share.
-//!
-//! May use `api`, `schema` and `registry`. Everything that talks to the API server is here.
+//! The Kubernetes side of the operator: watches, queues, status writes and events.
 
 mod api_reads;
 mod cluster;

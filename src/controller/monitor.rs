@@ -1,8 +1,7 @@
-//! Minds one connection: probes it, tries it again while it is away, and watches for drift.
+//! The background task of one connection: probes the registry, recovers from outages and detects drift.
 //!
-//! Drift is watched per registry, not per resource: each tick the smallest call that shows a change is made for each
-//! converged subject, and only what moved is woken. What is not converged, or says what to do about its versions, is looked
-//! at in full each tick, all else each sixth.
+//! Each tick makes the cheapest request that shows a change for each converged subject, and enqueues only those that
+//! changed. Other resources are reconciled on every tick.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -28,15 +27,14 @@ use crate::registry::Priority;
 use crate::schema::{Subject, Version};
 use crate::sync::lock;
 
-/// Every so many ticks a converged subject is looked at in full.
+/// A converged subject gets a full reconcile once in this many ticks.
 const FULL_LOOK_TICKS: u64 = 6;
-/// How often who answers, and what it can do, is found out anew.
+/// The interval for detecting the product and its capabilities again.
 const PROBE_EVERY: Duration = Duration::from_secs(3600);
-/// A registry that nothing was heard of for so long is asked whether it is still there: with nothing to do, nobody would
-/// notice an outage before the next drift check.
+/// An idle registry is pinged after this long, so that an outage is noticed before the next drift check.
 const SILENCE: Duration = Duration::from_secs(60);
 
-/// How often it is looked whether a registry resource is still paused.
+/// The interval for checking whether a registry resource is still paused.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
 /// Monitors the registry and its credentials for as long as the connection exists.
@@ -105,7 +103,7 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     }
 }
 
-/// Probes until there is an answer; what waits for it is told either way.
+/// Probes until the registry responds. Waiting reconciles continue after the first attempt.
 async fn first_probe(connection: &Connection, context: &Context) {
     for tries in 0.. {
         while is_left_alone(connection, context) {
@@ -118,7 +116,7 @@ async fn first_probe(connection: &Connection, context: &Context) {
             if before != context.env.identity(&connection.registry) {
                 context.wake_contested();
             }
-            // Whoever looked during the first try waited for its end.
+            // Reconciles that started during the first attempt waited for it.
             if tries > 0 {
                 context.wake_dependents(&connection.registry);
             }
@@ -128,13 +126,13 @@ async fn first_probe(connection: &Connection, context: &Context) {
     }
 }
 
-/// A registry that refuses us is asked again however much else it is asked; else silence has to pass.
+/// The next health check: after an idle period, or at a fixed interval while the registry reports an error.
 fn next_question(connection: &Connection, asked: Instant) -> Instant {
     let heard = if connection.shown_trouble().is_some() { asked } else { asked.max(connection.heard()) };
     heard + SILENCE
 }
 
-/// One failure may be chance: as many in a row as open the breaker are none, and end this.
+/// Pings until the registry responds or the circuit breaker opens.
 async fn ask_whether_it_is_there(connection: &Connection, context: &Context) {
     while !(is_left_alone(connection, context) || connection.is_open()) {
         let answer = connection.client.ping().await;
@@ -146,19 +144,18 @@ async fn ask_whether_it_is_there(connection: &Connection, context: &Context) {
     }
 }
 
-/// Whether the registry resource is paused.
 fn is_left_alone(connection: &Connection, context: &Context) -> bool {
     context.cluster.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
 }
 
-/// Tries the registry, with pauses, until it answers.
+/// Retries with backoff until the circuit breaker closes.
 async fn recover(connection: &Connection, context: &Context) {
     context.queues.registries.wake(connection.registry.clone());
     while connection.is_open() {
         if let Some(trial) = connection.next_trial() {
             tokio::select! {
                 () = sleep_until(Instant::from_std(trial)) => {}
-                // Should it have been closed for a moment, that is what the registry resource shows.
+                // The breaker closed and reopened, so the status may be stale.
                 () = connection.opened.notified() => {
                     context.queues.registries.wake(connection.registry.clone());
                     continue;
@@ -172,18 +169,18 @@ async fn recover(connection: &Connection, context: &Context) {
             connection.note(&answer);
         }
     }
-    // A call from before the outage may have ended well just now.
+    // The breaker may have been closed by a late response to a request from before the outage.
     ask_whether_it_is_there(connection, context).await;
     if connection.is_open() {
         return;
     }
-    tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is back");
+    tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is available again");
     let _ = probe_again(connection, context).await;
     context.queues.registries.wake(connection.registry.clone());
     context.wake_dependents(&connection.registry);
 }
 
-/// After an upgrade only what was refused is judged again; another identity moves ownership.
+/// A new release re-evaluates rejected Schemas; a new identity re-evaluates ownership.
 async fn probe_again(connection: &Connection, context: &Context) -> Result<(), Trouble> {
     let (identity, before) = (connection.identity(), connection.known_facts());
     let now = connection.probe().await?;
@@ -215,7 +212,7 @@ impl Sweep {
         Sweep { connection, context, ticks: 0, versions: HashMap::new() }
     }
 
-    /// A tenth more or less than what the resource asks for, so that registries are not asked in step.
+    /// The drift interval with 10% jitter.
     fn interval(&self) -> Duration {
         self.connection.drift_check.mul_f64(0.9 + 0.2 * fastrand::f64())
     }
@@ -232,7 +229,7 @@ impl Sweep {
         let schemas = self.claims(&self.context.env.schema_claims);
         let looks = stream::iter(schemas).map(|schema| self.look_at_schema(schema)).buffer_unordered(lanes);
         let seen: Vec<_> = looks.filter_map(std::future::ready).collect().await;
-        // What is not there any more is forgotten.
+        // Replacing the map drops deleted Schemas.
         self.versions = seen.into_iter().collect();
     }
 
@@ -243,7 +240,7 @@ impl Sweep {
         all
     }
 
-    /// The registry-wide settings; whoever inherits them is woken when they change.
+    /// Reads the global settings, and enqueues the registry's resources if they changed.
     async fn look_at_global(&self) {
         if is_left_alone(&self.connection, &self.context) {
             return;
@@ -266,7 +263,7 @@ impl Sweep {
         }
     }
 
-    /// Looks at the list of versions. Returns it, where the subject is converged and was read.
+    /// Enqueues a Schema if its versions changed. Returns them if they were read.
     async fn look_at_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.cluster.schemas.get(&key)?;
         let schema = object.0.as_ref().ok()?;
@@ -297,11 +294,11 @@ impl Sweep {
         Some((key, versions))
     }
 
-    /// Looks at the level in force.
+    /// Enqueues a SubjectConfig if its effective level changed.
     async fn look_at_config(&self, key: ObjectKey) {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
-        // Whoever does what it says is to see that at once.
+        // A user who follows the advice in status should see the result at the next tick.
         let has_settings =
             config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
         if !config_is_converged(config) || has_settings || tells_what_to_do(config) || self.is_due_in_full(&key) {
@@ -330,8 +327,7 @@ impl Sweep {
     }
 }
 
-/// Whether a list of versions shows a change: from the one before, or from the latest version that was reported. A look
-/// that this leads to may fail, and then reports nothing: the list alone would not show the change again.
+/// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
 fn moved(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
     before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != reported
 }

@@ -1,4 +1,4 @@
-//! Starts the watches and one controller a kind and scope, and ends them.
+//! Starts and stops the watches, and one controller per kind and scope.
 
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
@@ -35,28 +35,28 @@ use crate::reconcile::resources::Guarded;
 use crate::registry::CallCount;
 use crate::telemetry::{Metrics, RegistryFigures};
 
-/// After a mistake of ours the object is left alone for a while.
+/// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 
-/// What to watch.
+/// The settings of the operator.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// The scopes. One controller a kind runs for each.
+    /// The scopes to watch.
     pub scopes: Vec<Scope>,
 }
 
-/// Whether the stores are filled. Never depends on a registry.
+/// Whether the watch caches are synced. Independent of any registry.
 #[derive(Clone, Debug, Default)]
 pub struct Readiness(Arc<AtomicBool>);
 
 impl Readiness {
-    /// Whether decisions can be made.
+    /// Whether the operator can reconcile.
     pub fn is_ready(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }
 }
 
-/// Runs all controllers until `stop` is true, and then until their looks have ended.
+/// Runs all controllers until `stop` is true and running reconciles have finished.
 pub async fn run(
     client: Client,
     settings: &Settings,
@@ -112,7 +112,7 @@ pub(crate) async fn run_with(
         filled = filled(&context) => {
             readiness.0.store(filled, Ordering::Relaxed);
             if filled {
-                tracing::info!("ready: all resources are listed, and looked at from now on");
+                tracing::info!("ready: caches are synced");
             }
         }
     }
@@ -133,15 +133,14 @@ fn call_figures(call: CallCount) -> (&'static str, &'static str, &'static str, u
     (call.route.method(), call.route.template(), call.outcome.as_str(), call.count)
 }
 
-/// Nothing is decided before everything was listed: who owns what is not known before. False where the operator is ended
-/// before that.
+/// Waits for all initial lists, which ownership depends on. Returns false on shutdown.
 async fn filled(context: &Context) -> bool {
     context.cluster.registries.filled().await
         && context.cluster.configs.filled().await
         && context.cluster.schemas.filled().await
 }
 
-/// What a controller of one kind and scope needs of its own.
+/// The inputs of the controller for one kind and scope.
 struct End<K: Kind> {
     scope: Scope,
     store: Store<Guarded<K>>,
@@ -181,14 +180,14 @@ async fn controller<K: Kind>(context: Arc<Context>, end: End<K>, mut stop: watch
             K::on_listed_anew(&seen);
         }
     });
-    // A status that we wrote ourselves leads to nothing.
+    // Status writes must not trigger a reconcile.
     let asked = predicates::generation.combine(predicates::annotations);
     let stream = stream.predicate_filter(asked, PredicateConfig::default());
     Controller::for_stream(stream, end.store)
         .with_config(Config::default())
         .reconcile_on(as_triggers(end.wakes))
         .graceful_shutdown_on(async move {
-            // Without a sender nobody can ask for more work either.
+            // A dropped sender also means shutdown.
             let _ = stop.wait_for(|stop| *stop).await;
         })
         .run(reconcile::<K>, |_, error, _| match *error {}, context)
@@ -196,7 +195,7 @@ async fn controller<K: Kind>(context: Arc<Context>, end: End<K>, mut stop: watch
         .await;
 }
 
-/// One look at one object: nothing that happens in it ends the controller.
+/// Reconciles one object. Catches panics, which would end the controller.
 async fn reconcile<K: Kind>(object: Arc<Guarded<K>>, context: Arc<Context>) -> Result<Action, Infallible> {
     if !filled(&context).await {
         return Ok(Action::await_change());
@@ -214,7 +213,7 @@ async fn reconcile<K: Kind>(object: Arc<Guarded<K>>, context: Arc<Context>) -> R
     context.metrics.looked(&K::kind(&()), started.elapsed(), ended.is_ok());
     Ok(ended.unwrap_or_else(|_| {
         span.in_scope(|| {
-            tracing::error!("a look at this object failed by a mistake in the operator; looking again in a while")
+            tracing::error!("reconcile panicked, which is a bug in the operator; retrying in a minute")
         });
         Action::requeue(AFTER_PANIC)
     }))

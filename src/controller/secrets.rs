@@ -77,7 +77,7 @@ impl<'a> CredentialLoader<'a> {
         self.loaded = None;
         self.connection.set_credentials(Err(Trouble {
             reason: Reason::InvalidCredentials,
-            message: format!("registry {}: {why}", self.connection.registry.name),
+            message: format!("registry {:?}: {why}", self.connection.registry.name),
             passes: is_transient,
             is_of_subject: false,
         }))

@@ -1,8 +1,7 @@
-//! Writes a status: only if it differs, only onto the object that was observed.
+//! Writes a status onto exactly the object that was observed.
 //!
-//! Server-side apply with our manager, forced, and bound to the resourceVersion that was observed, since a uid in the
-//! patch is ignored and a status could land on an object that was created anew. Any change of the object makes that a
-//! conflict; then the live object decides.
+//! Uses forced server-side apply with the observed resourceVersion, because a UID in the patch is ignored and the
+//! status could land on a recreated object. After a conflict, a live read decides whether to retry.
 
 use std::time::Duration;
 
@@ -22,54 +21,50 @@ pub const MANAGER: &str = "schema-registrar";
 
 const METADATA_ONLY: &str = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
-/// An API server that does not answer within this is down.
 const TIMEOUT: Duration = Duration::from_secs(15);
 
-/// How many calls are under way at once. Each takes a connection of its own (kube speaks HTTP/1.1), and when a registry goes away all its
-/// subjects have something to tell at the same moment: hundreds of TLS handshakes at once keep a busy API server from ending any in time.
+/// Bounds concurrent writes. Each needs its own HTTP/1.1 connection, and hundreds of TLS handshakes during a registry
+/// outage would overload the API server.
 const AT_ONCE: usize = 32;
 static TURNS: Semaphore = Semaphore::const_new(AT_ONCE);
 
-/// An object that changes this often in a moment is left alone for a while: a label that changes leads to no look.
+/// The number of conflicts after which the write fails and is requeued.
 const TRIES: usize = 4;
 
-/// Whether a status has to be written even if the spec moved on meanwhile.
+/// Whether a status must be written even if the spec has changed meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Importance {
-    /// It speaks only of what was looked at: a changed spec makes it worthless.
+    /// It only describes the observed spec, and can be dropped.
     Current,
-    /// It reports a write to the registry, which nothing else tells of.
+    /// It is the only record of a registry write.
     ReportsWrite,
 }
 
 /// Why a status could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum StatusError {
-    /// The API server refused or failed, or was not reached.
     #[error("{}", told(.0))]
     Api(#[from] kube::Error),
-    /// The API server did not answer.
     #[error("the API server did not answer within {} s", TIMEOUT.as_secs())]
     Timeout,
-    /// Someone else changes the object without pause.
     #[error("the object changed {TRIES} times while the status was being written")]
     Busy,
 }
 
-/// What the API server said, and what to do about it; without the rest of its answer.
+/// The API server's message, with a hint.
 fn told(error: &kube::Error) -> String {
     let kube::Error::Api(status) = error else {
-        return format!("the API server could not be asked to take the status: {error}");
+        return format!("cannot reach the API server to write the status: {error}");
     };
     let hint = match status.code {
-        401 => "; the operator's token is not valid any more: see to its ServiceAccount, and start the operator anew",
-        403 => "; see to the chart's ClusterRole and its binding",
+        401 => "; the operator's token is no longer valid, so check its ServiceAccount and restart it",
+        403 => "; check the chart's ClusterRole and its binding",
         _ => "",
     };
-    format!("the API server refused the status ({}): {}{hint}", status.code, status.message)
+    format!("the API server rejected the status ({}): {}{hint}", status.code, status.message)
 }
 
-/// Writes the status. Nothing is returned where the object went or moved on, which leads to another look by itself.
+/// Writes the status. Returns None if the object was deleted or edited, which triggers its own reconcile.
 pub async fn write<K, S>(
     api: &Api<K>,
     observed: &ObjectMeta,
@@ -115,11 +110,9 @@ where
     in_time(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch)).await.map(drop)
 }
 
-/// Replaces the conditions alone, where the rest of the status is not known and is to stay. Nothing is written where the
-/// object went or moved on.
+/// Replaces only the conditions of an object that cannot be decoded.
 ///
-/// The whole status is applied all the same, as it was just read: what a patch of another kind leaves behind belongs to
-/// another manager than [`write`] removes it for.
+/// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
 pub async fn write_conditions<K>(
     api: &Api<K>,
     observed: &ObjectMeta,
@@ -168,7 +161,7 @@ where
     send(api, name, &PatchParams::apply(MANAGER).force(), &patch).await
 }
 
-/// The answer is asked for as metadata only: nobody needs the schema's text back.
+/// Requests only metadata in the response, to avoid transferring the schema text.
 async fn send<K>(
     api: &Api<K>,
     name: &str,
@@ -185,7 +178,7 @@ where
 }
 
 async fn in_time<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
-    // Closed it never is. The time counts from here on: who waits for a turn finds no fault with the API server.
+    // The timeout excludes the wait for a permit.
     let _turn = TURNS.acquire().await;
     Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)
 }

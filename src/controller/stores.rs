@@ -1,5 +1,4 @@
-//! What is watched: one stream and one store a scope and kind, so that several namespaces are no more than several
-//! scopes. Objects that do not decode stay in the store as such and are reported, the rest is unaffected.
+//! Watches and their caches, one per kind and scope. An object that cannot be decoded does not affect the others.
 
 use std::fmt;
 use std::sync::Arc;
@@ -18,7 +17,7 @@ use crate::backoff::Backoff;
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 
-/// What one installation looks at.
+/// The namespaces that an installation watches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scope {
     /// Every namespace.
@@ -56,7 +55,7 @@ impl Scope {
     }
 }
 
-/// The stores of one kind, one a scope.
+/// The watch caches of one kind, one per scope.
 pub struct Stores<K>
 where
     K: Resource<DynamicType = ()> + 'static,
@@ -69,12 +68,10 @@ impl<K> Stores<K>
 where
     K: Resource<DynamicType = ()> + Clone + 'static,
 {
-    /// All of one kind, and for each whether it was filled.
     pub fn new(stores: Vec<Store<Guarded<K>>>, filled: Vec<watch::Receiver<bool>>) -> Self {
         Stores { stores, filled }
     }
 
-    /// The object as last seen, decoded or not.
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
         let object = ObjectRef::new(&key.name).within(&key.namespace);
         self.stores.iter().find_map(|store| store.get(&object))
@@ -85,24 +82,22 @@ where
         self.get(key)?.0.as_ref().ok().map(read)
     }
 
-    /// All objects as last seen, decoded or not.
     pub fn all(&self) -> Vec<Arc<Guarded<K>>> {
         self.stores.iter().flat_map(Store::state).collect()
     }
 
-    /// The keys of all objects for which this holds.
+    /// The keys of the objects that match a predicate.
     pub fn keys_where(&self, holds: impl Fn(&K) -> bool) -> Vec<ObjectKey> {
         let objects = self.stores.iter().flat_map(Store::state);
         objects.filter_map(|object| object.0.as_ref().ok().filter(|object| holds(object)).map(key_of)).collect()
     }
 
-    /// Whether all were filled for the first time.
+    /// Whether every initial list has finished.
     pub fn is_filled(&self) -> bool {
         self.filled.iter().all(|filled| *filled.borrow())
     }
 
-    /// Waits until all are filled for the first time; false where a watch ends before. Not by the stores' own word: of
-    /// several that wait for that, only the last one is woken.
+    /// Waits for every initial list; false if a watch ends first. `Store::wait_until_ready` wakes only its last caller.
     pub async fn filled(&self) -> bool {
         for filled in &self.filled {
             if filled.clone().wait_for(|filled| *filled).await.is_err() {
@@ -113,8 +108,8 @@ where
     }
 }
 
-/// Watches one kind in one scope, and keeps the store. `on_event` is called after the store took the event in. Errors
-/// are logged and retried here, with a backoff of this watch alone: they never reach the stream.
+/// Watches one kind in one scope. Calls `on_event` after the cache is updated. Logs and retries errors with its own
+/// backoff.
 pub fn watch_kind<K>(
     client: &Client,
     scope: &Scope,
@@ -133,7 +128,7 @@ where
     let watched = watcher(scope.api::<Guarded<K>>(client), watcher::Config::default())
         .backoff(WatchBackoff::default())
         .modify(|object| {
-            // Nothing reads these, and the annotation holds the whole schema once more.
+            // Saves memory: the annotation contains a copy of the schema.
             object.meta_mut().managed_fields = None;
             object.annotations_mut().remove("kubectl.kubernetes.io/last-applied-configuration");
         })
@@ -142,14 +137,14 @@ where
         .touched_objects()
         .filter_map(|object| {
             if let Err(error) = &object {
-                tracing::warn!(%error, kind = %K::kind(&()), "watch failed, trying again");
+                tracing::warn!(%error, kind = %K::kind(&()), "watch failed; retrying");
             }
             std::future::ready(object.ok().map(Ok))
         });
     watched.boxed()
 }
 
-/// 0.5 to 0.8 s, doubling to 5 s: a watch that failed is tried again soon, also after a long outage.
+/// Doubles from 0.8 s to at most 5 s, so that a watch recovers quickly after a long outage.
 #[derive(Default)]
 pub struct WatchBackoff {
     failures: u32,

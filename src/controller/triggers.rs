@@ -1,4 +1,4 @@
-//! Asks controllers to look at an object again: the one way in which anything but the object itself leads to a look.
+//! Queues for reconciles that are not triggered by the object's own watch.
 
 use futures::Stream;
 use kube::Resource;
@@ -9,7 +9,7 @@ use super::stores::Scope;
 use crate::reconcile::object::ObjectKey;
 use crate::reconcile::resources::Guarded;
 
-/// The senders of one kind, one a scope. What is sent twice before it is looked at is looked at once.
+/// The reconcile queue of one kind, with one channel per scope. The controller deduplicates entries.
 pub struct Wakes(Vec<(Scope, UnboundedSender<ObjectKey>)>);
 
 impl Wakes {
@@ -23,21 +23,19 @@ impl Wakes {
         (Wakes(senders), receivers)
     }
 
-    /// Has an object looked at again.
     pub fn wake(&self, object: ObjectKey) {
         if let Some((_, sender)) = self.0.iter().find(|(scope, _)| scope.holds(&object.namespace)) {
-            // Fails only while the process ends.
+            // Fails only during shutdown.
             let _ = sender.send(object);
         }
     }
 
-    /// Has all of these looked at again.
     pub fn wake_all(&self, objects: impl IntoIterator<Item = ObjectKey>) {
         objects.into_iter().for_each(|object| self.wake(object));
     }
 }
 
-/// What a controller is driven by.
+/// Converts a queue into the controller's trigger stream.
 pub fn as_triggers<K>(receiver: UnboundedReceiver<ObjectKey>) -> impl Stream<Item = ObjectRef<Guarded<K>>> + Send
 where
     K: Resource<DynamicType = ()>,

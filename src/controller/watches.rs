@@ -1,4 +1,4 @@
-//! What follows from each watched event, beyond a look at the object itself: claims on subjects, and whom to wake.
+//! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
 
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
@@ -12,7 +12,6 @@ use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
 use crate::sync::lock;
 
-/// A Schema came, changed or went.
 pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => {
@@ -92,7 +91,6 @@ fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[Refer
     context.queues.schemas.wake_all(keys.filter(|key| affected(key) == Some(true)));
 }
 
-/// A SubjectConfig came, changed or went.
 pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => {
@@ -130,12 +128,12 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
     }
 }
 
-/// A SchemaRegistry came, changed or went. Our own status writes change nothing for others.
+/// Enqueues a registry's resources when its spec changes. Ignores status writes.
 pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
     match event {
         Event::Apply(object) => came(context, object),
         Event::Delete(object) => gone(context, &key_of(object)),
-        // The store holds what was listed only at the end, and who is woken looks there.
+        // The cache is replaced only at `InitDone`.
         Event::Init | Event::InitApply(_) => {}
         Event::InitDone => {
             context.cluster.registries.all().iter().for_each(|object| came(context, object));
@@ -148,7 +146,7 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
 fn came(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let (key, stamp) = (key_of(registry), ((registry.uid(), registry.meta().generation), is_paused(registry)));
     let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
-    // Before everything is listed no look has got further than to wait for that.
+    // Reconciles wait for the initial lists anyway.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
         context.wake_dependents(&key);
         // spec.identity may have changed.
@@ -167,7 +165,7 @@ fn gone(context: &Context, registry: &ObjectKey) {
     context.wake_dependents(registry);
 }
 
-/// Forgets that objects of a kind were reported as unreadable, but for these.
+/// Drops the records of undecodable objects, except those to `keep`.
 fn forget_unreadable<K: Resource<DynamicType = ()>>(context: &Context, keep: impl Fn(&ObjectKey) -> bool) {
     let kind = K::kind(&());
     lock(&context.states.unreadable).retain(|(known, key), _| *known != kind || keep(key));
@@ -177,8 +175,7 @@ fn has_version(schema: &Schema) -> bool {
     schema.status.as_ref().is_some_and(|status| status.latest_version.is_some())
 }
 
-/// A level that the registry takes only after the first version is set when there is one; and one that was set before is
-/// held to it.
+/// Enqueues a SubjectConfig that needs the subject's first version, to set or to audit its level.
 fn wake_waiting_config(context: &Context, schema: &ObjectKey, has_version: bool) {
     let Some(key) = context.env.config_of(schema) else { return };
     let Some(config) = context.cluster.configs.get(&key) else { return };

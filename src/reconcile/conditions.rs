@@ -1,49 +1,42 @@
-//! Builds a status' conditions from the ones before. Pure.
+//! Builds status conditions. Pure.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{Reason, condition, find_condition};
 use crate::schema::sanitize::{self, Limit};
 
-/// The longest message that a condition carries, in bytes: one readable line.
+/// The maximum length of a condition's message, in bytes.
 const MAX_MESSAGE: usize = 1024;
 
-/// The state of Ready and of the conditions that go with it.
+/// The content of Ready and the conditions derived from it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
-    /// Ready.
     pub ready: Truth,
-    /// Whether only a person can help, or work is under way.
     pub progress: Progress,
-    /// One word, for Ready and its companion.
     pub reason: Reason,
-    /// One line for a person.
     pub message: String,
     /// Compatible, for kinds that have it.
     pub compatible: Option<(Truth, Reason, String)>,
-    /// Whether someone else moved the subject.
+    /// Whether another client registered a newer version.
     pub drifted: bool,
 }
 
 /// The status of a condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Truth {
-    /// It is so.
     True,
-    /// It is not so.
     False,
-    /// Nobody can tell.
     Unknown,
 }
 
-/// What goes on about a resource. Never both stalled and under way.
+/// Selects the Reconciling or Stalled condition; never both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// Nothing more to do, or nothing that is to be done.
+    /// Neither condition.
     Settled,
-    /// Work is under way.
+    /// The operator is working or retrying.
     Reconciling,
-    /// Only a person can help.
+    /// A user has to act.
     Stalled,
 }
 
@@ -57,7 +50,7 @@ impl Truth {
     }
 }
 
-/// The conditions that say so. A condition whose status stays keeps the time of its last transition.
+/// Builds the conditions. An unchanged condition status keeps its `lastTransitionTime`.
 pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now: &Time) -> Vec<Condition> {
     let one = |condition_type: &str, truth: Truth, reason: Reason, message: &str| {
         let previous = find_condition(before, condition_type).filter(|previous| previous.status == truth.as_str());
@@ -87,8 +80,7 @@ pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now:
     all
 }
 
-/// The conditions of a status that stays as it is: they speak of the generation that it speaks of, whatever the spec has
-/// become. Nothing was observed where that is none.
+/// The conditions of a paused resource, which keep the last observed generation.
 pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, now: &Time) -> Vec<Condition> {
     let observed = observed.filter(|generation| *generation >= 0);
     let mut all = conditions(verdict, before, 0, now);
@@ -96,7 +88,7 @@ pub fn frozen(verdict: &Verdict, before: &[Condition], observed: Option<i64>, no
     all
 }
 
-/// Text on one line, with nothing in it that hides, and no longer than `limit` bytes.
+/// Removes line breaks and invisible characters, and truncates to `limit` bytes.
 pub fn one_line(text: &str, limit: usize) -> String {
     sanitize::one_line(text, Limit::Bytes(limit))
 }

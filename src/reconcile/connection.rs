@@ -1,5 +1,4 @@
-//! One registry: client, limits, circuit breaker and what was learnt. One resource is one connection, until its spec
-//! changes.
+//! The connection of one registry resource: client, limits, circuit breaker and server info.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -29,22 +28,18 @@ const RATE_LIMIT_RETRIES: u32 = 4;
 pub struct Connection {
     /// The registry resource.
     pub registry: ObjectKey,
-    /// Speaks to the registry.
     pub client: Client,
-    /// How many subjects are worked on at once. A look at a subject holds one from its first call to its last.
+    /// Bounds concurrent reconciles. Each holds one permit throughout.
     pub permits: Permits,
-    /// One of its schemas is compared at a time.
+    /// Allows one comparison at a time for this registry.
     pub comparing: Semaphore,
-    /// Whether the registry may be written to.
     pub management: Management,
-    /// Who has to accept a change.
     pub verdict: VerdictChoice,
-    /// How often a converged subject is looked at again.
+    /// The interval between drift checks.
     pub drift_check: Duration,
-    /// Rung when the breaker opens, and whenever else the registry resource has something new to show.
+    /// Notified when the breaker opens, or the registry's status changes otherwise.
     pub opened: Notify,
-    /// Rung when the registry-wide settings may be others than was last read: a call was answered 401, or a verdict is not
-    /// the one that was expected.
+    /// Notified when the cached global settings may be stale: after a 401 or an unexpected verdict.
     pub doubted: Notify,
     /// Notified when a user requests a reconcile: credentials are reloaded, and rejected ones are tried again.
     pub reconnect: Notify,
@@ -66,19 +61,19 @@ struct State {
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<Trouble>,
     hold: Option<Hold>,
-    /// How the last read of the registry-wide settings failed, if it did. Stops no call.
+    /// The error of the last read of the global settings. It does not block requests.
     settings: Option<Trouble>,
     /// When the last call ended.
     heard: Instant,
 }
 
 impl Connection {
-    /// The connection that a resource describes. Makes no call.
+    /// Creates the connection without making a request.
     pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, Trouble> {
         let (name, spec) = (resource.name_any(), &resource.spec);
         let invalid = |field: &str, why: &dyn std::fmt::Display| Trouble {
             reason: Reason::InvalidUrl,
-            message: format!("{field} of SchemaRegistry {name}: {why}"),
+            message: format!("{field} of SchemaRegistry {name:?}: {why}"),
             passes: false,
             is_of_subject: false,
         };
@@ -131,12 +126,12 @@ impl Connection {
         })
     }
 
-    /// How many subjects drift checks may look at side by side: what they may hold of the permits.
+    /// The number of concurrent drift checks: half of the permits.
     pub fn drift_lanes(&self) -> usize {
         self.max_in_flight.div_ceil(2)
     }
 
-    /// Nothing while calls may be made; else why not.
+    /// The error that currently blocks all requests, if any.
     pub fn trouble(&self) -> Option<Trouble> {
         let state = self.state();
         let unavailable = || state.trouble.clone().filter(|_| state.breaker.is_open() || state.facts.is_none());
@@ -184,13 +179,13 @@ impl Connection {
         true
     }
 
-    /// Takes note of how a call ended, and turns its error into words.
+    /// Records a request's result in the breaker, and converts its error for reporting.
     pub fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, Trouble> {
         self.note(&result);
         result.map_err(|error| self.words(&error))
     }
 
-    /// Takes note of how a call ended.
+    /// Records a request's result in the breaker.
     pub fn note<T>(&self, result: &Result<T, RegistryError>) {
         let reported = result.as_ref().err().map(|error| self.words(&error.about_registry()));
         let mut state = self.state();
@@ -201,11 +196,11 @@ impl Connection {
                 state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());
                 state.trouble = reported;
                 if state.breaker.is_open() && !was_open {
-                    tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is away");
+                    tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is unavailable");
                     self.opened.notify_one();
                 }
             }
-            // Whatever else was answered, the registry answers.
+            // Any other error shows that the registry is reachable.
             Err(error) => {
                 state.breaker.on_success();
                 if matches!(error, RegistryError::Unauthorized { .. }) && state.settings.is_none() {
@@ -221,14 +216,13 @@ impl Connection {
         }
     }
 
-    /// What the registry resource has to show, also while calls are made: nobody else tells of a registry that refuses
-    /// its readers, as long as nothing is to be written.
+    /// The error for the registry's status. Includes denied reads, which converged resources do not report.
     pub fn shown_trouble(&self) -> Option<Trouble> {
         self.trouble().or_else(|| self.state().settings.clone())
     }
 
-    /// Trouble of a subject is that of all where the registry resource shows trouble itself. So that hundreds of subjects
-    /// do not tell what is wrong with a gateway, what is for all is read first.
+    /// Reclassifies a subject error as registry-wide if the global config fails too, so that a broken gateway is
+    /// reported once.
     pub async fn as_shown(&self, trouble: Trouble) -> Trouble {
         if trouble.is_of_subject && self.shown_trouble().is_none() {
             let of_all = self.track(self.client.global().await).err();
@@ -239,17 +233,16 @@ impl Connection {
         Trouble { is_of_subject: trouble.is_of_subject && self.shown_trouble().is_none(), ..trouble }
     }
 
-    /// An error in the words that a person gets.
+    /// Converts an error for reporting, with credentials redacted.
     pub fn words(&self, error: &RegistryError) -> Trouble {
         if let (RegistryError::NoClient { .. }, Some(cause)) = (error, &self.state().credentials_error) {
             return cause.clone();
         }
         let name = &self.registry.name;
-        Trouble { message: format!("registry {name}: {}", self.client.describe(error)), ..Trouble::of(name, error) }
+        Trouble { message: format!("registry {name:?}: {}", self.client.describe(error)), ..Trouble::of(name, error) }
     }
 
-    /// What was learnt about the registry. Waits for the first probe, which the connection's own task makes, or for that
-    /// task's end.
+    /// The server info. Waits for the monitor's first probe.
     pub async fn facts(&self) -> Result<Arc<Facts>, Trouble> {
         // The sender lives in self: waiting cannot fail.
         let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
@@ -260,17 +253,17 @@ impl Connection {
         }
     }
 
-    /// Nobody minds this connection any more: whoever waits for its first probe is told so, and looks again.
+    /// Unblocks callers that wait for the first probe, when the monitor task stops.
     pub fn end(&self) {
         self.probed.send_replace(true);
     }
 
     fn not_probed(&self) -> Trouble {
-        let message = format!("registry {} was not reached yet", self.registry.name);
+        let message = format!("registry {:?} has not been reached yet", self.registry.name);
         Trouble { reason: Reason::RegistryUnavailable, message, passes: true, is_of_subject: false }
     }
 
-    /// Finds out anew who answers and what it can do.
+    /// Detects the product and its capabilities.
     pub async fn probe(&self) -> Result<Arc<Facts>, Trouble> {
         let result = self.client.probe().await;
         if let Err(error) = &result {
@@ -292,7 +285,7 @@ impl Connection {
         }
         self.client.learn(&facts);
         if state.facts.is_none() {
-            // The first probe is repeated without asking the breaker.
+            // Retries of the first probe bypass the breaker.
             state.breaker = Breaker::new();
         }
         let facts = Arc::new(facts);
@@ -301,13 +294,13 @@ impl Connection {
         facts
     }
 
-    /// Takes in that the registry-wide settings could not be read. Says whether that is new.
+    /// Records a failed read of the global settings. Returns whether the error is new.
     pub fn set_global_failed(&self, trouble: Trouble) -> bool {
         let before = self.state().settings.replace(trouble.clone());
         before != Some(trouble)
     }
 
-    /// Takes in the registry-wide settings as just read. Says whether they changed.
+    /// Caches the global settings. Returns whether they changed.
     pub fn set_global(&self, global: GlobalSettings) -> bool {
         let mut state = self.state();
         if state.settings.take().is_some() {
@@ -322,17 +315,16 @@ impl Connection {
         }
     }
 
-    /// What was learnt so far.
+    /// The server info of the last successful probe.
     pub fn known_facts(&self) -> Option<Arc<Facts>> {
         self.state().facts.clone()
     }
 
-    /// Whether the breaker keeps calls back.
+    /// Whether the circuit breaker blocks requests.
     pub fn is_open(&self) -> bool {
         self.state().breaker.is_open()
     }
 
-    /// When the last call ended, however it did.
     pub fn heard(&self) -> Instant {
         self.state().heard
     }
@@ -347,7 +339,7 @@ impl Connection {
         self.state().breaker.may_call(Instant::now().into_std())
     }
 
-    /// What makes this registry the same one as another resource's.
+    /// The ownership key, equal for all resources that reach this registry.
     pub fn identity(&self) -> String {
         let cluster = self.known_facts().and_then(|facts| facts.cluster_id.clone());
         self.declared_identity.clone().or(cluster).unwrap_or_else(|| self.url_identity.clone())
@@ -384,7 +376,7 @@ mod tests {
     use super::*;
 
     fn connection() -> Connection {
-        // Installed already where another test came first.
+        // Another test may have installed it.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
         Connection::new(&SchemaRegistry::new("default", spec), false).unwrap()

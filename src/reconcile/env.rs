@@ -81,22 +81,22 @@ impl Env {
         Ok(connection)
     }
 
-    /// The registry resource that a resource of this namespace names, where it is there.
+    /// Resolves a `registryRef` from a namespace.
     pub fn registry(&self, namespace: &str, reference: &RegistryRef) -> Option<Arc<Guarded<SchemaRegistry>>> {
         self.resources.registry(&ObjectKey { namespace: namespace.to_owned(), name: reference.name.clone() })
     }
 
-    /// What a resource is paused by, if it is: itself, or the registry resource that it names.
+    /// Names the paused object, if the resource or its registry resource is paused.
     pub fn paused_by<K: ResourceExt>(&self, object: &K, reference: &RegistryRef) -> Option<String> {
         if is_paused(object) {
             return Some("this resource".to_owned());
         }
         let registry = self.registry(&object.namespace().unwrap_or_default(), reference)?;
-        is_paused(&*registry).then(|| format!("SchemaRegistry {}", reference.name))
+        is_paused(&*registry).then(|| format!("SchemaRegistry {:?}", reference.name))
     }
 
-    /// Whether an object still asks for what it did when a look at it began: it was not edited, deleted or paused since,
-    /// and the connection is that of its registry resource as that now stands. If not, another look is on its way.
+    /// Whether the object and its connection are unchanged since the reconcile began. If not, another reconcile is
+    /// queued.
     pub fn is_still_asked_for<K>(
         &self,
         current: Option<Arc<Guarded<K>>>,
@@ -117,18 +117,18 @@ impl Env {
             && self.paused_by(&*now, reference).is_none()
     }
 
-    /// The identity of the registry that a registry resource speaks of; nothing where it is not there.
+    /// The ownership key of a registry resource, if it exists.
     pub fn identity(&self, registry: &ObjectKey) -> Option<String> {
         let resource = self.resources.registry(registry)?;
         resource.0.as_ref().ok().map(|resource| self.connections.identity(resource))
     }
 
-    /// Where a Schema stands among those that name its subject.
+    /// Whether a Schema owns its subject.
     pub fn schema_claim(&self, key: &ObjectKey) -> Claim {
         lock(&self.schema_claims).claim(key, |registry| self.identity(registry))
     }
 
-    /// Where a SubjectConfig stands among those that name its subject.
+    /// Whether a SubjectConfig owns its subject.
     pub fn config_claim(&self, key: &ObjectKey) -> Claim {
         lock(&self.config_claims).claim(key, |registry| self.identity(registry))
     }

@@ -1,4 +1,4 @@
-//! Why a registry could not be read or written, in the words that a person gets.
+//! A registry error in the form that status reports.
 
 use crate::api::Reason;
 use crate::registry::RegistryError;
@@ -6,13 +6,13 @@ use crate::registry::RegistryError;
 /// A registry's failure, ready to be reported.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trouble {
-    /// One word.
+    /// The condition reason.
     pub reason: Reason,
-    /// One line: which registry, what is wrong.
+    /// One line that names the registry and the error.
     pub message: String,
-    /// Whether it may pass by itself.
+    /// Whether the error is transient.
     pub passes: bool,
-    /// Whether it is about one subject, so that nobody tells of it but the resources of that subject.
+    /// Whether it affects only one subject, and so is not reported on the registry resource.
     pub is_of_subject: bool,
 }
 
@@ -22,11 +22,11 @@ impl Trouble {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged
     }
 
-    /// The failure of the registry with this resource name.
+    /// Converts a client error. `registry` is the name of the registry resource.
     pub fn of(registry: &str, error: &RegistryError) -> Trouble {
         Trouble {
             reason: error.reason(),
-            message: format!("registry {registry}: {error}"),
+            message: format!("registry {registry:?}: {error}"),
             passes: error.is_transient(),
             is_of_subject: error.is_of_subject(),
         }

@@ -1,4 +1,4 @@
-//! Words that several kinds use. Pure.
+//! Message fragments that several kinds use. Pure.
 
 use super::conditions::one_line;
 use crate::api::AdviceStatus;
@@ -16,7 +16,7 @@ pub fn versions(versions: &[Version]) -> String {
     }
 }
 
-/// A piece of advice as status tells it: what is the case, and what to do.
+/// Converts advice into its status entry.
 pub fn advice_status(advice: &Advice) -> AdviceStatus {
     let remedy = advice.remedy.as_ref().map(|remedy| format!("; {remedy}")).unwrap_or_default();
     AdviceStatus {
@@ -26,8 +26,7 @@ pub fn advice_status(advice: &Advice) -> AdviceStatus {
     }
 }
 
-/// Why an object does not decode, without the values that it holds: one may be a URL with a password. Names of fields,
-/// and the words that are allowed, stay.
+/// Removes values from a serde error, because one may be a URL with a password. Keeps field and variant names.
 pub fn without_values(error: &str) -> String {
     const UNKNOWN: &str = "unknown variant ";
     let mut kept = String::with_capacity(error.len());
@@ -47,7 +46,7 @@ pub fn without_values(error: &str) -> String {
     kept + rest
 }
 
-/// What stands behind a string in quotes, in which quotes are escaped.
+/// The text after a quoted string that may contain escaped quotes.
 pub(crate) fn behind_string(quoted: &str) -> Option<&str> {
     let mut is_escaped = false;
     let end = quoted.char_indices().skip(1).find(|(_, character)| {

@@ -20,13 +20,11 @@ impl ObjectKey {
     }
 }
 
-/// The key of an object.
 pub fn key_of<K: Resource>(object: &K) -> ObjectKey {
     ObjectKey { namespace: object.namespace().unwrap_or_default(), name: object.name_any() }
 }
 
-/// Whether an object is paused by its annotation. In an emergency nobody looks up how to spell it: any value but false
-/// does.
+/// Whether the paused annotation is set. Any value except `false` counts, so that a typo in an emergency still pauses.
 pub fn is_paused(object: &impl ResourceExt) -> bool {
     object.annotations().get(PAUSED_ANNOTATION).is_some_and(|paused| !paused.eq_ignore_ascii_case("false"))
 }

@@ -1,7 +1,7 @@
-//! Who owns a subject, when several resources of one kind name it. Pure: fed by what the watches see.
+//! Chooses the owner when several resources of one kind claim a subject. Pure.
 //!
-//! A subject is known by the identity of its registry and its name without the default context. The oldest resource
-//! whose registry resource exists owns it; the others take over when it goes.
+//! The key is the registry's identity and the subject without the default context. The oldest resource whose registry
+//! resource exists is the owner.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -11,7 +11,7 @@ use super::object::{ObjectKey, key_of};
 use crate::api::RegistryRef;
 use crate::schema::Subject;
 
-/// What one resource claims.
+/// A resource's claim on a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claimant {
     /// The resource.
@@ -26,14 +26,14 @@ pub struct Claimant {
     pub uid: String,
 }
 
-/// Where one resource stands.
+/// Whether a resource owns its subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Claim {
     /// It owns its subject.
     Owner,
-    /// Another resource does.
+    /// Another resource owns it.
     Conflict {
-        /// Which, as far as a reader of this namespace may be told.
+        /// The owner's name, which is hidden if it is in another namespace.
         owner: String,
     },
 }
@@ -46,7 +46,7 @@ pub struct Ownership {
 }
 
 impl Ownership {
-    /// Takes in a claim as it now stands. Returns the rivals, who have to look again if anything changed.
+    /// Adds or updates a claim. Returns the other claimants to reconcile.
     pub fn set(&mut self, claimant: Claimant) -> Vec<ObjectKey> {
         if self.by_object.get(&claimant.object) == Some(&claimant) {
             return Vec::new();
@@ -60,7 +60,7 @@ impl Ownership {
         rivals
     }
 
-    /// Forgets a resource. Returns the rivals, one of whom may take over.
+    /// Removes a claim. Returns the other claimants to reconcile.
     pub fn remove(&mut self, object: &ObjectKey) -> Vec<ObjectKey> {
         let Some(claimant) = self.by_object.remove(object) else { return Vec::new() };
         if let Some(objects) = self.by_subject.get_mut(&claimant.subject) {
@@ -72,14 +72,13 @@ impl Ownership {
         self.rivals(&claimant)
     }
 
-    /// Forgets every resource that is not among these, after a watch listed anew.
+    /// Removes the claims that `keep` rejects. Returns the other claimants to reconcile.
     pub fn retain(&mut self, keep: impl Fn(&ObjectKey) -> bool) -> Vec<ObjectKey> {
         let gone: Vec<_> = self.by_object.keys().filter(|object| !keep(object)).cloned().collect();
         gone.iter().flat_map(|object| self.remove(object)).collect()
     }
 
-    /// The owner of a subject of a registry. `identity` tells the identity of the registry that a registry resource
-    /// speaks of, and nothing where there is no such resource.
+    /// The owner of a subject. `identity` maps a registry resource to its ownership key, if it exists.
     pub fn owner(
         &self,
         subject: &str,
@@ -92,7 +91,7 @@ impl Ownership {
         of_registry.min_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)))
     }
 
-    /// Where one resource stands.
+    /// Whether a resource owns its subject.
     pub fn claim(&self, object: &ObjectKey, identity: impl Fn(&ObjectKey) -> Option<String>) -> Claim {
         let Some(claimant) = self.by_object.get(object) else { return Claim::Owner };
         let Some(registry) = identity(&claimant.registry) else { return Claim::Owner };
@@ -117,7 +116,7 @@ impl Ownership {
         self.by_object.values().filter(move |claimant| claimant.registry == *registry)
     }
 
-    /// The resources that share their subject's name with another one, whatever registry each speaks of.
+    /// The resources whose subject name is claimed more than once, in any registry.
     pub fn contested(&self) -> Vec<ObjectKey> {
         self.by_subject.values().filter(|objects| objects.len() > 1).flatten().cloned().collect()
     }
@@ -128,12 +127,12 @@ impl Ownership {
     }
 }
 
-/// Another namespace's names are not told.
+/// Does not reveal names from another namespace.
 fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
     if owner.namespace == reader.namespace { owner.name.clone() } else { "a resource in another namespace".to_owned() }
 }
 
-/// What a resource claims.
+/// Builds the claim of a resource.
 pub fn claimant<K: ResourceExt + kube::Resource>(
     object: &K,
     reference: &RegistryRef,
@@ -141,7 +140,7 @@ pub fn claimant<K: ResourceExt + kube::Resource>(
 ) -> Claimant {
     let key = key_of(object);
     let named = subject.unwrap_or(&key.name);
-    // A name that cannot be a subject claims itself, and is refused elsewhere.
+    // An invalid subject is claimed as written; the planner rejects it.
     let subject =
         Subject::parse(named).map_or_else(|_| named.to_owned(), |subject| subject.without_default_context().to_owned());
     Claimant {

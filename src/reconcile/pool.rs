@@ -1,5 +1,4 @@
-//! The connections of all registry resources: made when first asked for, made anew when the resource's spec changed,
-//! ended when it goes.
+//! The connection pool. A connection opens on first use, and is replaced when its resource's spec changes.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -13,7 +12,6 @@ use super::object::{ObjectKey, key_of};
 use crate::api::{SchemaRegistry, SchemaRegistrySpec};
 use crate::sync::lock;
 
-/// All connections.
 pub struct Connections {
     open: Mutex<HashMap<ObjectKey, Kept>>,
     allow_link_local: bool,
@@ -23,7 +21,7 @@ pub struct Connections {
 /// Creates a connection's background task. It must probe the registry, and is aborted when the connection closes.
 type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
 
-/// A connection, the spec that it was made of, and the task that minds it.
+/// A connection with its spec revision and monitor task.
 struct Kept {
     uid: Option<String>,
     generation: Option<i64>,
@@ -46,8 +44,7 @@ impl Connections {
         Connections { open: Mutex::default(), allow_link_local, monitor: Box::new(monitor) }
     }
 
-    /// The connection of a registry resource as it now stands. Who comes with an older state of the resource gets the
-    /// newer connection.
+    /// Returns the resource's connection. A caller with an older generation gets the newer connection.
     pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, Trouble> {
         let key = key_of(resource);
         let mut all = self.lock();
@@ -66,13 +63,12 @@ impl Connections {
         Ok(connection)
     }
 
-    /// Ends the connection of a resource that is gone.
+    /// Closes the connection of a deleted resource.
     pub fn remove(&self, key: &ObjectKey) {
         self.lock().remove(key);
     }
 
-    /// The identity of the registry that a resource speaks of: as learnt, else as its status says from before, else by
-    /// its URL. An outage changes none of these.
+    /// The registry's identity: declared, probed, from status, or by URL. An outage does not change it.
     pub fn identity(&self, resource: &SchemaRegistry) -> String {
         let learnt = self
             .lock()

@@ -1,4 +1,4 @@
-//! Whose rules the operator's own check goes by, from what a registry says it is. Pure.
+//! Chooses the engine's profile from the registry's product and release. Pure.
 
 use crate::api::VerdictChoice;
 use crate::compat::model::profile::{
@@ -6,17 +6,16 @@ use crate::compat::model::profile::{
 };
 use crate::registry::Implementation;
 
-/// The rules to go by, and whether they are known to be the registry's.
+/// The profile for a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chosen {
-    /// The rules.
     pub profile: &'static Profile,
-    /// Whether the registry says that it is what the profile is of.
+    /// Whether the profile is known to match this release.
     pub is_known: bool,
 }
 
 impl Chosen {
-    /// Whether the own check can refuse a change, or only explain.
+    /// Whether the engine may reject a change, rather than only explain.
     pub fn binds(self, choice: VerdictChoice) -> bool {
         match choice {
             VerdictChoice::Auto => self.is_known,
@@ -26,12 +25,11 @@ impl Chosen {
     }
 }
 
-/// The rules of a registry.
 pub fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
     let release = version.and_then(release);
     match implementation {
         Implementation::Confluent => confluent(release),
-        // Asked were Karapace 6.2.0 and Apicurio 3.3.3; 3.0 takes schemas that 3.3 refuses, and judges the others alike.
+        // Measured on Karapace 6.2.0 and Apicurio 3.3.3. Apicurio 3.0 parses more leniently, but compares alike.
         Implementation::Karapace => Chosen { profile: &KARAPACE_6, is_known: matches!(release, Some((6, ..))) },
         Implementation::Redpanda => Chosen { profile: &REDPANDA_25, is_known: true },
         Implementation::Apicurio => Chosen { profile: &APICURIO_3, is_known: matches!(release, Some((3, ..))) },
@@ -39,7 +37,7 @@ pub fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
     }
 }
 
-/// The first final releases with each change of a verdict: compat.md §4.5.
+/// Each range starts at the first final release with a changed verdict.
 fn confluent(release: Option<(u32, u32, u32)>) -> Chosen {
     let (profile, is_known) = match release {
         Some((7, 6, 0)) => (&CONFLUENT_7_9, false),

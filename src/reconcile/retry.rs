@@ -1,4 +1,4 @@
-//! What a registry was asked to write again and again, and did not: how often, what it said, and when it is asked next.
+//! Counts repeated write failures and schedules retries.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -8,13 +8,13 @@ use tokio::time::Instant;
 use super::connection::Connection;
 use crate::backoff::Backoff;
 
-/// How often in a row a registry may fail over the same thing before a person is asked.
+/// The number of consecutive failures after which a resource is Stalled.
 pub const FAILURE_TRIES: u32 = 3;
-/// The longest pause between two tries. An outage of the registry as a whole is noticed otherwise.
+/// The backoff for one failing write. The circuit breaker handles outages.
 const AFTER_FAILURE: Backoff =
     Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(600), jitter: 0.25 };
 
-/// The failures in a row over one thing, at one connection.
+/// The consecutive failures to write one value through one connection.
 #[derive(Debug)]
 pub struct Failures<T> {
     last: Option<Kept<T>>,
@@ -29,14 +29,14 @@ struct Kept<T> {
     next: Instant,
 }
 
-/// How a registry failed over something, the last time.
+/// The last failure to write a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failed {
-    /// How often in a row.
+    /// The number of consecutive failures.
     pub times: u32,
-    /// What is known of the last time, in a few words.
+    /// The last error message.
     pub message: String,
-    /// What is left of the pause before the next try.
+    /// The time until the next retry.
     pub rest: Option<Duration>,
 }
 
@@ -47,7 +47,7 @@ impl<T> Default for Failures<T> {
 }
 
 impl<T: PartialEq> Failures<T> {
-    /// A registry that is reached in another way than before, or for which a person asks, is tried anew.
+    /// Resets the count if the connection was replaced or a user requested a reconcile.
     pub fn begin(&mut self, connection: &Arc<Connection>, is_asked_for: bool) {
         let connection = Arc::downgrade(connection);
         if is_asked_for || !self.connection.ptr_eq(&connection) {
@@ -56,33 +56,30 @@ impl<T: PartialEq> Failures<T> {
         self.connection = connection;
     }
 
-    /// It failed once more. `jitter`, from 0 to 1, takes off up to a quarter of the pause.
+    /// Records a failure. `jitter`, from 0 to 1, shortens the delay by up to a quarter.
     pub fn add(&mut self, of: T, message: String, now: Instant, jitter: f64) {
         let before = self.last.take().filter(|kept| kept.of == of).map_or(0, |kept| kept.times);
         let next = now + AFTER_FAILURE.delay(before, jitter);
         self.last = Some(Kept { of, times: before + 1, message, next });
     }
 
-    /// Whether it failed over this, and how.
+    /// The last failure, if it was for this value.
     pub fn of(&self, wanted: &T, now: Instant) -> Option<Failed> {
         let kept = self.last.as_ref().filter(|kept| kept.of == *wanted)?;
         let rest = Some(kept.next.saturating_duration_since(now)).filter(|rest| !rest.is_zero());
         Some(Failed { times: kept.times, message: kept.message.clone(), rest })
     }
 
-    /// It did not fail, or whatever it failed over is tried anew.
     pub fn forget(&mut self) {
         self.last = None;
     }
 }
 
-/// The longest wait for something that should change by itself. Short enough for everything to be as it should be half a minute after
-/// an outage, however long that was.
+/// Capped so that resources converge within 30 s after any outage.
 pub(crate) const WHILE_WAITING: Backoff =
     Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(20), jitter: 0.25 };
 
-/// The time to wait before look number `tries` at something that should change by itself: 1 s, doubling to 20 s, with
-/// `jitter` (0 to 1) taking off up to a quarter.
+/// The requeue delay after `tries` waits: 1 s, doubling to 20 s. `jitter`, from 0 to 1, shortens it by up to a quarter.
 pub fn backoff(tries: u32, jitter: f64) -> Duration {
     WHILE_WAITING.delay(tries, jitter)
 }

@@ -1,4 +1,4 @@
-//! What a look at any resource of a registry begins with: the registry resource, its connection, and a place in it.
+//! Acquires the connection and permit that a reconcile needs.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,13 +17,10 @@ use crate::registry::settings::Settings;
 use crate::registry::{Facts, Permit, Priority};
 use crate::schema::Subject;
 
-/// A place in a connection, held from the first call of a look to its last.
+/// A registry connection and its concurrency permit, held for one reconcile.
 pub struct Session {
-    /// The registry.
     pub connection: Arc<Connection>,
-    /// What was learnt about it.
     pub facts: Arc<Facts>,
-    /// What all controllers share.
     pub env: Arc<Env>,
     _permit: Permit,
 }
@@ -54,8 +51,7 @@ impl Session {
         trust::check_identity(&self.connection, &self.env, 1).await
     }
 
-    /// Does work that is bounded, but not short enough for a thread that others wait for: one piece a registry, and few of
-    /// all. None where it panicked.
+    /// Runs CPU-heavy work on a blocking thread, one job per registry. Returns None if it panicked.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let _own = self.connection.comparing.acquire().await;
         let _few_at_once = self.env.parsers.acquire().await;
@@ -65,16 +61,15 @@ impl Session {
 
 /// Why there is no session.
 pub enum NoSession {
-    /// The registry resource is not there.
+    /// The registry resource does not exist.
     NotFound {
-        /// Since when it is missed.
         missed_for: Duration,
     },
-    /// The registry is away, or cannot be spoken to.
+    /// The registry is unavailable or misconfigured.
     Away(Trouble),
 }
 
-/// Begins a look.
+/// Waits for a permit and the first probe.
 pub async fn begin<M>(
     env: &Arc<Env>,
     namespace: &str,
@@ -87,7 +82,7 @@ pub async fn begin<M>(
     };
     memory.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
-        let message = format!("SchemaRegistry {} cannot be read: {}", reference.name, without_values(&invalid.error));
+        let message = format!("cannot decode SchemaRegistry {:?}: {}", reference.name, without_values(&invalid.error));
         NoSession::Away(Trouble { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
     })?;
     let connection = env.connect(resource).map_err(NoSession::Away)?;

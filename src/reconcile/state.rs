@@ -1,5 +1,5 @@
-//! What this process remembers of each object between two looks. Nothing here is needed after a restart: it spares
-//! calls, bridges a cache that lags behind our own writes, and times what is timed from when this process first saw it.
+//! Per-object state between reconciles: caches, timers, and writes that the watch has not delivered yet. None of it is
+//! needed after a restart.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -14,23 +14,23 @@ use super::object::ObjectKey;
 use crate::api::RECONCILE_ANNOTATION;
 use crate::sync::lock;
 
-/// Memories of all objects of one kind. `M` is what the kind remembers.
+/// The state of all objects of one kind. `M` is the kind-specific part.
 pub struct Memories<M>(Mutex<HashMap<ObjectKey, Memory<M>>>);
 
-/// What is remembered of one object.
+/// The state of one object.
 #[derive(Debug, Default)]
 pub struct Memory<M> {
     uid: String,
     generation: Option<i64>,
     generation_since: Option<Instant>,
     asked: Option<String>,
-    /// Whether a person asked for a look, by annotation, since the last one.
+    /// Whether the reconcile annotation has changed since the last reconcile.
     pub is_asked_anew: bool,
-    /// How many looks in a row ended in waiting.
+    /// The number of consecutive reconciles that ended in a wait.
     pub waits: u32,
-    /// Since when the registry resource is missed.
+    /// Since when the registry resource has been missing.
     pub missed_since: Option<Instant>,
-    /// What the kind itself remembers.
+    /// The kind-specific state.
     pub own: M,
 }
 
@@ -41,7 +41,7 @@ impl<M: Default> Default for Memories<M> {
 }
 
 impl<M: Default> Memories<M> {
-    /// Takes the memory of an object out, for the time of a look. One of an older object of that name is dropped.
+    /// Takes an object's state for one reconcile. Drops the state of an earlier object with that name.
     pub fn take(&self, key: &ObjectKey, meta: &ObjectMeta) -> Memory<M> {
         let uid = meta.uid.clone().unwrap_or_default();
         let kept = self.lock().remove(key).filter(|memory| memory.uid == uid);
@@ -54,21 +54,19 @@ impl<M: Default> Memories<M> {
         Memory { uid, asked, ..Memory::default() }
     }
 
-    /// Puts it back, unless the object went meanwhile.
+    /// Stores the state again, unless the object was deleted.
     pub fn put(&self, key: ObjectKey, memory: Memory<M>, is_there: impl FnOnce(&ObjectKey) -> bool) {
         self.lock().insert(key.clone(), memory);
-        // Asked afterwards: an object that goes from here on is forgotten by whoever sees it go.
+        // Checked after the insert, so that it cannot race with the delete event.
         if !is_there(&key) {
             self.forget(&key);
         }
     }
 
-    /// Forgets every object that is not among these, after a watch listed anew.
     pub fn retain(&self, keep: impl Fn(&ObjectKey) -> bool) {
         self.lock().retain(|key, _| keep(key));
     }
 
-    /// Forgets an object that is gone.
     pub fn forget(&self, key: &ObjectKey) {
         self.lock().remove(key);
     }
@@ -79,7 +77,7 @@ impl<M: Default> Memories<M> {
 }
 
 impl<M> Memory<M> {
-    /// How long this process has known this generation. One that was reported before counts as old.
+    /// The time since this process first saw the generation. None if it was already reported.
     pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
         if self.generation != Some(generation) {
             self.generation = Some(generation);
@@ -93,7 +91,7 @@ impl<M> Memory<M> {
         self.generation_since = Some(now);
     }
 
-    /// How long the registry resource has been missed, from now on if it is the first time.
+    /// For how long the registry resource has been missing. The first call starts the timer.
     pub fn missed_for(&mut self, now: Instant, mode: RunMode) -> Duration {
         if mode == RunMode::OneShot {
             return Duration::MAX;
@@ -102,14 +100,14 @@ impl<M> Memory<M> {
     }
 }
 
-/// How far back it counts that someone else's work was undone.
+/// The window of the limits on reverts.
 const UNDONE_COUNTS_FOR: SignedDuration = SignedDuration::from_hours(1);
 
-/// Those of these times that still count, oldest first.
+/// The times within the last hour, oldest first.
 pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) -> Vec<Time> {
     let mut recent: Vec<Time> = times.filter(|at| now.0.duration_since(at.0) < UNDONE_COUNTS_FOR).cloned().collect();
     recent.sort();
-    // One may be known by the status, which counts in seconds, and by who did it.
+    // One revert may be both in status, rounded to seconds, and in memory.
     recent.dedup_by_key(|at| at.0.as_second());
     recent
 }

@@ -1,4 +1,4 @@
-//! One look at a time at each subject, whichever resource looks: two that claim one subject never both find it empty.
+//! A mutex per subject, so that two resources that claim it cannot both find it empty.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -11,21 +11,19 @@ use crate::sync::lock;
 /// A registry's identity, and a subject without the default context.
 type Key = (String, String);
 
-/// Who looks at which subject.
 #[derive(Debug, Default)]
 pub struct Turns(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
 
-/// The right to look at a subject, and to write to it, until it is dropped.
+/// Exclusive access to a subject until it is dropped.
 #[derive(Debug)]
 pub struct Turn(#[expect(dead_code, reason = "held, not read")] OwnedMutexGuard<()>);
 
 impl Turns {
-    /// Waits for the turn.
     pub async fn take(&self, registry: &str, subject: &Subject) -> Turn {
         let key = (registry.to_owned(), subject.without_default_context().to_owned());
         let turn = {
             let mut all = lock(&self.0);
-            // Whoever holds or waits for a turn keeps it here; the rest is forgotten when there is much of it.
+            // Drops unused locks before the map would grow.
             if all.len() >= all.capacity() {
                 all.retain(|_, turn| Arc::strong_count(turn) > 1);
             }

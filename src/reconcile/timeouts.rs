@@ -2,17 +2,16 @@
 
 use std::time::Duration;
 
-/// How long a missing registry resource is waited for before it is called a mistake.
+/// A missing registry resource or input makes a resource Stalled after this long.
 pub const MISSING_PATIENCE: Duration = Duration::from_secs(30);
 
-/// How long nothing is said of a missing registry resource: of a namespace that is deleted it goes first, and all else
-/// within this time; of one that is applied it may come last.
+/// A missing registry resource is not reported for this long, because it may be applied last or deleted first.
 pub const MISSING_UNTOLD: Duration = Duration::from_secs(5);
 
-/// How long a write may stay unseen in a registry that can be read, before it is taken as never made.
+/// A write that successful reads have not returned for this long counts as lost.
 pub const READBACK_PATIENCE: Duration = Duration::from_secs(10);
 
-/// When something else is said of a registry resource that has been missed for so long.
+/// The time until the status for a missing registry resource next changes.
 pub fn until_more_is_said(missed_for: Duration) -> Duration {
     let next = if missed_for < MISSING_UNTOLD { MISSING_UNTOLD } else { MISSING_PATIENCE };
     next.saturating_sub(missed_for)

@@ -1,6 +1,6 @@
 //! The last status that this process wrote, which may be newer than the watch cache.
 
-/// The status as this process last wrote it. It counts for more than an older cache.
+/// The last written status and its resourceVersion.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Written<S> {
     pub(crate) version: u64,
@@ -13,7 +13,7 @@ impl<S> Written<S> {
     }
 }
 
-/// The status to go by: the cached one, unless this process wrote a newer one.
+/// The cached status, unless this process wrote a newer one.
 pub fn newest<'a, S>(
     cached: Option<&'a S>,
     resource_version: Option<&str>,

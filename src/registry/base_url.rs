@@ -1,27 +1,27 @@
-//! Where a registry is: the one place that takes a URL from outside and builds the URLs of calls.
+//! Validates a registry's base URL and builds request URLs.
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use url::Url;
 
-/// All that RFC 3986 does not call unreserved is encoded: a subject is one path segment, whatever it holds.
-/// `+` in particular, which Karapace would read as a space.
+/// Encodes everything but RFC 3986's unreserved characters, so that a subject is one path segment. Karapace would read
+/// `+` as a space.
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// The base URL of a registry: http or https, a host, and a path prefix without a slash at its end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct BaseUrl(Url);
 
-/// Why a URL cannot be the base URL of a registry. No message repeats the URL: it may hold a password.
+/// An invalid base URL. Messages omit the URL, which may contain a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BaseUrlError {
     /// No URL at all, or one without a host.
-    #[error("the registry's URL is not a URL; write it like http://registry.kafka:8081")]
+    #[error("the registry's URL is invalid; expected a form like http://registry.kafka:8081")]
     NotAUrl,
     /// Neither http nor https.
     #[error("the registry's URL must begin with http:// or https://")]
     Scheme,
     /// `user:password@`, which would end up in logs.
-    #[error("the registry's URL holds a user name or a password; remove it, a URL is no place for a secret")]
+    #[error("the registry's URL contains a user name or password; remove it and pass credentials separately")]
     UserInfo,
     /// `?…`
     #[error("the registry's URL has a query; remove everything from the question mark on")]
@@ -38,7 +38,7 @@ pub enum BaseUrlError {
 }
 
 impl BaseUrl {
-    /// Takes a URL as a user writes it. A path prefix is kept (`/apis/ccompat/v7`), slashes at its end are folded.
+    /// Parses a URL. Keeps a path prefix such as `/apis/ccompat/v7`, and drops trailing slashes.
     pub fn parse(text: &str) -> Result<BaseUrl, BaseUrlError> {
         let mut url = Url::parse(text.trim()).map_err(|_| BaseUrlError::NotAUrl)?;
         if !matches!(url.scheme(), "http" | "https") {
@@ -64,7 +64,7 @@ impl BaseUrl {
         Ok(BaseUrl(url))
     }
 
-    /// The same text for every spelling of the same base URL: scheme, host in lower case, port, path.
+    /// The normalized URL: scheme, lower-case host, port and path.
     pub fn identity(&self) -> String {
         format!("{}://{}{}", self.0.scheme(), self.host_and_port(), self.path())
     }
@@ -88,7 +88,7 @@ impl BaseUrl {
         self.at_root(&format!("{}{path}", self.path()), query)
     }
 
-    /// The URL of a path beside the prefix, on the same server.
+    /// The URL of a path outside the prefix, on the same server.
     pub(super) fn at_root(&self, path: &str, query: &str) -> Url {
         let mut url = self.0.clone();
         url.set_path(path);
@@ -103,7 +103,7 @@ fn names_context(path: &str) -> bool {
     segments.windows(2).any(|pair| pair[0] == "contexts" && pair[1].starts_with(['.', ':']))
 }
 
-/// A name as one segment of a path.
+/// Percent-encodes a name as one path segment.
 pub(super) fn segment(name: &str) -> String {
     utf8_percent_encode(name, SEGMENT).to_string()
 }

@@ -1,21 +1,20 @@
-//! Whether a registry that keeps failing is asked at all. A pure state machine: time and chance are arguments.
+//! The circuit breaker of a registry. A pure state machine: time and jitter are arguments.
 
 use std::time::{Duration, Instant};
 
 use crate::backoff::Backoff;
 
-/// So many failures in a row open the breaker.
+/// The number of consecutive failures that opens the breaker.
 const FAILURES: u32 = 3;
 /// The delay before each trial request.
 const PAUSE: Backoff = Backoff { first: Duration::from_secs(1), longest: Duration::from_secs(10), jitter: 0.5 };
-/// A trial that reports nothing for so long is given up, so that one that was dropped does not keep the breaker open.
+/// A trial request expires after this long, so that a cancelled one cannot keep the breaker open.
 const TRIAL: Duration = Duration::from_secs(60);
 
-/// The breaker of one registry.
+/// The circuit breaker of one registry.
 ///
-/// Closed, everything passes. After three failures in a row it is open and nothing passes until a pause is over;
-/// then one trial passes. Its success closes the breaker, its failure doubles the pause, up to ten seconds. Until
-/// that trial, calls that were under way when it opened say nothing new: a registry that goes down answers some of them.
+/// Three consecutive failures open it. After a delay it allows one trial request: success closes it, and failure
+/// doubles the delay, up to ten seconds. Results of requests that were in flight when it opened are ignored.
 #[derive(Clone, Debug)]
 pub struct Breaker(State);
 
@@ -38,7 +37,7 @@ impl Breaker {
         Breaker::default()
     }
 
-    /// The registry answered, whatever it said.
+    /// Records any response that shows the registry is up.
     pub fn on_success(&mut self) {
         match self.0 {
             State::Closed { .. } | State::Trial { .. } => *self = Breaker::default(),
@@ -46,10 +45,8 @@ impl Breaker {
         }
     }
 
-    /// A call failed in a way that says something about the registry ([`RegistryError::hits_breaker`]).
-    /// `jitter`, from 0 to 1, shortens the pause by up to a half, so that many breakers do not try at once.
-    ///
-    /// [`RegistryError::hits_breaker`]: crate::registry::RegistryError::hits_breaker
+    /// Records a failure for which [`crate::registry::RegistryError::hits_breaker`] is true. `jitter`, from 0 to 1,
+    /// shortens the delay by up to half.
     pub fn on_failure(&mut self, now: Instant, jitter: f64) {
         let trials = match self.0 {
             State::Closed { failures } if failures + 1 < FAILURES => {
@@ -63,7 +60,7 @@ impl Breaker {
         self.0 = State::Open { trials, until: now + PAUSE.delay(trials, jitter) };
     }
 
-    /// Whether a call may be made now. While open this is true once when the pause is over: that call is the trial.
+    /// Whether a request is allowed. While open, returns true once per delay, for the trial.
     pub fn may_call(&mut self, now: Instant) -> bool {
         match self.0 {
             State::Closed { .. } => true,
@@ -75,12 +72,12 @@ impl Breaker {
         }
     }
 
-    /// Whether the registry is taken for down: open, or on trial.
+    /// Whether the breaker is open or half-open.
     pub fn is_open(&self) -> bool {
         !matches!(self.0, State::Closed { .. })
     }
 
-    /// When the next trial may pass; none while closed.
+    /// The time of the next trial request. None while closed.
     pub fn next_trial(&self) -> Option<Instant> {
         match self.0 {
             State::Closed { .. } => None,

@@ -1,11 +1,11 @@
-//! Which calls there are, and how many of each were made. Names no subject: these are metric labels.
+//! Request routes and their counters. They are metric labels, so they never contain a subject.
 
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A call to a registry: a method and the template of a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs)] // `template` says what each is.
+#[allow(missing_docs)] // `template` documents each variant.
 pub enum Route {
     Latest,
     Version,
@@ -68,7 +68,7 @@ impl Route {
         matches!(self, MetadataVersion | MetadataId | KarapaceHealth | ApicurioInfo | RedpandaReady)
     }
 
-    /// The path, with names in braces where a subject or a version stands.
+    /// The path template, such as `/config/{subject}`.
     pub fn template(self) -> &'static str {
         match self {
             Route::Latest => "/subjects/{subject}/versions/latest",
@@ -97,23 +97,22 @@ impl fmt::Display for Route {
     }
 }
 
-/// How a call ended.
+/// The outcome of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Outcome {
     /// 2xx.
     Success,
-    /// 3xx and 4xx, and the 404s among them that are a plain "no".
+    /// 3xx and 4xx, including an expected 404.
     Refused,
     /// 5xx.
     Failed,
-    /// No answer, or none that was read to its end.
+    /// No complete response.
     NoAnswer,
 }
 
 impl Outcome {
     const ALL: [Outcome; 4] = [Outcome::Success, Outcome::Refused, Outcome::Failed, Outcome::NoAnswer];
 
-    /// What an answer with this HTTP status is.
     pub(super) fn of(status: u16) -> Outcome {
         match status {
             0..300 => Outcome::Success,
@@ -133,18 +132,18 @@ impl Outcome {
     }
 }
 
-/// How often each call ended in each way, since the table was made. Every request counts, retries too.
+/// Request counts by route and outcome, including retries.
 #[derive(Debug, Default)]
 pub struct CallCounts([[AtomicU64; Outcome::ALL.len()]; Route::ALL.len()]);
 
-/// One line of the table.
+/// One counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CallCount {
-    /// Which call.
+    /// The route.
     pub route: Route,
-    /// How it ended.
+    /// The outcome.
     pub outcome: Outcome,
-    /// How often; never 0.
+    /// The number of requests; never 0.
     pub count: u64,
 }
 
@@ -153,7 +152,7 @@ impl CallCounts {
         self.0[route as usize][outcome as usize].fetch_add(1, Ordering::Relaxed);
     }
 
-    /// The lines of the table that are not 0.
+    /// The counters that are not 0.
     pub fn snapshot(&self) -> Vec<CallCount> {
         let all = Route::ALL.into_iter().flat_map(|route| Outcome::ALL.map(|outcome| (route, outcome)));
         all.map(|(route, outcome)| CallCount { route, outcome, count: self.count(route, outcome) })

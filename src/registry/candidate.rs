@@ -1,4 +1,4 @@
-//! Sends a schema: to have it looked up, checked or registered.
+//! Sends a schema in a lookup, check or register request.
 
 use super::calls::Route;
 use super::client::{Client, Placement, Submission};
@@ -7,12 +7,12 @@ use super::reply::Reply;
 use super::wire::CandidateBody;
 use crate::api::SchemaType;
 
-/// How Confluent before 5.5 refuses a request that names a type.
+/// The error of Confluent before 5.5 for a request with `schemaType`.
 const TYPE_NOT_KNOWN: &str = "Unrecognized field: schemaType";
 
 impl Client {
-    /// Sends a candidate, always with its type: without one Apicurio guesses, and stores JSON Schema as JSON where AVRO is meant.
-    /// Only a registry that has no types is sent none, once it said so.
+    /// Always sends `schemaType`, because Apicurio guesses otherwise. Omits it only after the registry has rejected the
+    /// field.
     pub(super) async fn send_candidate(
         &self,
         route: Route,

@@ -1,4 +1,4 @@
-//! Asking a registry whether it would take a schema, without registering it.
+//! The registry's compatibility endpoint.
 
 use super::base_url::segment;
 use super::calls::Route;
@@ -14,34 +14,33 @@ use super::wire::CheckBody;
 use crate::api::Level;
 use crate::schema::{Subject, Version};
 
-/// The most versions that are asked about one at a time, the newest first.
+/// The limit on versions that are checked one by one, newest first.
 const MOST_ASKED: usize = 50;
 
-/// What the registry says to a candidate.
+/// The result of the registry's compatibility check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Check {
-    /// It is compatible with the versions that the level in force names; also if there are none.
+    /// The candidate is compatible, or there is nothing to compare with.
     Compatible,
-    /// It is not.
+    /// The candidate violates the effective level.
     Incompatible(Refusal),
     /// The registry cannot parse it.
     Invalid {
-        /// In its words, without the schema.
+        /// The registry's message, without the schema text.
         message: String,
     },
-    /// The registry fails on this schema (a 500 without a code of its own). Others may pass.
+    /// The registry returned a plain 500 for this schema.
     CandidateFailed {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
-    /// The registry cannot say: it has no such call; or it takes one version at a time, there are too many of them, and
-    /// the newest do not say no.
+    /// There is no verdict: the endpoint is missing, or there are too many versions to check one by one.
     Unavailable,
 }
 
 impl Client {
-    /// Asks whether a candidate is compatible with the versions that the level in force names. `level` is that level:
-    /// it says which versions to ask about where the registry takes only one at a time.
+    /// Checks a candidate without registering it. `level` selects the versions if the registry checks only one per
+    /// request.
     pub async fn check(&self, subject: &Subject, candidate: &Candidate, level: Level) -> Result<Check, RegistryError> {
         self.check_submission(subject, candidate.into(), level).await
     }
@@ -70,8 +69,7 @@ impl Client {
         self.check_each(subject, submission, level).await
     }
 
-    /// The latest version only, or the live ones from the newest to the oldest, up to the first that says no. Of those
-    /// beyond the newest [`MOST_ASKED`] nothing is known: then the answer is that there is none.
+    /// Checks one version per request, newest first, and stops at the first rejection.
     async fn check_each(
         &self,
         subject: &Subject,
@@ -117,7 +115,7 @@ impl Client {
                 let body: CheckBody = successful(reply)?;
                 Ok(verdict(body))
             }
-            // Nothing to compare with; but Karapace also says so to someone who may not look.
+            // Karapace also returns 404 if the account lacks permission.
             (404, _) if reply.is_not_found() => match self.versions(subject).await?.is_empty() {
                 true => Ok(Check::Compatible),
                 false => Err(RegistryError::Forbidden {
@@ -133,7 +131,7 @@ impl Client {
     }
 }
 
-/// The versions to ask about, as in a path, and whether they are all.
+/// The path suffixes of the versions to check, and whether that is all of them.
 fn newest(versions: &[Version]) -> (Vec<String>, bool) {
     let newest = versions.iter().rev().take(MOST_ASKED).map(|version| format!("/{version}")).collect();
     (newest, versions.len() <= MOST_ASKED)
@@ -144,8 +142,7 @@ fn verdict(body: CheckBody) -> Check {
         return Check::Compatible;
     }
     let messages = body.messages.unwrap_or_default();
-    // Confluent answers a verbose check of a schema that it cannot parse with 200 and "incompatible"; there is no code
-    // to tell it by, only that nothing else is said and how it begins.
+    // Confluent reports a parse error as 200 and "incompatible", recognisable only by its single message.
     if let [message] = messages.as_slice()
         && ["Invalid schema", "Empty schema"].iter().any(|start| message.starts_with(start))
     {
@@ -158,7 +155,6 @@ fn verdict(body: CheckBody) -> Check {
 mod tests {
     use super::*;
 
-    /// A client that looked at the messages alone let it pass.
     #[test]
     fn incompatible_without_a_word_is_incompatible() {
         for messages in [None, Some(Vec::new())] {

@@ -1,4 +1,4 @@
-//! The client of one registry: what it is made of, and what it has learnt. The calls stand in files of their own.
+//! The client of one registry: its settings and detected capabilities. The requests are in sibling modules.
 
 use std::collections::HashMap;
 use std::sync::atomic::AtomicUsize;
@@ -13,19 +13,19 @@ use super::limits::Bucket;
 use super::server_info::{Capabilities, Facts, Implementation, Release};
 use crate::api::{ReferenceStatus, SchemaType};
 
-/// The most bytes of a reply that are read, unless the caller says otherwise: 4 MiB. Registries keep schemas under 1 MB.
+/// The default response size limit, 4 MiB. Registries limit schemas to about 1 MB.
 pub const DEFAULT_MAX_REPLY_BYTES: usize = 4 << 20;
 
-/// What a client needs to know.
+/// The settings of a client.
 #[derive(Clone, Debug)]
 pub struct ClientConfig {
-    /// Where the registry is.
+    /// The registry's base URL.
     pub base: BaseUrl,
-    /// The longest a request may take, from connecting to the last byte of the answer.
+    /// The timeout of a whole request, including connecting.
     pub timeout: Duration,
-    /// The most requests a second, retries included; at least 1.
+    /// The rate limit, including retries; at least 1.
     pub requests_per_second: u32,
-    /// The most bytes of a reply that are read.
+    /// The response size limit.
     pub max_reply_bytes: usize,
 }
 
@@ -40,14 +40,14 @@ pub(crate) struct ClientOptions {
     pub rate_limit_retries: u32,
 }
 
-/// A schema that a registry is asked about.
+/// A schema to look up, check or register.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Candidate {
     /// Its format.
     pub schema_type: SchemaType,
     /// Its text.
     pub text: Arc<str>,
-    /// Whether the registry is to normalize it; none: as the registry is configured.
+    /// The `normalize` parameter. None leaves it to the registry's config.
     pub normalize: Option<bool>,
 }
 
@@ -64,16 +64,16 @@ impl<'a> From<&'a Candidate> for Submission<'a> {
     }
 }
 
-/// Where a registered schema goes if the subject knows it already.
+/// The handling of a schema that the subject already contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Placement {
-    /// It stays the version that it is.
+    /// It keeps its version.
     Append,
     /// It becomes the latest version (`version: -1`), where the registry can do that.
     MakeLatest,
 }
 
-/// Speaks to one registry. Cheap to clone; clones share connections, limits, counts and what was learnt.
+/// The REST client of one registry. Clones share connections, limits, counters and capabilities.
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(super) inner: Arc<Inner>,
@@ -155,7 +155,7 @@ impl Client {
         error
     }
 
-    /// Goes by these facts from now on.
+    /// Adapts later requests to the probed product and release.
     pub fn learn(&self, facts: &Facts) {
         self.update(|known| *known = facts.capabilities);
         let server = (facts.implementation, facts.version.as_deref().and_then(Release::parse));
@@ -170,12 +170,12 @@ impl Client {
         self.inner.server.read().unwrap_or_else(PoisonError::into_inner).1
     }
 
-    /// What the registry can do, as far as it is known.
+    /// The known capabilities of the registry.
     pub fn capabilities(&self) -> Capabilities {
         *self.inner.learnt.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// How many calls were made, for metrics.
+    /// The request counters.
     pub fn counts(&self) -> Arc<CallCounts> {
         self.inner.counts.clone()
     }

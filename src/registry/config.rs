@@ -14,39 +14,39 @@ use super::wire::{LevelBody, ModeBody, SetLevelBody};
 use crate::api::{Level, Mode};
 use crate::schema::Subject;
 
-/// Asks a registry for what is in force, not only for what is set right there.
+/// Requests the effective value, including an inherited one.
 pub(super) const EFFECTIVE: &str = "defaultToGlobal=true";
 
 /// The settings of a registry as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GlobalSettings {
-    /// The level of subjects without one of their own; none if the registry does not say.
+    /// The default level of subjects. None if the account may not read it.
     pub level: Option<Level>,
-    /// What the registry lets clients do; READWRITE where it has no modes or does not enforce them.
+    /// The global mode. READWRITE if the registry does not enforce modes.
     pub mode: Mode,
 }
 
-/// The level that a subject's next version is held to.
+/// The effective level of a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LevelInForce {
     /// The level.
     pub level: Level,
-    /// Where it comes from.
+    /// Its source.
     pub source: LevelSource,
     /// The subject's own level. A registry that answers NONE for both "unset" and "NONE" (Apicurio) counts as set.
     pub own: Option<Level>,
 }
 
-/// Where a level comes from.
+/// The source of an effective level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LevelSource {
     /// The subject's own.
     Subject,
-    /// Above the subject: the registry's, or its context's.
+    /// The global or context config.
     Global,
-    /// Nothing is set, and the registry does not say what then holds: BACKWARD, which all of them start with.
+    /// Nothing is set or reported, so BACKWARD is assumed.
     RegistryDefault,
-    /// A SubjectConfig's, which `management: Observe` keeps from being set.
+    /// A declared level that is not written because of `management: Observe`.
     Planned,
 }
 
@@ -61,38 +61,36 @@ impl fmt::Display for LevelSource {
     }
 }
 
-/// How a subject's versions are compared, apart from the level. Confluent alone lets that be set.
+/// Confluent's comparison settings besides the level.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
     /// Whether JSON Schema's content models may be opened and closed (`compatibilityPolicy: LENIENT`).
     pub is_lenient: bool,
-    /// The property of a version's metadata whose value tells which versions are compared with each other.
+    /// The metadata property that partitions versions into compatibility groups.
     pub group: Option<String>,
 }
 
-/// What the registry did with a level.
+/// The result of a config write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SetLevel {
-    /// It stored it.
+    /// The write was accepted.
     Stored,
-    /// It takes no level before the subject's first version.
+    /// The subject needs a version first.
     SubjectMissing,
-    /// The registry, or the subject, takes no writes now.
+    /// The registry or the subject is read-only.
     ReadOnly {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
-    /// It does not take this level.
+    /// The value was rejected.
     Refused {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
 }
 
 impl Client {
-    /// Gives a subject a level of its own.
-    ///
-    /// An error of kind [`RegistryError::OutcomeUnknown`] means that it may have been stored: read it back first.
+    /// Sets a subject's level. After [`RegistryError::OutcomeUnknown`], read it back before retrying.
     pub async fn set_level(&self, subject: &Subject, level: Level) -> Result<SetLevel, RegistryError> {
         self.set_config(subject, level, &Settings::new()).await
     }
@@ -105,7 +103,7 @@ impl Client {
         settings: &Settings,
     ) -> Result<SetLevel, RegistryError> {
         let mut reply = self.put_level(subject, level, settings).await?;
-        // Apicurio answers 409/0 "rule already exists" to one of two that set a level at the same moment.
+        // Apicurio returns 409/0 "rule already exists" for concurrent writes.
         if reply.status == 409 && reply.code() == Some(0) {
             reply = self.put_level(subject, level, settings).await?;
         }
@@ -117,7 +115,7 @@ impl Client {
             }
             (404, _) if reply.is_not_found() => Ok(SetLevel::SubjectMissing),
             (422, Some(42205)) => Ok(SetLevel::ReadOnly { message: message() }),
-            // Only its words tell a read-only storage of Apicurio.
+            // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(SetLevel::ReadOnly { message: message() }),
             (400 | 422, _) => Ok(SetLevel::Refused { message: reply.told() }),
             // Apicurio before 3.3 fails on a level that it does not know.
@@ -135,8 +133,7 @@ impl Client {
             .about(subject)
     }
 
-    /// What a subject may be used for: its own mode, or the one above it. No call is made where modes are known not to be
-    /// enforced.
+    /// The effective mode of a subject. Makes no request if the registry does not enforce modes.
     pub async fn mode(&self, subject: &Subject) -> Result<Mode, RegistryError> {
         if !self.capabilities().enforces_mode {
             return Ok(Mode::Readwrite);
@@ -160,9 +157,9 @@ impl Client {
     }
 
     pub(super) async fn global_of(&self, capabilities: &Capabilities) -> Result<GlobalSettings, RegistryError> {
-        // Of what is in force: a level set for all contexts of Confluent (`:.__GLOBAL:`) shows only so.
+        // Only `defaultToGlobal` reveals a level set on Confluent's `:.__GLOBAL:` context.
         let reply = self.get(Route::GetGlobalLevel, "/config", EFFECTIVE).await?;
-        // Who may write a subject need not be allowed to read this.
+        // An account may write subjects without access to the global config.
         let level = if reply.status == 403 { None } else { Some(level_in(&reply)?) };
         let mode = if capabilities.enforces_mode { self.global_mode().await? } else { Mode::Readwrite };
         Ok(GlobalSettings { level, mode })
@@ -185,12 +182,12 @@ fn has_no_modes(reply: &Reply) -> bool {
 pub(super) fn level_in(reply: &Reply) -> Result<Level, RegistryError> {
     let body: LevelBody = successful(reply)?;
     let word = body.compatibility_level.or(body.compatibility).unwrap_or_default();
-    word.parse().map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "no level that is known".to_owned())))
+    word.parse().map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "unknown level".to_owned())))
 }
 
 fn mode_in(reply: &Reply) -> Result<Mode, RegistryError> {
     let body: ModeBody = successful(reply)?;
     body.mode
         .parse()
-        .map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "no mode that is known".to_owned())))
+        .map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "unknown mode".to_owned())))
 }

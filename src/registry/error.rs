@@ -1,4 +1,4 @@
-//! What can go wrong between us and a registry, apart from answers that are a decision of the registry.
+//! Request errors. A verdict of the registry is not an error.
 
 use std::fmt;
 use std::time::Duration;
@@ -6,118 +6,117 @@ use std::time::Duration;
 use super::calls::Route;
 use crate::api::Reason;
 
-/// Why a call gave no usable answer. Each message names the host and the port, not the resource: the caller does that.
+/// A failed request. The message names the host; the caller adds the resource.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistryError {
-    /// No answer at all. For a write: it was not sent.
+    /// No response. A write was not sent.
     #[error("{cause} at {host}")]
     Unreachable {
         /// `registry.kafka:8081`
         host: String,
-        /// How the connection failed.
+        /// The kind of connection failure.
         cause: Cause,
     },
-    /// 401: it asks for credentials.
+    /// 401: credentials are missing or wrong.
     #[error("{host} requires authentication (401); set spec.auth on the SchemaRegistry")]
     Unauthorized {
-        /// Who answered.
+        /// The host and port.
         host: String,
     },
-    /// 403, or what a registry answers in its place.
+    /// 403, or a registry's equivalent.
     #[error("{host} denied access ({status}){}; check the permissions of the operator's account", because(message))]
     Forbidden {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The HTTP status.
         status: u16,
-        /// In the registry's words; may be empty.
+        /// The registry's message; may be empty.
         message: String,
     },
-    /// 429, or 503: not now. For a write: it was not done.
+    /// 429 or 503. A write was not applied.
     #[error("{host} is overloaded ({status})")]
     Overloaded {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// 429 or 503.
         status: u16,
-        /// For how long it wants to be left alone, as far as it said.
+        /// The requested delay.
         retry_after: Option<Duration>,
     },
-    /// Any other 5xx: the registry has trouble of its own, as without a leader (50003, 50004) or without storage.
-    #[error("{host} has trouble of its own ({status}{}){}", slash(code), because(message))]
+    /// Any other 5xx, such as a missing leader (50003, 50004) or storage.
+    #[error("{host} returned a server error ({status}{}){}", slash(code), because(message))]
     Failing {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The HTTP status.
         status: u16,
         /// The registry's `error_code`.
         code: Option<i64>,
-        /// In the registry's words; may be empty.
+        /// The registry's message; may be empty.
         message: String,
     },
-    /// A 500 without a code of its own, on a call that carries a schema: this schema trips the registry, others may not.
-    #[error("{host} fails on this schema ({status}){}", because(message))]
+    /// A plain 500 for a request with a schema. Other schemas may work.
+    #[error("{host} returned HTTP {status} for this schema{}", because(message))]
     CandidateFailed {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The HTTP status.
         status: u16,
-        /// In the registry's words; may be empty.
+        /// The registry's message; may be empty.
         message: String,
     },
-    /// 409 that is not an incompatibility: something else was being written.
+    /// A 409 caused by a concurrent write.
     #[error("{host} reports a conflict{}", because(message))]
     Conflict {
-        /// Who answered.
+        /// The host and port.
         host: String,
-        /// In the registry's words; may be empty.
+        /// The registry's message; may be empty.
         message: String,
     },
-    /// A write was sent, and whether it was done is not known: look before writing again.
-    #[error("{host} did not say whether it did the change: {why}")]
+    /// A write was sent and may have been applied. Read it back before retrying.
+    #[error("{host} did not confirm the write: {why}")]
     OutcomeUnknown {
-        /// Who was asked.
+        /// The host and port.
         host: String,
-        /// What is known instead.
+        /// The failure that hid the outcome.
         why: Unknown,
     },
-    /// An answer that no registry gives to this call.
-    #[error("{host} answered {problem} to {route}; check the registry's URL and what stands in front of it")]
+    /// A response that no registry gives to this request.
+    #[error("{host} returned {problem} for {route}; check the registry's URL and any proxy in front of it")]
     UnexpectedReply {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The call.
         route: Route,
-        /// What is wrong with the answer.
+        /// The defect of the response.
         problem: Problem,
     },
-    /// The registry takes the name of a subject for another one, as where it is an alias (Confluent).
-    #[error("subject {asked} is an alias of {answered} on {host}; name that subject instead, or remove the alias")]
+    /// The subject is an alias of another one (Confluent).
+    #[error("subject \"{asked}\" is an alias of \"{answered}\" on {host}; use that subject instead, or remove the alias")]
     AnotherSubject {
-        /// Who answered.
+        /// The host and port.
         host: String,
-        /// The subject that was asked for.
+        /// The requested subject.
         asked: String,
-        /// The subject that the answer speaks of.
+        /// The subject in the response.
         answered: String,
     },
-    /// The registry takes no subject by this name. Says nothing of other subjects, or of the registry.
+    /// The registry rejects this subject name.
     #[error(
-        "{host} does not take {subject} as the name of a subject; create this resource anew with another one. Its answer: \
-         {why}"
+        "{host} rejects the subject name \"{subject}\" ({why}); recreate this resource with another name"
     )]
     SubjectRefused {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The subject.
         subject: String,
-        /// In the registry's words.
+        /// The registry's message.
         why: String,
     },
-    /// More than the client is willing to read.
-    #[error("{host} answered more than {limit} bytes to {route}")]
+    /// The response exceeds the size limit.
+    #[error("{host} returned more than {limit} bytes for {route}")]
     ReplyTooLarge {
-        /// Who answered.
+        /// The host and port.
         host: String,
         /// The call.
         route: Route,
@@ -125,67 +124,67 @@ pub enum RegistryError {
         limit: usize,
     },
     /// The client cannot be built on this machine, or has no usable credentials.
-    #[error("no client can be made for {host}: {why}")]
+    #[error("cannot create a client for {host}: {why}")]
     NoClient {
-        /// Who was to be asked.
+        /// The host and port.
         host: String,
-        /// In the words of the HTTP library.
+        /// The HTTP library's message.
         why: String,
     },
 }
 
-/// How a connection fails.
+/// The kind of a connection failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// Nobody listens.
+    /// The connection was refused.
     Refused,
-    /// No answer in time.
+    /// The request timed out.
     Timeout,
     /// No common TLS version, or a certificate that is not trusted.
     Tls,
-    /// The host's name is not known.
+    /// The DNS lookup failed.
     Dns,
-    /// The connection broke off.
+    /// The connection was reset.
     Reset,
     /// Anything else.
     Other,
 }
 
-/// What is known about a write whose outcome is not.
+/// Why the outcome of a write is unknown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unknown {
     /// The connection failed after the request was sent.
     NoAnswer(Cause),
-    /// The registry, or a proxy, answered that it does not know (50001, 50002, 502, 503, 504).
+    /// The registry or a proxy returned 50001, 50002, 502, 503 or 504.
     Failed {
         /// The HTTP status.
         status: u16,
         /// The registry's `error_code`.
         code: Option<i64>,
-        /// In the registry's words; may be empty.
+        /// The registry's message; may be empty.
         message: String,
     },
-    /// It answered that it was done, in a way that cannot be read.
+    /// The success response could not be parsed.
     Unreadable,
 }
 
-/// What is wrong with an answer.
+/// The defect of an unexpected response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Problem {
     /// A web page, with this HTTP status.
     Html(u16),
-    /// An empty body where one is due.
+    /// An empty body.
     Empty(u16),
-    /// A body that is not the JSON that is due; what the parser says, without any of the body.
+    /// A body that is not the expected JSON. The description never quotes it.
     NotTheJson(u16, String),
     /// A redirect, which is never followed, to this host.
     Redirect(u16, String),
-    /// A status that has no meaning for this call, and the registry's `error_code` and words.
+    /// An unexpected status, with the registry's `error_code` and message.
     Status(u16, Option<i64>, String),
 }
 
 impl RegistryError {
-    /// One word for conditions and metrics.
+    /// The reason for conditions and metrics.
     pub fn reason(&self) -> Reason {
         match self {
             RegistryError::Unreachable { .. } | RegistryError::Overloaded { .. } | RegistryError::Failing { .. } => {
@@ -202,7 +201,7 @@ impl RegistryError {
         }
     }
 
-    /// Whether the same request may succeed later without anyone's help.
+    /// Whether a retry may succeed.
     pub fn is_transient(&self) -> bool {
         match self {
             RegistryError::Unreachable { cause, .. } => *cause != Cause::Tls,
@@ -221,7 +220,7 @@ impl RegistryError {
         }
     }
 
-    /// Whether it may say something of the subject that was asked for, and nothing of others.
+    /// Whether the error may be specific to the requested subject.
     pub fn is_of_subject(&self) -> bool {
         matches!(
             self,
@@ -233,20 +232,20 @@ impl RegistryError {
         )
     }
 
-    /// Whether it says that the registry is down, rather than something about this call.
+    /// Whether the error counts towards opening the circuit breaker.
     pub fn hits_breaker(&self) -> bool {
         match self {
             RegistryError::Unreachable { .. }
             | RegistryError::Failing { .. }
             | RegistryError::OutcomeUnknown { why: Unknown::NoAnswer(_), .. } => true,
-            // A registry whose store takes no writes may serve every read: only a proxy says that it is gone.
+            // After a 500 from the registry's store, reads may still work.
             RegistryError::OutcomeUnknown { why: Unknown::Failed { status, .. }, .. } => *status != 500,
             RegistryError::Overloaded { status, .. } => *status != 429,
             _ => false,
         }
     }
 
-    /// The same as said of the registry, to others than the one who made the call: a write of unknown outcome is not theirs.
+    /// The error as other resources should see it, without reference to this caller's write.
     pub fn about_registry(&self) -> RegistryError {
         match self {
             RegistryError::OutcomeUnknown { host, why: Unknown::NoAnswer(cause) } => {
@@ -261,7 +260,7 @@ impl RegistryError {
     }
 }
 
-/// The end of a sentence that gives the registry's own words, if there are any. Without their full stop: it may go on.
+/// Appends the registry's message, if any, without its full stop.
 fn because(message: &str) -> String {
     match message.trim_end_matches('.') {
         "" => String::new(),
@@ -277,10 +276,10 @@ impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Cause::Refused => "connection refused",
-            Cause::Timeout => "no answer in time",
+            Cause::Timeout => "request timed out",
             Cause::Tls => "TLS handshake failed",
             Cause::Dns => "host name not found",
-            Cause::Reset => "connection broken off",
+            Cause::Reset => "connection reset",
             Cause::Other => "connection failed",
         })
     }
@@ -293,7 +292,7 @@ impl fmt::Display for Unknown {
             Unknown::Failed { status, code, message } => {
                 write!(f, "status {status}{}{}", slash(code), because(message))
             }
-            Unknown::Unreadable => f.write_str("its answer cannot be read"),
+            Unknown::Unreadable => f.write_str("its response cannot be parsed"),
         }
     }
 }
@@ -302,9 +301,9 @@ impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Problem::Html(status) => write!(f, "a web page (status {status})"),
-            Problem::Empty(status) => write!(f, "nothing (status {status})"),
+            Problem::Empty(status) => write!(f, "an empty body (status {status})"),
             Problem::NotTheJson(status, why) => {
-                write!(f, "something else than JSON that fits (status {status}; {why})")
+                write!(f, "unexpected content (status {status}; {why})")
             }
             Problem::Redirect(status, host) => write!(f, "a redirect to {host} (status {status})"),
             Problem::Status(status, code, message) => write!(f, "status {status}{}{}", slash(code), because(message)),

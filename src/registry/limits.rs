@@ -1,4 +1,4 @@
-//! How fast, and how much at once, a registry is asked.
+//! Rate and concurrency limits for one registry.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use crate::sync::lock;
 
-/// The longest that a registry is left alone because it asked for it.
+/// The cap on a Retry-After delay.
 const LONGEST_REST: Duration = Duration::from_secs(60);
 
 /// Bounds of the rate after HTTP 429, in requests a second. Confluent Cloud allows 75 reads and 25 writes.
@@ -35,12 +35,12 @@ impl Throttle {
     }
 }
 
-/// A token bucket whose callers are served in the order in which they came.
+/// A first-in, first-out token bucket.
 #[derive(Debug)]
 pub struct Bucket {
     tokens: Mutex<Tokens>,
     throttle: std::sync::Mutex<Throttle>,
-    /// Until when there are no tokens at all. Beside the tokens, whose lock is held while waiting.
+    /// The end of a Retry-After delay. Separate from `tokens`, which is locked while waiting.
     not_before: std::sync::Mutex<Option<Instant>>,
 }
 
@@ -60,8 +60,7 @@ impl Bucket {
         Bucket { throttle, tokens: Mutex::new(Tokens::new(per_second)), not_before: std::sync::Mutex::default() }
     }
 
-    /// Waits for a token. The lock is held while waiting: tokio's is fair, so callers queue up in it.
-    /// A caller that goes away while it waits has taken nothing.
+    /// Waits for a token. Cancel-safe. Callers queue in tokio's fair mutex.
     pub async fn take(&self) {
         let mut tokens = self.tokens.lock().await;
         loop {
@@ -75,7 +74,7 @@ impl Bucket {
         }
     }
 
-    /// Gives no token for a time, a minute at most: the registry asked to be left alone.
+    /// Suspends all requests for a Retry-After delay, at most a minute.
     pub fn rest(&self, time: Duration, now: Instant) {
         let until = now + time.min(LONGEST_REST);
         let mut not_before = lock(&self.not_before);
@@ -110,24 +109,23 @@ impl Tokens {
     }
 }
 
-/// What a call is for.
+/// The priority of a reconcile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Priority {
-    /// A resource is new or was changed: somebody waits.
+    /// A new or edited resource.
     Change,
-    /// A look whether anything moved.
+    /// A periodic drift check.
     Drift,
 }
 
-/// How much may be under way at once with one registry. Drift never holds more than half of it (but at least one),
-/// so that a change does not wait behind a wave of drift checks.
+/// The concurrency limit of one registry. Drift checks get at most half, so that changes do not queue behind them.
 #[derive(Clone, Debug)]
 pub struct Permits {
     all: Arc<Semaphore>,
     drift: Arc<Semaphore>,
 }
 
-/// Held while work is under way; given back on drop.
+/// A concurrency permit, released on drop.
 #[derive(Debug)]
 pub struct Permit {
     _all: Option<OwnedSemaphorePermit>,
@@ -145,7 +143,7 @@ impl Permits {
     pub async fn acquire(&self, priority: Priority) -> Permit {
         let drift = match priority {
             Priority::Change => None,
-            // The half's own queue first: at most half of those who wait for the whole are drift.
+            // Acquired first, so that drift checks cannot fill the shared queue.
             Priority::Drift => self.drift.clone().acquire_owned().await.ok(),
         };
         Permit { _all: self.all.clone().acquire_owned().await.ok(), _drift: drift }

@@ -1,6 +1,6 @@
-//! The only module that speaks to a Kafka Schema Registry: one [`Client`] per registry, its limits and its breaker.
+//! The REST client for Kafka schema registries, with rate limits and a circuit breaker.
 //!
-//! May use `api` and `schema`. Everything that a registry answers is taken for hostile until it is one of the types here.
+//! Responses are untrusted until they have been converted into the types here.
 
 pub(crate) mod auth;
 mod base_url;

@@ -1,4 +1,4 @@
-//! Finding out whose registry it is. None of these calls has to succeed: gateways hide them, rights forbid them.
+//! Detects the registry product. Each request may fail, because gateways and ACLs can hide these routes.
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -10,7 +10,7 @@ use super::reply::Reply;
 use super::server_info::{Capabilities, Facts, Implementation};
 use super::text::one_line;
 
-/// Where Apicurio serves this API; its own begins at `/apis/registry`.
+/// The prefix of Apicurio's Confluent-compatible API.
 const APICURIO_PREFIX: &str = "/apis/ccompat/";
 
 /// `GET /v1/metadata/version`, Confluent since 7.1.2, and Apicurio's system info.
@@ -53,7 +53,7 @@ impl KarapaceHealth {
     }
 }
 
-/// What a registry says of itself.
+/// The result of product detection.
 #[derive(Default)]
 struct Identity {
     implementation: Implementation,
@@ -62,9 +62,9 @@ struct Identity {
 }
 
 impl Client {
-    /// Finds out whose registry it is, and reads the registry-wide settings. Does not [`learn`](Client::learn).
+    /// Detects the product and reads the global settings. Does not call [`learn`](Client::learn).
     ///
-    /// An error means that the settings could not be read: the registry is down, refuses us, or is none.
+    /// Fails if the settings cannot be read.
     pub async fn probe(&self) -> Result<Facts, RegistryError> {
         // Test the credentials first, so that a wrong password costs one failed login instead of five.
         if self.channel()?.sends_secrets() {
@@ -77,14 +77,13 @@ impl Client {
         let capabilities = Capabilities::of(implementation, version.as_deref());
         let global = self.global_of(&capabilities).await?;
         if global.level.is_none() {
-            // Nothing was read yet that only a registry that lets us in would answer.
+            // No response has proved yet that this is a registry that accepts our credentials.
             self.ping().await?;
         }
         Ok(Facts { implementation, version, cluster_id, capabilities, global })
     }
 
-    /// The smallest call that a registry answers without looking anything up. An answer of any kind will do, unless it
-    /// says that the registry is down or refuses us. One call alone may fail for reasons of its own: two have to.
+    /// A cheap health check. Fails for rejected credentials, or if two different routes return server errors.
     pub async fn ping(&self) -> Result<(), RegistryError> {
         let reply = self.get(Route::Types, "/schemas/types", "").await?;
         match reply.status {
@@ -157,7 +156,7 @@ impl Client {
         }))
     }
 
-    /// Redpanda does not tell its release here; its server names the framework that it is built with.
+    /// Redpanda is recognisable only by its Seastar `Server` header.
     async fn redpanda(&self) -> Result<Identity, RegistryError> {
         let reply = match self.hinted(Route::RedpandaReady).await {
             Err(error @ RegistryError::Unreachable { .. }) => return Err(error),
@@ -175,7 +174,7 @@ impl Client {
     }
 }
 
-/// What an answer tells, if it is the one that was hoped for. Only a registry that cannot be reached is an error.
+/// Parses a detection response. Only an unreachable registry is an error.
 fn hint<T: DeserializeOwned>(reply: Result<Reply, RegistryError>) -> Result<Option<T>, RegistryError> {
     match reply {
         Ok(reply) if reply.status == 200 => Ok(reply.object().ok()),

@@ -9,43 +9,41 @@ use super::transport::{normalize_query, versions_path};
 use super::wire::RegisteredBody;
 use crate::schema::{SchemaId, Subject};
 
-/// What the registry decided.
+/// The result of a register request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Register {
     /// The schema is a version of the subject: a new one, or one that was there already.
     Accepted {
-        /// The id by which messages name it.
+        /// The schema id.
         id: SchemaId,
     },
-    /// It breaks the level in force.
+    /// It violates the effective level.
     Incompatible(Refusal),
     /// The registry cannot parse it.
     Invalid {
-        /// In its words, without the schema.
+        /// The registry's message, without the schema text.
         message: String,
     },
-    /// The registry, or the subject, takes no writes now.
+    /// The registry or the subject is read-only.
     ReadOnly {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
-    /// The registry does not take this, and will not until the request is another one: too large, a bad subject, …
+    /// The request is rejected at any level, for example for its size.
     Refused {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
-    /// The registry fails on this schema (a 500 without a code of its own). Others may pass.
+    /// The registry returned a plain 500 for this schema.
     CandidateFailed {
-        /// In its words.
+        /// The registry's message.
         message: String,
     },
 }
 
 impl Client {
-    /// Registers a schema.
-    ///
-    /// An error of kind [`RegistryError::OutcomeUnknown`] means that the schema may have been registered: look before
-    /// registering again. Every other error means that it was not.
+    /// Registers a schema. After [`RegistryError::OutcomeUnknown`], read back before retrying. Any other error means
+    /// that nothing was stored.
     pub async fn register(
         &self,
         subject: &Subject,
@@ -75,13 +73,13 @@ impl Client {
                 Err(_) => Err(reply.unreadable_write()),
             },
             (409, Some(409 | 40901)) => Ok(Register::Incompatible(Refusal::of_register(&reply.message()))),
-            // Apicurio gives all its other conflicts the code 0; only its words tell a read-only storage.
+            // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(Register::ReadOnly { message: message() }),
             (422, Some(42205)) => Ok(Register::ReadOnly { message: message() }),
-            // 422/422 is how Redpanda refuses a schema; the other thing it means, a key that is not known, is not sent.
+            // Redpanda uses 422/422 for an invalid schema.
             (422, Some(42201 | 422)) => Ok(Register::Invalid { message: reply.about_schema() }),
             (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.told() }),
-            // Nothing needs to be there for a register; Karapace says so to a user who may only read.
+            // Karapace returns 404 to a read-only account.
             (404, Some(40401)) => {
                 Err(RegistryError::Forbidden { host: reply.host.clone(), status: reply.status, message: message() })
             }

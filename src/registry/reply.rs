@@ -1,4 +1,4 @@
-//! One answer of a registry: read leniently, classified by HTTP status and `error_code`, never by its words.
+//! One response of a registry, classified by HTTP status and `error_code`.
 
 use std::time::Duration;
 
@@ -11,10 +11,10 @@ use super::error::{Problem, RegistryError, Unknown};
 use super::text::{about_schema, looks_like_html, one_line};
 use crate::schema::Subject;
 
-/// The longest media type that is repeated; those of registries are half as long.
+/// The longest media type that a message quotes.
 const MAX_MEDIA_TYPE: usize = 80;
 
-/// An answer, read to its end.
+/// A fully read response.
 #[derive(Debug)]
 pub(super) struct Reply {
     pub host: String,
@@ -30,7 +30,7 @@ pub(super) struct Reply {
     pub body: Vec<u8>,
 }
 
-/// The body of a refusal, as far as it is one.
+/// A registry's error body.
 #[derive(Debug, Default, Deserialize)]
 struct ErrorBody {
     error_code: Option<Value>,
@@ -38,22 +38,22 @@ struct ErrorBody {
 }
 
 impl Reply {
-    /// The body, a JSON object, as what is due here. Unknown keys are ignored.
+    /// Parses the body as an object. Unknown keys are ignored.
     pub fn object<T: DeserializeOwned>(&self) -> Result<T, RegistryError> {
         self.json(b'{')
     }
 
-    /// The body, a JSON list, as what is due here.
+    /// Parses the body as a list.
     pub fn list<T: DeserializeOwned>(&self) -> Result<Vec<T>, RegistryError> {
         self.json(b'[')
     }
 
-    /// serde_json's own bound of 128 levels holds. It would also take a list for the fields of a struct.
+    /// Checks the first byte, because serde would also read a struct from a list.
     fn json<T: DeserializeOwned>(&self, first: u8) -> Result<T, RegistryError> {
         match self.first_byte() {
             None => return Err(self.unexpected(Problem::Empty(self.status))),
             Some(b'{' | b'[' | b'"') if self.first_byte() != Some(first) => {
-                return Err(self.unexpected(Problem::NotTheJson(self.status, "it is of another type".to_owned())));
+                return Err(self.unexpected(Problem::NotTheJson(self.status, "wrong JSON type".to_owned())));
             }
             Some(_) => {}
         }
@@ -63,8 +63,8 @@ impl Reply {
             }
             // Without the value: serde_json quotes what it found.
             let why = match error.classify() {
-                serde_json::error::Category::Data => "a field is missing or of another type",
-                _ => "it does not parse",
+                serde_json::error::Category::Data => "a field is missing or has the wrong type",
+                _ => "invalid JSON",
             };
             self.unexpected(Problem::NotTheJson(self.status, why.to_owned()))
         })
@@ -76,8 +76,7 @@ impl Reply {
         code.as_i64().or_else(|| code.as_str()?.parse().ok())
     }
 
-    /// What the registry says, whole: a string, or the strings of a list. Nothing of a body that is no registry's: a URL
-    /// may lead to anyone, and who writes it need not be one who may read what is there.
+    /// The registry's full error message. Other bodies are never quoted, because the URL could point to any service.
     pub fn message(&self) -> String {
         match self.error_body() {
             ErrorBody { error_code: Some(_), message: Some(message) } => words(&message),
@@ -85,37 +84,37 @@ impl Reply {
         }
     }
 
-    /// What the registry says, fit for a message that tells the status; of another body, only what it is.
+    /// A one-line message, for errors that state the status separately.
     pub fn short_message(&self) -> String {
         if self.is_registrys() {
             return one_line(&self.message());
         }
-        format!("an answer that is no registry's ({})", self.media_type())
+        format!("not a registry response ({})", self.media_type())
     }
 
-    /// The same where nothing else tells the status. Never empty.
+    /// A one-line message that falls back to the status. Never empty.
     pub fn told(&self) -> String {
         if !self.is_registrys() {
-            return format!("an answer that is no registry's (status {}, {})", self.status, self.media_type());
+            return format!("not a registry response (status {}, {})", self.status, self.media_type());
         }
         or_status(self, one_line(&self.message()))
     }
 
-    /// What the registry says is wrong with the schema that it was sent. Never empty.
+    /// The registry's parse error for the submitted schema. Never empty.
     pub fn about_schema(&self) -> String {
         if self.is_registrys() { or_status(self, about_schema(&self.message())) } else { self.told() }
     }
 
-    /// Whether the body is one that registries answer with when they refuse: none, or one with a code.
+    /// Whether the body is empty or has an `error_code`.
     fn is_registrys(&self) -> bool {
         self.first_byte().is_none() || self.error_body().error_code.is_some()
     }
 
-    /// The type of the body as its sender names it, if that is one.
+    /// The Content-Type, if it is well-formed.
     fn media_type(&self) -> &str {
         let named = self.content_type.as_deref().unwrap_or_default().split(';').next().unwrap_or_default().trim();
         let is_type = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"/+-._".contains(&byte));
-        if named.contains('/') && named.len() <= MAX_MEDIA_TYPE && is_type(named) { named } else { "of no known type" }
+        if named.contains('/') && named.len() <= MAX_MEDIA_TYPE && is_type(named) { named } else { "unknown content type" }
     }
 
     /// Whether the registry does not have this route: 405, or a 404 that does not carry a code of the registry's own.
@@ -124,7 +123,7 @@ impl Reply {
         self.status == 405 || (self.status == 404 && self.code().is_none_or(|code| code == 404))
     }
 
-    /// The answer, unless it refuses the name of the subject that was asked about.
+    /// Fails if the response rejects the subject name.
     pub fn about(self, subject: &Subject) -> Result<Reply, RegistryError> {
         if !self.refuses_subject() {
             return Ok(self);
@@ -133,9 +132,7 @@ impl Reply {
         Err(RegistryError::SubjectRefused { host: self.host, subject, why })
     }
 
-    /// A read says nothing but the subject that could be wrong (Apicurio: 400 for a name that it takes for no id, and
-    /// whatever stands in front of a registry, for a path that it does not like); Confluent has a code for it. A name can
-    /// also be too long for any server (414).
+    /// A 400 for a GET can only be about the subject in its path. Confluent uses 42208, and 414 means it is too long.
     fn refuses_subject(&self) -> bool {
         match self.status {
             400 => self.route.method() == "GET",
@@ -145,18 +142,17 @@ impl Reply {
         }
     }
 
-    /// Whether this is a "not found" of the registry's own, whatever was not found.
+    /// Whether this is a 404 with a registry error code.
     pub fn is_not_found(&self) -> bool {
         self.status == 404 && self.code().is_some_and(|code| (40401..=40499).contains(&code))
     }
 
-    /// What an answer is that means nothing in particular to the call that got it. Right for reads, and for writes
-    /// that were refused; see [`Reply::write_error`].
+    /// The generic error for this status. Writes use [`Reply::write_error`].
     pub fn error(&self) -> RegistryError {
         let (host, status, code) = (self.host.clone(), self.status, self.code());
         match status {
             401 => RegistryError::Unauthorized { host },
-            // Karapace's answer has no code either, and says no more than the status.
+            // Karapace's 403 has no error code.
             403 => RegistryError::Forbidden { host, status, message: one_line(&self.message()) },
             409 => RegistryError::Conflict { host, message: self.short_message() },
             429 | 503 => RegistryError::Overloaded { host, status, retry_after: self.retry_after },
@@ -169,12 +165,12 @@ impl Reply {
         }
     }
 
-    /// Whether the registry fails on what it was sent, rather than by itself: a 500 without a code of its own.
+    /// Whether this is a 500 without a specific error code, which the submitted schema usually causes.
     pub fn is_candidate_failure(&self) -> bool {
         self.status == 500 && self.code().is_none_or(|code| code == 0 || code == 500)
     }
 
-    /// What a failed call that carried a schema, but writes nothing, is.
+    /// The error for a failed lookup or check.
     pub fn candidate_error(&self) -> RegistryError {
         if self.is_candidate_failure() {
             let (host, status) = (self.host.clone(), self.status);
@@ -183,8 +179,7 @@ impl Reply {
         self.error()
     }
 
-    /// What a failed write is. 50001 and 50002 were seen to be answered although the write was done; 502 and 504 come
-    /// from a proxy that lost the registry, and a 503 in no registry's form may.
+    /// The error for a failed write. It may have been applied despite 50001 or 50002, or a proxy's 502, 503 or 504.
     pub fn write_error(&self) -> RegistryError {
         let code = self.code();
         let unknown = match self.status {
@@ -200,7 +195,7 @@ impl Reply {
         self.error()
     }
 
-    /// What a write is that was answered with success in a way that cannot be read: it may well have been done.
+    /// The error for a successful write whose response cannot be parsed.
     pub fn unreadable_write(&self) -> RegistryError {
         RegistryError::OutcomeUnknown { host: self.host.clone(), why: Unknown::Unreadable }
     }
@@ -226,7 +221,7 @@ impl Reply {
 }
 
 fn or_status(reply: &Reply, said: String) -> String {
-    if said.is_empty() { format!("status {} without a word", reply.status) } else { said }
+    if said.is_empty() { format!("status {} without a message", reply.status) } else { said }
 }
 
 /// The strings in a value: Karapace answers a list of objects with `msg`, others a list of strings.
@@ -285,7 +280,7 @@ mod tests {
         assert_eq!((reply.code(), reply.short_message().as_str()), (code, message));
     }
 
-    /// Whoever may create a SchemaRegistry could else read what answers at any URL inside a cluster.
+    /// Otherwise the author of a SchemaRegistry could read any service in the cluster.
     #[rstest]
     #[case::plain_text("token=secret")]
     #[case::html("<html><body>secret</body></html>")]
@@ -318,11 +313,11 @@ mod tests {
     #[rstest]
     #[case::json(Some("application/json"), "application/json")]
     #[case::with_parameters(Some("Application/JSON ; charset=x"), "Application/JSON")]
-    #[case::none(None, "of no known type")]
-    #[case::a_sentence(Some("read this: secret"), "of no known type")]
+    #[case::none(None, "unknown content type")]
+    #[case::a_sentence(Some("read this: secret"), "unknown content type")]
     #[case::endless(
         Some("a/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"),
-        "of no known type"
+        "unknown content type"
     )]
     fn the_type_of_an_answer_is_named_if_it_is_one(#[case] sent: Option<&str>, #[case] told: &str) {
         let reply = Reply { content_type: sent.map(str::to_owned), ..reply(400, "x") };

@@ -1,11 +1,11 @@
-//! What is learnt about a registry, and what follows from it.
+//! A registry's product, release and capabilities.
 
 use std::fmt;
 use std::str::FromStr;
 
 use super::config::GlobalSettings;
 
-/// Whose registry it is.
+/// The registry product.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Implementation {
     /// Confluent Schema Registry, Platform or Cloud.
@@ -16,32 +16,32 @@ pub enum Implementation {
     Redpanda,
     /// Apicurio Registry, through its `ccompat` API.
     Apicurio,
-    /// Something that speaks the same API, or one of the above behind a gateway that hides which.
+    /// Another compatible server, or one that a gateway hides.
     #[default]
     Unknown,
 }
 
-/// What a probe found.
+/// The result of probing a registry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Facts {
-    /// Whose registry it is.
+    /// The registry product.
     pub implementation: Implementation,
-    /// Its release, where it says so: `8.3.1`.
+    /// The release, such as `8.3.1`, if it is reported.
     pub version: Option<String>,
-    /// The Kafka cluster and the registry cluster in it, where it says so. The registry's identity beyond its URL.
+    /// The Kafka and registry cluster ids, if they are reported.
     pub cluster_id: Option<String>,
-    /// What follows from the two.
+    /// The capabilities of that product and release.
     pub capabilities: Capabilities,
     /// The registry-wide settings at that moment.
     pub global: GlobalSettings,
 }
 
-/// What a registry can do, and where its answers mislead.
+/// The features and quirks of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
     /// `POST /compatibility/…/versions`, against all versions that the level names, exists.
     pub check_all_versions: bool,
-    /// The check says why (Apicurio's never does).
+    /// The compatibility endpoint returns reasons. Apicurio's does not.
     pub check_gives_reasons: bool,
     /// Registering with `version: -1` makes an older schema the latest.
     pub make_latest: bool,
@@ -55,22 +55,21 @@ pub struct Capabilities {
     pub invalid_schema_is_500: bool,
     /// A subject keeps the format of its first version: another one is stored, and served as the first (Apicurio).
     pub one_type_a_subject: bool,
-    /// A schema has a type. Confluent before 5.5 has only AVRO, and refuses whoever names it.
+    /// It accepts `schemaType`. Confluent before 5.5 does not.
     pub knows_types: bool,
-    /// "Subject not found" is also what someone without the right to write is told.
+    /// It returns "subject not found" for a missing permission.
     pub not_found_may_be_forbidden: bool,
 }
 
 impl Facts {
-    /// The same facts, if the registry is what a person says it is.
+    /// Replaces the detected product with a declared one.
     pub fn overridden(self, implementation: Implementation, version: Option<String>) -> Facts {
         let version = version.or(self.version);
         let capabilities = Capabilities::of(implementation, version.as_deref());
         Facts { implementation, version, capabilities, ..self }
     }
 
-    /// These facts, found at the same place as others before: what is not told this time stands. A gateway or a registry
-    /// in trouble answers some of a probe's calls and not others, and neither ownership nor abilities hang on that.
+    /// Fills gaps from an earlier probe, so that a partly failed probe changes neither ownership nor capabilities.
     pub fn or_known(self, known: &Facts) -> Facts {
         if self.implementation == Implementation::Unknown {
             return Facts { global: self.global, ..known.clone() };
@@ -88,7 +87,7 @@ impl Facts {
 }
 
 impl Capabilities {
-    /// What a release of an implementation can do. Unknown ones are taken for able; the client finds out by their answers.
+    /// The capabilities of a release. For an unknown product, the client corrects them from responses.
     pub fn of(implementation: Implementation, version: Option<&str>) -> Capabilities {
         let release = version.and_then(Release::parse);
         let able = Capabilities {
@@ -104,7 +103,7 @@ impl Capabilities {
             not_found_may_be_forbidden: false,
         };
         match implementation {
-            // version: -1 came with 7.6.4; Confluent Cloud does not tell its release and is newer.
+            // `version: -1` needs 7.6.4. Confluent Cloud hides its release and is newer.
             Implementation::Confluent => {
                 Capabilities { make_latest: release.is_none_or(|release| release >= Release(7, 6, 4)), ..able }
             }
@@ -129,7 +128,7 @@ impl Capabilities {
     }
 }
 
-/// `major.minor.patch`; anything behind (`-ccs`, `.Final`) is not looked at.
+/// `major.minor.patch`, ignoring suffixes such as `-ccs` or `.Final`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Release(pub u32, pub u32, pub u32);
 

@@ -1,4 +1,4 @@
-//! Reads of a subject: its latest version, any version, the list of them, and whether it knows a schema.
+//! Reads a subject's versions, and looks schemas up in it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,25 +14,25 @@ use super::wire::{MetadataBody, ReferenceBody, StoredBody};
 use crate::api::SchemaType;
 use crate::schema::{SchemaId, Subject, Version, sanitize};
 
-/// Apicurio gives at most this many versions and says nothing of the rest; 3.3.3 does not give them by offset either.
+/// Apicurio silently truncates the version list here; 3.3.3 also ignores the offset.
 const PAGE: usize = 500;
-/// No subject has so many versions; a registry that goes on beyond is lying.
+/// Stops paging against a registry that never ends the list.
 const MAX_VERSIONS: usize = 100_000;
 
-/// A version of a subject, as the registry keeps it.
+/// A stored version of a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stored {
     /// The subject, in the registry's spelling.
     pub subject: String,
     /// Its number.
     pub version: Version,
-    /// The id by which messages name it.
+    /// The schema id.
     pub id: SchemaId,
     /// Its format.
     pub schema_type: SchemaType,
-    /// Its text, in the registry's form of it.
+    /// The text as the registry returns it.
     pub text: Arc<str>,
-    /// What it refers to, in its own order.
+    /// The direct references, in stored order.
     pub references: Vec<StoredReference>,
     /// The properties of its metadata (Confluent).
     pub properties: BTreeMap<String, String>,
@@ -49,14 +49,14 @@ pub struct StoredReference {
     pub version: Option<Version>,
 }
 
-/// Whether a subject knows a schema.
+/// The result of looking a schema up in a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lookup {
-    /// It does, as this version: not necessarily the latest.
+    /// It is this version, which need not be the latest.
     Found(Version),
-    /// It does not, or there is no such subject.
+    /// The schema or the subject does not exist.
     Absent,
-    /// The registry cannot parse the schema; in its words.
+    /// The registry's parse error.
     Invalid(String),
 }
 
@@ -104,8 +104,8 @@ impl Client {
         body["schema"].as_str().map(|text| Some(text.to_owned())).ok_or_else(|| unfit(&reply, "no schema"))
     }
 
-    /// The versions of a subject that are not deleted, in ascending order; empty if there is no such subject. The latest
-    /// is always among them; of a subject with more than 500, Apicurio does not tell those between the 500th and it.
+    /// The live versions in ascending order; empty for an unknown subject. Apicurio lists only the first 500 and the
+    /// latest.
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<Version>, RegistryError> {
         let path = versions_path(subject, None);
         let mut seen = BTreeSet::new();
@@ -123,7 +123,7 @@ impl Client {
             for &number in &page {
                 seen.insert(version_of(&reply, number)?);
             }
-            // Less than a page, or more, is all there is; and not every registry pages.
+            // Only an exactly full page can have a successor.
             if page.len() != PAGE || seen.len() == known {
                 break;
             }
@@ -135,8 +135,8 @@ impl Client {
         Ok(seen.into_iter().collect())
     }
 
-    /// Whether a subject knows a schema. `normalize` is asked for as said, whatever the candidate says: a schema that
-    /// was stored the other way may only be found the other way.
+    /// Looks a schema up. `normalize` overrides the candidate's setting, because a lookup may find only the form that
+    /// was stored.
     pub async fn lookup(
         &self,
         subject: &Subject,
@@ -177,7 +177,7 @@ impl Client {
     }
 }
 
-/// The body of an answer that should be a success.
+/// Parses the body of a 200 response.
 pub(super) fn successful<T: serde::de::DeserializeOwned>(reply: &Reply) -> Result<T, RegistryError> {
     if reply.status != 200 {
         return Err(reply.error());
@@ -185,14 +185,14 @@ pub(super) fn successful<T: serde::de::DeserializeOwned>(reply: &Reply) -> Resul
     reply.object()
 }
 
-/// Of which subject a reply speaks.
+/// The subject that a response describes.
 #[derive(Debug, PartialEq, Eq)]
 enum Whose {
-    /// Of the one that was asked for.
+    /// The requested subject.
     Asked,
-    /// Of one by the same name in another context: Confluent looks there too, for a name without one.
+    /// The same name in another context, where Confluent also searches.
     OtherContext,
-    /// Of another one, as where the name is an alias: what is written to the name goes there.
+    /// Another subject, because the name is an alias.
     Another,
 }
 
@@ -219,7 +219,7 @@ fn stored(reply: &Reply, body: StoredBody) -> Result<Stored, RegistryError> {
     let version = version_of(reply, body.version)?;
     let schema_type = match body.schema_type.as_deref() {
         None => SchemaType::Avro,
-        Some(word) => word.parse().map_err(|_| unfit(reply, "a schema type that is not known"))?,
+        Some(word) => word.parse().map_err(|_| unfit(reply, "unknown schema type"))?,
     };
     let Some(text) = body.schema else {
         return Err(unfit(reply, "no schema"));
@@ -240,7 +240,7 @@ fn properties(metadata: Option<MetadataBody>) -> BTreeMap<String, String> {
     all.into_iter().filter_map(|(name, value)| Some((name, value.as_str()?.to_owned()))).collect()
 }
 
-/// A number that is none, as -1, means the latest.
+/// A non-positive version means the latest.
 fn reference(body: ReferenceBody) -> StoredReference {
     StoredReference { name: body.name, subject: body.subject, version: Version::new(body.version) }
 }

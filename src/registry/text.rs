@@ -1,8 +1,8 @@
-//! Text that a registry wrote, made fit for a message: one line, short, nothing that moves a cursor or hides a letter.
+//! Sanitizes a registry's text for use in one-line messages.
 
 use crate::schema::sanitize::{self, Limit};
 
-/// The most characters of a registry's text that any message repeats.
+/// The limit on quoted registry text.
 pub(super) const MAX_CHARS: usize = 300;
 
 /// The first [`MAX_CHARS`] characters as one line; empty for a web page.
@@ -16,13 +16,10 @@ pub(super) fn looks_like_html(text: &str) -> bool {
     start.starts_with('<') && start[1..].starts_with(|next: char| next == '!' || next == '?' || next.is_alphabetic())
 }
 
-/// What a registry says is wrong with a schema, without the schema.
-///
-/// Confluent wraps its parser's words in the whole request: `Invalid schema of type AVRO, details: Invalid schema
-/// {subject=…,schema=…} with refs [] of type AVRO, details: Undefined schema: Zed`. The last part is the message.
+/// Extracts the parser's message, which Confluent puts after the last `details:` and a copy of the request.
 pub(super) fn about_schema(message: &str) -> String {
     let cause = message.rsplit_once(", details: ").map_or(message, |(_, cause)| cause);
-    // Where no cause is given, what stands there instead is the schema.
+    // Without a cause, this part is the schema itself.
     let cause = cause.find("Invalid schema {").map_or(cause, |at| &cause[..at + "Invalid schema".len()]);
     one_line(without_class_name(cause))
 }

@@ -24,23 +24,23 @@ use crate::backoff::Backoff;
 use crate::schema::Subject;
 
 const JSON: &str = "application/vnd.schemaregistry.v1+json";
-/// Apicurio 1.x answers 406 unless its own type is named; the others take any.
+/// Apicurio 1.x returns 406 unless its own type is listed.
 const ACCEPTED: &str = "application/vnd.schemaregistry.v1+json, application/vnd.schemaregistry+json, application/json";
 
-/// In how many seconds a limit of calls starts anew.
+/// The seconds until the rate limit resets.
 const RATE_LIMIT_RESET: HeaderName = HeaderName::from_static("x-ratelimit-reset");
 
 /// How often a GET is tried again.
 const RETRIES: u32 = 2;
 /// The delay between the retries of a GET.
 const PAUSE: Backoff = Backoff { first: Duration::from_millis(200), longest: Duration::from_secs(1), jitter: 0.5 };
-/// The longest pause that a registry's Retry-After can ask of a retry.
+/// The longest Retry-After that is awaited within a request.
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 
 /// The pause after HTTP 429 without a Retry-After header.
 const RATE_LIMIT_PAUSE: Duration = Duration::from_secs(1);
 
-/// A call: a route, and what fills its template in.
+/// One request.
 pub(super) struct Call {
     route: Route,
     /// The same request at each of the registry's URLs.
@@ -65,7 +65,7 @@ impl Client {
         self.get(route, path, query).await?.about(subject)
     }
 
-    /// Makes a call beside the base URL's prefix, on the same server.
+    /// Requests a path outside the base URL's prefix.
     pub(super) async fn get_at_root(&self, route: Route, path: &str) -> Result<Reply, RegistryError> {
         self.send(Call { route, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
     }
@@ -87,7 +87,7 @@ impl Client {
         std::iter::once(self.base()).chain(&self.inner.options.fallbacks).map(at).collect()
     }
 
-    /// Every HTTP status is an answer here; what it means is for the call to say.
+    /// Returns a response for any HTTP status; the caller interprets it.
     async fn send(&self, call: Call) -> Result<Reply, RegistryError> {
         let mut retries = if call.route.method() == "GET" { RETRIES } else { 0 };
 
@@ -246,7 +246,7 @@ impl Client {
         Ok(reply)
     }
 
-    /// Reads an answer, to its end or to the cap.
+    /// Reads a response up to the size limit.
     async fn read(&self, route: Route, url: &Url, mut response: Response) -> Result<Reply, RegistryError> {
         let limit = self.inner.config.max_reply_bytes;
         let headers = response.headers();
@@ -276,7 +276,7 @@ impl Client {
         }
     }
 
-    /// What a connection that failed means: a write may have been done once its request was on the way.
+    /// Classifies a connection error. A write may have been applied once it was connected.
     fn no_answer(&self, route: Route, url: &Url, error: &reqwest::Error) -> RegistryError {
         let (cause, diagnosis) = diagnose(error, url);
         if route.is_write() && !error.is_connect() {
@@ -312,7 +312,7 @@ fn is_briefly_rate_limited(result: &Result<Reply, RegistryError>) -> bool {
     result.as_ref().is_ok_and(|reply| reply.status == 429 && reply.retry_after <= Some(LONGEST_PAUSE))
 }
 
-/// Whether the same GET may pass in a moment. One that timed out has waited long enough.
+/// Whether to retry a GET immediately. Timeouts are not retried.
 fn may_pass(result: &Result<Reply, RegistryError>) -> bool {
     match result {
         Ok(reply) => matches!(reply.status, 502..=504),
@@ -325,8 +325,7 @@ fn asked_pause(result: &Result<Reply, RegistryError>) -> Option<Duration> {
     result.as_ref().ok()?.retry_after.map(|pause| pause.min(LONGEST_PAUSE))
 }
 
-/// For how long the registry asks to be left alone. Confluent Cloud says when its limit starts anew, also in answers
-/// that are none about the limit.
+/// The requested delay. Confluent Cloud sends its reset header on all responses, so it counts only with 429.
 fn asked_rest(status: StatusCode, headers: &HeaderMap) -> Option<Duration> {
     let seconds = |name| header(headers, name)?.trim().parse().ok().map(Duration::from_secs);
     let reset = || seconds(RATE_LIMIT_RESET).filter(|_| status == StatusCode::TOO_MANY_REQUESTS);

@@ -1,4 +1,4 @@
-//! The bodies of requests and answers, as registries spell them. Converted into our types in one place each.
+//! The JSON bodies of requests and responses.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::client::{Placement, Submission};
 
-/// What is sent about a candidate. Only what is needed: old Confluent and Redpanda refuse keys that they do not know,
-/// and null where nothing is meant. Whatever a candidate carries later is added here and nowhere else.
+/// The body of a lookup, check or register request. Omits unset keys, which old Confluent and Redpanda reject.
 #[derive(Serialize)]
 pub(super) struct CandidateBody<'a> {
     schema: &'a str,
@@ -20,7 +19,7 @@ pub(super) struct CandidateBody<'a> {
 }
 
 impl<'a> CandidateBody<'a> {
-    /// A lookup and a check take no other placement than `Append`.
+    /// Lookups and checks always use `Placement::Append`.
     pub fn new(submission: impl Into<Submission<'a>>, placement: Placement, names_type: bool) -> Self {
         let Submission { candidate, references } = submission.into();
         let references = references.iter().cloned().map(|it| ReferenceBody {
@@ -60,7 +59,7 @@ pub(super) struct StoredBody {
     pub metadata: Option<MetadataBody>,
 }
 
-/// What a version refers to.
+/// A reference to another version.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default)]
 pub(super) struct ReferenceBody {

@@ -4,21 +4,21 @@ use std::io::IsTerminal;
 
 use tracing_subscriber::EnvFilter;
 
-/// How a log line looks.
+/// The log format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub enum LogFormat {
-    /// For people.
+    /// Plain text.
     #[default]
     Text,
-    /// For machines.
+    /// One JSON object per line.
     Json,
 }
 
-/// What is logged unless it is said otherwise.
+/// The default log filter.
 pub const DEFAULT_FILTER: &str = "info,kube_runtime=warn";
 
-/// Starts logging. `filter` is in the syntax of the tracing crate, such as `info` or `info,kube=warn`. One that is none
-/// is no reason not to run: it is told, and the default holds.
+/// Starts logging. `filter` uses tracing's syntax, such as `info,kube=warn`. An invalid filter logs a warning and falls
+/// back to the default.
 pub fn start(format: LogFormat, filter: &str) {
     let parsed = EnvFilter::try_new(filter);
     let mistake = parsed.as_ref().err().map(ToString::to_string);
@@ -31,6 +31,6 @@ pub fn start(format: LogFormat, filter: &str) {
         LogFormat::Json => subscriber.json().flatten_event(true).init(),
     }
     if let Some(error) = mistake {
-        tracing::warn!(filter, error, "--log is not a filter; {DEFAULT_FILTER} holds instead");
+        tracing::warn!(filter, error, "--log is not a valid filter; using {DEFAULT_FILTER}");
     }
 }

@@ -1,5 +1,4 @@
-//! What is counted, in the Prometheus text format. Labels are from closed sets: kinds, outcomes, routes, and the names of
-//! registry resources.
+//! Prometheus metrics. Labels come from bounded sets: kinds, outcomes, routes and registry resource names.
 
 use std::fmt;
 use std::sync::Mutex;
@@ -16,12 +15,12 @@ use prometheus_client::registry::Registry;
 
 use crate::sync::lock;
 
-/// One look took from a millisecond to half a minute.
+/// Buckets from 1 ms to 16 s.
 fn seconds() -> Histogram {
     Histogram::new(exponential_buckets(0.001, 4.0, 8))
 }
 
-/// All that is counted.
+/// The operator's metrics.
 pub struct Metrics {
     registry: Mutex<Registry>,
     looks: Family<Look, Counter>,
@@ -47,7 +46,7 @@ impl Disagreement {
     }
 }
 
-/// Who alone refuses a change.
+/// The only side that rejects a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefusedBy {
     /// The operator's own check.
@@ -67,16 +66,16 @@ struct Look {
     outcome: &'static str,
 }
 
-/// One registry, as scraped.
+/// The metrics of one registry.
 #[derive(Clone, Debug)]
 pub struct RegistryFigures {
     /// The namespace of the registry resource.
     pub namespace: String,
     /// Its name.
     pub name: String,
-    /// Whether calls are made to it.
+    /// Whether the registry is available.
     pub is_up: bool,
-    /// Method, path template, outcome, and how often.
+    /// Request counts by method, path template and outcome.
     pub calls: Vec<(&'static str, &'static str, &'static str, u64)>,
 }
 
@@ -85,13 +84,13 @@ impl Default for Metrics {
         let (looks, status_writes) = (Family::default(), Family::default());
         let look_seconds = Family::new_with_constructor(seconds as fn() -> Histogram);
         let mut registry = Registry::with_prefix("schema_registrar");
-        registry.register("reconciles", "Looks at resources, by outcome", looks.clone());
-        registry.register("reconcile_seconds", "How long a look took", look_seconds.clone());
+        registry.register("reconciles", "Reconciles, by outcome", looks.clone());
+        registry.register("reconcile_seconds", "Reconcile duration", look_seconds.clone());
         registry.register("status_writes", "Status writes to the API server", status_writes.clone());
         let disagreements = Family::default();
         registry.register(
             "verdict_disagreements",
-            "Changes that the registry or the operator's own check refuses alone, by the registry resource",
+            "Changes rejected by only the registry or only the operator",
             disagreements.clone(),
         );
         Metrics { registry: Mutex::new(registry), looks, look_seconds, status_writes, disagreements }
@@ -99,24 +98,24 @@ impl Default for Metrics {
 }
 
 impl Metrics {
-    /// A look at an object ended.
+    /// Records a finished reconcile.
     pub fn looked(&self, kind: &str, took: Duration, ended_well: bool) {
         let outcome = if ended_well { "done" } else { "panicked" };
         self.looks.get_or_create(&Look { kind: kind.to_owned(), outcome }).inc();
         self.look_seconds.get_or_create(&Kind { kind: kind.to_owned() }).observe(took.as_secs_f64());
     }
 
-    /// The API server took a status.
+    /// Counts a status write.
     pub fn status_written(&self, kind: &str) {
         self.status_writes.get_or_create(&Kind { kind: kind.to_owned() }).inc();
     }
 
-    /// Registry and own check say different things about a change.
+    /// Counts a disagreement between the registry and the engine.
     pub fn disagreed(&self, namespace: &str, name: &str, refused_by: RefusedBy) {
         self.disagreements.get_or_create(&Disagreement::new(namespace, name, refused_by)).inc();
     }
 
-    /// A registry resource is gone, and so are its series.
+    /// Removes the series of a deleted registry resource.
     pub fn forget_registry(&self, namespace: &str, name: &str) {
         for refused_by in [RefusedBy::Operator, RefusedBy::Registry] {
             let labels = Disagreement::new(namespace, name, refused_by);
@@ -124,13 +123,13 @@ impl Metrics {
         }
     }
 
-    /// Has the registries told of at each scrape.
+    /// Sets the function that provides registry metrics at each scrape.
     pub fn collect_registries(&self, figures: impl Fn() -> Vec<RegistryFigures> + Send + Sync + 'static) {
         let collector = Registries(Box::new(figures));
         lock(&self.registry).register_collector(Box::new(collector));
     }
 
-    /// Everything, in the Prometheus text format.
+    /// Renders all metrics in the Prometheus text format.
     pub fn render(&self) -> Result<String, fmt::Error> {
         let mut out = String::new();
         text::encode(&mut out, &lock(&self.registry))?;
@@ -138,7 +137,7 @@ impl Metrics {
     }
 }
 
-/// Tells of the registries at the moment of a scrape: one that is gone leaves no series behind.
+/// Collects at scrape time, so that a deleted registry leaves no series.
 struct Registries(Box<dyn Fn() -> Vec<RegistryFigures> + Send + Sync>);
 
 impl fmt::Debug for Registries {
@@ -152,7 +151,7 @@ impl Collector for Registries {
         let all = (self.0)();
         let mut up = encoder.encode_descriptor(
             "registry_up",
-            "Whether calls are made to the registry",
+            "Whether the registry is available",
             None,
             MetricType::Gauge,
         )?;

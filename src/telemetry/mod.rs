@@ -1,4 +1,4 @@
-//! Logs, metrics and health. May use everything that it tells of; nothing here decides.
+//! Logs, metrics and health endpoints.
 
 mod logs;
 mod metrics;

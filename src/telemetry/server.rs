@@ -13,7 +13,7 @@ use super::metrics::Metrics;
 
 const TEXT_FORMAT: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-/// Serves until `stop` is true. `is_ready` tells whether the stores are filled; it never depends on a registry.
+/// Serves the endpoints until `stop` is true. `is_ready` backs `/readyz`.
 pub async fn serve(
     listener: TcpListener,
     metrics: Arc<Metrics>,
@@ -32,7 +32,7 @@ pub async fn serve(
         .route("/readyz", get(ready))
         .route("/metrics", get(move || async move { scrape(&metrics) }));
     let stopped = async move {
-        // Without a sender the process ends as well.
+        // A dropped sender also means shutdown.
         let _ = stop.wait_for(|stop| *stop).await;
     };
     axum::serve(listener, routes).with_graceful_shutdown(stopped).await

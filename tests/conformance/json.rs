@@ -11,20 +11,9 @@ use serde_json::Value;
 
 use crate::vectors::{Case, Said, pairs};
 
-/// Recursive parts of 2020-12 that refer to each other in turn. The registry's translation builds some of them once
-/// and some twice, so that its released checker, which stops at a part that it has entered, stops a level sooner or
-/// later than ours; which ones hangs on details of the translation that are not known.
-const NOT_REPRODUCED: &[(&str, &str)] = &[
-    ("gen-json-rec-00031", "8.3.1"),
-    ("gen-json-rec-00031", "head"),
-    ("gen-json-rec-00058", "8.3.1"),
-    ("gen-json-rec-00058", "head"),
-    ("gen-json-rec-00071", "8.3.1"),
-    ("gen-json-rec-00171", "8.3.1"),
-    ("gen-json-rec-00171", "head"),
-    ("gen-json-rec-00311", "head"),
-    ("gen-json-rec-00436", "head"),
-];
+/// The exact deviations on mutually recursive 2020-12 schemas, one case per line. The registry's translation duplicates
+/// some subschemas by an unknown rule, so its checker detects the cycle one level earlier or later than ours.
+const DEVIATIONS: &str = include_str!("slice/json-deviations.txt");
 
 #[test]
 fn json_verdicts_are_those_of_the_registry() {
@@ -41,13 +30,10 @@ fn json_verdicts_are_those_of_the_registry() {
             judge(case, said, &rules, &harmless, &mut tally);
             unsettled += usize::from(tally.is_unsettled);
             differ += usize::from(tally.differs);
-            let is_known = NOT_REPRODUCED.contains(&(case.id.as_str(), release));
-            match (tally.wrong.is_empty(), is_known) {
-                (true, false) => {}
-                (false, true) => known += 1,
-                (false, false) => misses.push(format!("{} {release}: {}", case.id, tally.wrong.join("; "))),
-                (true, true) => misses.push(format!("{} {release} agrees, and is listed as if it did not", case.id)),
-            }
+            let prefix = format!("{} {release}: ", case.id);
+let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
+let actual = tally.wrong.join("; ");
+if actual == expected.unwrap_or_default() { known += usize::from(expected.is_some()); } else { misses.push(prefix + &actual); }
         }
     }
     let agreed = checked - misses.len() - known;

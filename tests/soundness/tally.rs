@@ -48,6 +48,9 @@ impl Tally {
         let Counts { readable, values, excused, unused } = &*counts;
         println!("{what}: {readable} pairs that read by verdict, {values} values; known to pass wrongly: {excused:?}");
         println!("{what}: pairs that prove nothing: {unused:?}");
-        assert!(*values >= at_least, "{what}: only {values} values were tried");
+        // Mostly incompatible pairs: about three quarters of the recorded Avro cases.
+let skipped: u32 = unused.values().sum();
+assert!(skipped <= 4 * *readable, "{what}: {skipped} pairs were skipped and only {readable} tested");
+assert!(*values >= at_least, "{what}: only {values} values were tried");
     }
 }

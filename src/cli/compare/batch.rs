@@ -1,15 +1,13 @@
-//! `compare --batch`: JSON lines in, JSON lines out, in the same order. One bad line is one answer `unsupported` with
-//! its reason.
+//! `compare --batch`: JSON lines in and out, in order. A malformed line gets the verdict `unsupported` with a reason.
 
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
 
 use super::pair;
 use crate::compat::model::profile::Profile;
 
-/// A line longer than this is not read: two schemas at the bound, with room to spare.
+/// Room for two schemas of the maximum size.
 const MAX_LINE: usize = 16 << 20;
 
-/// Some editors write it first.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// Answers every line of standard input.
@@ -26,7 +24,7 @@ pub fn run(profile: &Profile) -> io::Result<()> {
         };
         serde_json::to_writer(&mut output, &answer)?;
         output.write_all(b"\n")?;
-        // Whoever writes a line and waits for its answer gets it.
+        // Flush when the input is drained, so that an interactive caller gets its answer.
         if !input.buffer().contains(&b'\n') {
             output.flush()?;
         }
@@ -34,7 +32,7 @@ pub fn run(profile: &Profile) -> io::Result<()> {
     output.flush()
 }
 
-/// Reads one line that is not blank, without its end; what is beyond the bound is dropped.
+/// Reads the next non-blank line without its newline. Skips the excess of an overlong line.
 fn read_line(input: &mut impl BufRead, line: &mut Vec<u8>) -> io::Result<bool> {
     loop {
         line.clear();

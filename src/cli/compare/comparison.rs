@@ -1,4 +1,4 @@
-//! What the engine says to two schemas: the verdict at a level and all that explains it. No IO.
+//! Assesses two schemas and locates the findings in their files. No IO.
 
 use super::input::Source;
 use super::pinpoint::{self, Location};
@@ -16,7 +16,7 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
 use crate::schema::{Form, Reading, Reference, TextError, Version, is_plainly_another_type};
 
-/// What messages call the older schema.
+/// The name of the older schema in messages.
 pub const OLD: &str = "the old schema";
 
 /// The older schema is compared as the only version of a subject.
@@ -25,28 +25,25 @@ const ONLY: Version = Version::FIRST;
 /// As many hints as differences are shown.
 const MAX_HINTS: usize = 50;
 
-/// So many bytes of text are searched for the places of differences; those left are told by their paths alone.
+/// The limit on text searched for source locations. Further findings have only a path.
 const MAX_SEARCHED_BYTES: usize = 256 << 20;
 
-/// By what two schemas are compared.
+/// The options of a comparison.
 #[derive(Clone, Copy, Debug)]
 pub struct Terms<'a> {
-    /// The level that the newer one is to pass.
     pub level: Level,
-    /// Whose rules.
     pub profile: &'static Profile,
-    /// Whether more passes than by default.
     pub policy: Policy,
-    /// They are schemas of messages' keys.
+    /// Whether these are key schemas.
     pub is_key: bool,
-    /// Where the newer one is to go as well.
+    /// Other registries whose verdicts to compare.
     pub also: &'a [&'static Profile],
 }
 
-/// What there is to say.
+/// The result of `compare`.
 #[derive(Debug)]
 pub struct Comparison {
-    /// Under the level in force.
+    /// The verdict under the requested level.
     pub verdict: Answer,
     /// Whether the new schema reads the old one's data.
     pub backward: Answer,
@@ -54,34 +51,28 @@ pub struct Comparison {
     pub forward: Answer,
     /// Under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
-    /// Who is upgraded first, where both directions could be compared.
+    /// The rollout order, if both directions could be compared.
     pub order: Option<UpgradeOrder>,
-    /// Each once, BACKWARD first, in the registry's order.
+    /// Deduplicated, BACKWARD first, in the registry's order.
     pub differences: Vec<Reported>,
-    /// What the verdict does not say.
     pub advice: Vec<(Advice, Option<Location>)>,
-    /// Why a direction could not be compared, where one could not.
+    /// Why a direction could not be compared.
     pub reason: Option<String>,
 }
 
-/// One difference, in words.
+/// A finding with its message, hint and location.
 #[derive(Debug)]
 pub struct Reported {
-    /// Who reads whose data.
     pub direction: Direction,
-    /// What differs.
     pub difference: Finding,
-    /// The same in a sentence.
     pub message: String,
-    /// A change that mends it; it was tried.
     pub hint: Option<String>,
-    /// Where it stands in the texts.
     pub place: Option<Located>,
     /// Its location in a referenced file, if it is in neither schema.
     pub in_reference: Option<Location>,
 }
 
-/// A schema was not read.
+/// A schema that does not parse.
 #[derive(Debug, thiserror::Error)]
 #[error("{file}: {error}{hint}")]
 pub struct NotRead {
@@ -90,7 +81,7 @@ pub struct NotRead {
     hint: String,
 }
 
-/// A text may be of another type, and what it names and does not have may be in another file.
+/// Suggests `--type` or `--reference` for a parse error.
 fn hint(source: &Source, error: &Unreadable) -> String {
     match (is_plainly_another_type(source.schema_type, &source.text), error) {
         (Some(TextError::OfAnotherType(other)), _) => format!("; if it is {other}, add --type {other}"),
@@ -223,7 +214,7 @@ impl Pair<'_> {
         if self.old.schema_type != self.new.schema_type {
             return;
         }
-        // Those that break come first: a person reads them first.
+        // Breaking differences get the search budget first.
         let mut wanted: Vec<&mut Reported> = reported.iter_mut().collect();
         wanted.sort_by_key(|one| !one.difference.breaks);
         wanted.truncate(MAX_SEARCHED_BYTES / (self.old.text.len() + self.new.text.len()).max(1));
@@ -246,7 +237,7 @@ impl Pair<'_> {
         Located { side, span, before: before.map(|before| self.old.in_file(before)) }
     }
 
-    /// What other registries would answer otherwise.
+    /// Advice for each `--also` registry with a different verdict.
     fn elsewhere(&self, verdict: &Verdict) -> Vec<Advice> {
         let Terms { level, profile, also, .. } = *self.terms;
         let ours = Reply::from(verdict.clone());
@@ -261,13 +252,13 @@ impl Pair<'_> {
     }
 }
 
-/// Whether a registry would take two texts for one schema: formatting changes nothing.
+/// Whether two texts differ only in formatting.
 fn is_same(schema_type: SchemaType, one: &str, other: &str) -> bool {
     let form = |text| Form::read(schema_type, text).ok();
     one == other || form(one).zip(form(other)).is_some_and(|(one, other)| one == other)
 }
 
-/// The names by which the newer schema refers to something else than the older one does.
+/// The names of the references whose content changed.
 fn changed_references<'a>(old: &Source, new: &'a Source) -> Vec<&'a str> {
     let before = old.references();
     let is_kept = |now: &Reference<'_>| {

@@ -1,5 +1,4 @@
-//! Shows one thing in the source text, as compilers do: title, file with line and column, the line with what is meant
-//! underlined, and what to do.
+//! Renders a finding like a compiler diagnostic: title, location, underlined source and hint.
 
 use std::ops::Range;
 
@@ -12,27 +11,26 @@ use crate::cli::output::{Look, bounded, harmless};
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Located, Side};
 
-/// So much of a line is underlined at most.
+/// The maximum length of an underline.
 const MAX_UNDERLINED: usize = 80;
 
 /// Lays out diagnostics about two texts.
 pub struct Display {
     renderer: Renderer,
-    /// The terminal's, in characters.
+    /// The terminal width, in characters.
     width: usize,
     old: Shown,
     new: Shown,
     have_references: bool,
 }
 
-/// A text as it is shown.
+/// A sanitized file for display.
 struct Shown {
     name: String,
     text: String,
 }
 
 impl Display {
-    /// About these two.
     pub fn new(old: &Source, new: &Source, look: Look) -> Display {
         let renderer = if look.is_coloured { Renderer::styled().hyperlink(false) } else { Renderer::plain() };
         let shown = |source: &Source| Shown { name: bounded(&source.name), text: harmless(source.file()) };
@@ -41,7 +39,6 @@ impl Display {
         Display { renderer, width, old: shown(old), new: shown(new), have_references }
     }
 
-    /// A difference, with how grave it is.
     pub fn difference(&self, level: Level<'_>, reported: &Reported) -> String {
         let mut group =
             Group::with_title(level.primary_title(bounded(&reported.message)).id(reported.difference.rule.name()));
@@ -52,8 +49,8 @@ impl Display {
             None => group.element(Level::NOTE.message(self.elsewhere(reported))),
         };
         if let Some(more @ 1..) = reported.difference.places.checked_sub(1) {
-            let places = if more == 1 { "1 more place".to_owned() } else { format!("{more} more places") };
-            group = group.element(Level::NOTE.message(format!("the schema has the same part in {places}")));
+            let places = if more == 1 { "1 more location".to_owned() } else { format!("{more} more locations") };
+            group = group.element(Level::NOTE.message(format!("the same subschema is used in {places}")));
         }
         if let Some(hint) = &reported.hint {
             group = group.element(Level::HELP.message(bounded(hint)));
@@ -72,7 +69,7 @@ impl Display {
     fn parts(&self, place: &Located) -> Vec<Part<'_>> {
         match place.side {
             Side::Old => {
-                self.old.part(&place.span, self.width, AnnotationKind::Primary, "only before").into_iter().collect()
+                self.old.part(&place.span, self.width, AnnotationKind::Primary, "only in the old schema").into_iter().collect()
             }
             Side::New => {
                 let before = place.before.as_ref();
@@ -83,7 +80,6 @@ impl Display {
         }
     }
 
-    /// An advice.
     pub fn advice(&self, level: Level<'_>, advice: &Advice, location: Option<&Location>) -> String {
         let mut group = Group::with_title(level.primary_title(bounded(&advice.message)).id(advice.code.as_str()));
         group = group.elements(location.map(|location| Level::NOTE.message(format!("at {location}"))));
@@ -94,22 +90,22 @@ impl Display {
     }
 }
 
-/// The part of a line around what is meant: the renderer works through all that it is given, for each diagnostic.
+/// An excerpt of one line. The renderer's cost grows with its input, so it never gets the whole file.
 struct Part<'t> {
     name: &'t str,
     text: &'t str,
     /// From 1.
     line: usize,
-    /// How many characters of the line are before it.
+    /// The number of characters in the line before the excerpt.
     skipped: usize,
-    /// What is meant, in bytes of the part.
+    /// The bytes to underline, relative to the excerpt.
     span: Range<usize>,
     kind: AnnotationKind,
     label: &'static str,
 }
 
 impl Shown {
-    /// What is meant, and as much as a terminal of this width could show before and after it.
+    /// The span with up to `width` characters of context on each side.
     fn part(&self, span: &Range<usize>, width: usize, kind: AnnotationKind, label: &'static str) -> Option<Part<'_>> {
         let span = clipped(&self.text, span);
         let (before, after) = (self.text.get(..span.start)?, self.text.get(span.end..)?);
@@ -138,7 +134,7 @@ impl Part<'_> {
         Snippet::source(self.text).line_start(self.line).path(self.name).annotation(annotation)
     }
 
-    /// The renderer counts columns from where the part starts.
+    /// Corrects the column, which the renderer counts from the start of the excerpt.
     fn with_column(&self, rendered: String) -> String {
         let column = 1 + self.text[..self.span.start].chars().count();
         let place = |column: usize| format!("{}:{}:{column}", self.name, self.line);

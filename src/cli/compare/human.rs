@@ -1,5 +1,4 @@
-//! What `compare` prints for a person: the verdict, what breaks it in the source text, the levels, who upgrades first,
-//! and advice.
+//! The human output of `compare`: verdict, diagnostics, levels, upgrade order and advice.
 
 use std::fmt::Write;
 
@@ -17,30 +16,23 @@ use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
 use crate::compat::verdicts::Answer;
 
-/// So many differences are shown; `-o json` has all.
+/// The number of differences shown. `-o json` lists all.
 const MAX_SHOWN: usize = 50;
 
 /// How much advice of one code is shown without `--all`.
 const MAX_PER_CODE: usize = 3;
 
-/// Prints in one look.
 pub struct Report<'a> {
-    /// What there is to say.
     pub comparison: &'a Comparison,
-    /// The older schema.
     pub old: &'a Source,
-    /// The newer schema.
     pub new: &'a Source,
-    /// By what they were compared.
     pub terms: &'a Terms<'a>,
-    /// Also what does not break the level.
+    /// Whether to show differences that do not violate the level.
     pub shows_all: bool,
-    /// How it looks.
     pub look: Look,
 }
 
 impl Report<'_> {
-    /// All of it.
     pub fn render(&self) -> String {
         let display = Display::new(self.old, self.new, self.look);
         let mut parts = vec![self.verdict()];
@@ -52,35 +44,30 @@ impl Report<'_> {
         parts.join("\n\n") + "\n"
     }
 
-    /// The one sentence that matters.
     fn verdict(&self) -> String {
         let Terms { level, profile, .. } = self.terms;
         let (old, new) = (bounded(&self.old.name), bounded(&self.new.name));
-        let by = format!("under {level} ({})", profile.name);
+        let by = format!("{level} compatible with {old} ({})", profile.name);
         let why = || self.comparison.reason.as_deref().map(bounded).unwrap_or_default();
         let (word, rest) = match self.comparison.verdict {
-            Answer::Compatible => ("Compatible", format!("{new} may follow {old} {by}.")),
+            Answer::Compatible => ("Compatible", format!("{new} is {by}.")),
             Answer::Incompatible => {
                 let breaking = self.causes().filter(|reported| self.breaks_the_level(reported)).count();
-                let counted = if breaking == 1 {
-                    "1 difference breaks".to_owned()
-                } else {
-                    format!("{breaking} differences break")
-                };
-                ("Incompatible", format!("{new} may not follow {old} {by}: {counted} it."))
+                let counted = if breaking == 1 { "1 violation".to_owned() } else { format!("{breaking} violations") };
+                ("Incompatible", format!("{new} is not {by}: {counted}."))
             }
             Answer::RegistryError => {
-                ("Registry error", format!("the registry fails over {new} after {old} {by}: {}.", why()))
+                ("Registry error", format!("the registry would fail to check whether {new} is {by}: {}.", why()))
             }
             Answer::Unknown => {
-                ("Unknown", format!("whether {new} may follow {old} {by} cannot be told here: {}.", why()))
+                ("Unknown", format!("cannot determine whether {new} is {by}: {}.", why()))
             }
         };
         let style = self.style(self.comparison.verdict);
         format!("{style}{word}{style:#}: {rest}")
     }
 
-    /// The differences, without those that another one tells as well.
+    /// The differences, without those that another one already covers.
     fn causes(&self) -> impl Iterator<Item = &Reported> {
         self.comparison.differences.iter().filter(|reported| !reported.difference.is_told_elsewhere())
     }
@@ -119,14 +106,14 @@ impl Report<'_> {
         let both = [(Direction::Backward, Level::Backward), (Direction::Forward, Level::Forward)];
         let reported: Vec<String> = both.into_iter().filter_map(hidden).collect();
         let is_told = !self.shows_all && !reported.is_empty();
-        is_told.then(|| format!("{}, which was not asked for; --all shows what.", reported.join(" and ")))
+        is_told.then(|| format!("{}, which was not requested; --all shows the details.", reported.join(" and ")))
     }
 
     fn levels(&self) -> String {
         let mut table = "Levels:".to_owned();
         for (level, answer) in Level::ALL.iter().zip(self.comparison.levels) {
             let style = self.style(answer);
-            let asked = if *level == self.terms.level { "  (asked for)" } else { "" };
+            let asked = if *level == self.terms.level { "  (requested)" } else { "" };
             // Writing to a String cannot fail.
             let _ = write!(table, "\n  {:<19}  {style}{}{style:#}{asked}", level.to_string(), word(answer));
         }
@@ -134,10 +121,10 @@ impl Report<'_> {
     }
 
     fn advice(&self, display: &Display) -> Vec<String> {
-        // Who upgrades first is told of these two schemas, not of what the level lets pass.
+        // The upgrade order is reported for this pair instead.
         let given = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
         let mut given: Vec<_> = given.collect();
-        // Few clients take the latest version by themselves.
+        // Few clients use the latest version automatically.
         let is_note = |code: Code| code.is_standing() || code == Code::LatestClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();
@@ -185,13 +172,13 @@ fn upgrade_order(order: UpgradeOrder) -> &'static str {
     match order {
         UpgradeOrder::ConsumersFirst => "consumers first; with the new schema they read old and new data",
         UpgradeOrder::ProducersFirst => {
-            "producers first; consumers with the old schema read new data, and take the new one when all old data is \
-             read or expired"
+            "producers first; consumers with the old schema read new data, and can upgrade once all old data is \
+             consumed or expired"
         }
         UpgradeOrder::AnyOrder => "any; each schema reads the other's data",
         UpgradeOrder::Coordinated => {
-            "none is safe, since neither schema is sure to read the other's data; let consumers finish and upgrade all \
-             at once, or move to a new topic"
+            "none is safe, because neither schema is guaranteed to read the other's data; drain the topic and \
+             upgrade all clients at once, or move to a new topic"
         }
     }
 }

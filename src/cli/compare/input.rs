@@ -1,4 +1,4 @@
-//! Reads the two schemas and what they refer to from files. The only part that reads them; bounded before it does.
+//! Reads the two schemas and their references from files, with a size limit.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -12,7 +12,7 @@ use crate::api::SchemaType;
 use crate::schema::Reference;
 use crate::schema::encoding::decode;
 
-/// The largest schema that is read, in MiB. A Schema resource takes less, a registry may hold more than that.
+/// The size limit of a schema file, in MiB.
 const MAX_MIB: u64 = 8;
 
 /// `NAME=FILE`: a schema that others refer to by this name.
@@ -22,19 +22,17 @@ pub struct NamedFile {
     file: PathBuf,
 }
 
-/// A schema as it was given.
+/// A schema and the file that it came from.
 #[derive(Debug)]
 pub struct Source {
-    /// What messages call it: its file as it was named.
+    /// The file name for messages.
     pub name: String,
-    /// Its type.
     pub schema_type: SchemaType,
-    /// Its text.
     pub text: String,
     /// The schemas that it references, by name.
     pub referenced: Vec<(String, Source)>,
     pub declared: Declared,
-    /// The file around it, where the text is part of a resource.
+    /// The whole file, if the schema is embedded in a manifest.
     around: Option<(String, manifest::Lines)>,
 }
 
@@ -43,74 +41,55 @@ pub struct Source {
 pub struct Files<'a> {
     /// The file of each schema; `-` is standard input.
     pub schemas: [&'a Path; 2],
-    /// What each refers to, in the order in which they are read.
+    /// The references of each schema, dependencies first.
     pub references: [Vec<&'a NamedFile>; 2],
-    /// The type of both; unset: by their names.
+    /// The type of both. Unset: inferred from the file names.
     pub schema_type: Option<SchemaType>,
 }
 
-/// Why a schema was not read.
+/// Why a schema file cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum InputError {
-    /// Standard input cannot be read twice.
     #[error("only one of OLD and NEW can be standard input; name a file for the other")]
     StandardInputTwice,
-    /// The system does not give it.
     #[error("{file}: {}", why(.error))]
     Unreadable {
-        /// As it was named.
         file: String,
-        /// What the system says.
         error: io::Error,
     },
-    /// Schemas are UTF-8.
     #[error("{file}: not UTF-8 at line {line}, column {column}; save it as UTF-8")]
     NotUtf8 {
-        /// As it was named.
         file: String,
         /// From 1.
         line: usize,
         /// From 1, in characters.
         column: usize,
     },
-    /// See [`MAX_MIB`].
-    #[error("{file}: larger than {MAX_MIB} MiB, the most that is compared")]
+    #[error("{file}: larger than the limit of {MAX_MIB} MiB")]
     TooLarge {
-        /// As it was named.
         file: String,
     },
-    /// Nothing but white space.
-    #[error("{file}: blank; write the schema's text")]
+    #[error("{file}: the file is blank; add the schema text")]
     Blank {
-        /// As it was named.
         file: String,
     },
-    /// Neither `--type` nor the name says.
-    #[error("{file}: the name does not tell the type; add --type AVRO, --type JSON or --type PROTOBUF")]
+    #[error("{file}: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF")]
     UnknownType {
-        /// As it was named.
         file: String,
     },
-    /// A `.json` that holds what no JSON Schema does.
-    #[error("{file}: named as JSON, but it holds an Avro {what}; add --type AVRO, or --type JSON if that is meant")]
+    #[error("{file}: named as JSON, but it contains an Avro {what}; add --type AVRO, or --type JSON if that is intended")]
     AvroInJson {
-        /// As it was named.
         file: String,
         /// `record`, `enum`, `fixed` or `union`.
         what: &'static str,
     },
-    /// It was to be a resource.
     #[error("{file}: {error}")]
     NoSchema {
-        /// As it was named.
         file: String,
-        /// What is wrong with it.
         error: ManifestError,
     },
-    /// One name can mean one schema.
     #[error("reference {name} is given twice for {file}; give each name once")]
     ReferenceTwice {
-        /// The reference.
         name: String,
         /// The schema that refers to it.
         file: String,
@@ -119,10 +98,10 @@ pub enum InputError {
 
 fn why(error: &io::Error) -> String {
     match error.kind() {
-        io::ErrorKind::NotFound => "there is no such file".to_owned(),
-        io::ErrorKind::IsADirectory => "a directory; name a file in it".to_owned(),
-        io::ErrorKind::PermissionDenied => "it may not be read; see to its permissions".to_owned(),
-        _ => format!("it cannot be read: {error}"),
+        io::ErrorKind::NotFound => "no such file".to_owned(),
+        io::ErrorKind::IsADirectory => "is a directory; name a file in it".to_owned(),
+        io::ErrorKind::PermissionDenied => "permission denied".to_owned(),
+        _ => format!("cannot read it: {error}"),
     }
 }
 
@@ -140,17 +119,16 @@ impl FromStr for NamedFile {
 }
 
 impl Source {
-    /// What it refers to.
     pub fn references(&self) -> Vec<Reference<'_>> {
         self.referenced.iter().map(|(name, source)| Reference { name, text: &source.text }).collect()
     }
 
-    /// What a person has open to see the schema.
+    /// The text of the whole file.
     pub fn file(&self) -> &str {
         self.around.as_ref().map_or(&self.text, |(file, _)| file)
     }
 
-    /// Where a part of the text stands in that.
+    /// Maps a span in the schema to a span in the file.
     pub fn in_file(&self, span: Range<usize>) -> Range<usize> {
         self.around.as_ref().map_or(span.clone(), |(_, lines)| lines.in_file(&span))
     }
@@ -166,16 +144,16 @@ pub fn read(files: &Files<'_>) -> Result<[Source; 2], InputError> {
     let of_old = schema_type(files, old, &texts[0])?;
     let of_new = schema_type(files, new, &texts[1])?;
     let unknown = |file| InputError::UnknownType { file: shown(file) };
-    // What does not tell is taken for what the other one is: `git show HEAD:a.avsc | … - a.avsc`.
+    // A schema of unknown type gets the other's, as in `git show HEAD:a.avsc | … - a.avsc`.
     let types = [of_old.or(of_new).ok_or_else(|| unknown(old))?, of_new.or(of_old).ok_or_else(|| unknown(new))?];
     let [old_text, new_text] = texts;
     Ok([source(old, types[0], old_text, &files.references[0])?, source(new, types[1], new_text, &files.references[1])?])
 }
 
-/// What a file has of a schema.
+/// The schema extracted from a file.
 struct Text {
     schema: String,
-    /// If it says.
+    /// The type, if the file declares it.
     schema_type: Option<SchemaType>,
     around: Option<(String, manifest::Lines)>,
     /// What to call the schema if its lines are not those of the file.
@@ -233,7 +211,7 @@ fn shown(file: &Path) -> String {
     if is_standard_input(file) { "<stdin>".to_owned() } else { file.display().to_string() }
 }
 
-/// No more is read than the largest schema has.
+/// Reads and decodes a file, stopping at the size limit.
 fn text(file: &Path) -> Result<String, InputError> {
     const MAX_BYTES: u64 = MAX_MIB << 20;
     let name = || shown(file);
@@ -261,7 +239,7 @@ fn not_utf8(file: String, bytes: &[u8]) -> InputError {
     InputError::NotUtf8 { file, line, column: 1 + before[line_start..].chars().count() }
 }
 
-/// By `--type`, else by the file's extension; none where neither tells.
+/// The type from `--type`, the manifest or the file extension.
 fn schema_type(files: &Files<'_>, file: &Path, text: &Text) -> Result<Option<SchemaType>, InputError> {
     if let Some(known) = files.schema_type.or(text.schema_type) {
         return Ok(Some(known));

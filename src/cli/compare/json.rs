@@ -1,4 +1,4 @@
-//! What `compare -o json` prints: one object, whose keys and words stay as they are. More keys may come.
+//! The output of `compare -o json`. Existing keys and values are stable; keys may be added.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,6 @@ struct Report<'a> {
     profile: &'a str,
     policy: &'static str,
     level: Level,
-    /// Under that level.
     verdict: Word,
     backward: Word,
     forward: Word,
@@ -48,7 +47,7 @@ struct Finding<'a> {
     hint: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     location: Option<Location>,
-    /// What the old schema has there, where `location` is in the new one.
+    /// The corresponding location in the old schema.
     #[serde(skip_serializing_if = "Option::is_none")]
     before: Option<Location>,
 }
@@ -64,7 +63,6 @@ struct Known<'a> {
     location: Option<Location>,
 }
 
-/// The object as text, with a line break at its end.
 pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms<'_>) -> String {
     let words = comparison.levels.map(Word::from);
     let report = Report {
@@ -81,15 +79,15 @@ pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms
         upgrade_order: comparison.order.map(UpgradeOrder::as_str),
         reason: comparison.reason.as_deref().map(bounded),
         differences: differences(comparison, old, new),
-        // Who upgrades first is told of these two schemas, not of what the level lets pass.
+        // The upgrade order is reported for this pair instead.
         advice: comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder).map(known).collect(),
     };
-    // Texts, numbers and keys that are texts can always be written.
+    // Serializing strings and numbers cannot fail.
     let text = serde_json::to_string_pretty(&report).unwrap_or_default();
     escaped(&text) + "\n"
 }
 
-/// Characters that a terminal may obey and JSON lets stand occur in strings alone, where an escape means the same.
+/// Escapes the control characters that JSON allows but a terminal would interpret.
 fn escaped(json: &str) -> String {
     let mut text = String::with_capacity(json.len());
     for character in json.chars() {

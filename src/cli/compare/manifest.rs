@@ -1,4 +1,4 @@
-//! Files that hold a resource: what is compared is the `spec.schema` of the Schema in it.
+//! Extracts the schema from a manifest.
 
 use std::ops::Range;
 
@@ -10,11 +10,9 @@ use crate::compat::advice::Advice;
 /// A Schema in a file.
 #[derive(Debug)]
 pub struct Manifest {
-    /// `spec.schemaType`, or what that is by default.
     pub schema_type: SchemaType,
-    /// `spec.schema`.
     pub schema: String,
-    /// Where its lines stand in the file; none where it is not written as a block.
+    /// The line mapping to the file. None unless it is a literal block.
     pub lines: Option<Lines>,
     pub declared: Declared,
 }
@@ -56,23 +54,17 @@ pub struct Lines(Vec<(usize, usize)>);
 /// Why there is no schema to compare.
 #[derive(Debug, thiserror::Error)]
 pub enum ManifestError {
-    /// The parser says where.
-    #[error("not YAML: {0}")]
+    #[error("invalid YAML: {0}")]
     NotYaml(String),
-    /// No resource of ours has a text.
-    #[error("no Schema in it; name a file with a resource of kind Schema, or the text of a schema")]
+    #[error("contains no Schema; use a file with a resource of kind Schema, or a plain schema file")]
     NoSchema,
-    /// A block begins with `|`; without it, JSON is a part of the YAML.
-    #[error("its spec.schema is no text; write it as a block, after `schema: |`")]
+    #[error("spec.schema is not a string; write it as a block, after `schema: |`")]
     NotText,
-    /// There is a Schema, but nothing to compare.
-    #[error("it has no spec.schema")]
+    #[error("spec.schema is missing")]
     Missing,
-    /// It would have to be guessed which one is meant.
-    #[error("it holds {0} resources of kind Schema; name a file that holds one")]
+    #[error("contains {0} resources of kind Schema; use a file with only one")]
     Several(usize),
-    /// Neither AVRO nor JSON nor PROTOBUF.
-    #[error("there is no schemaType {0}; the types are AVRO, JSON, PROTOBUF")]
+    #[error("unknown schemaType {0:?}; expected AVRO, JSON or PROTOBUF")]
     UnknownType(String),
     #[error(transparent)]
     UnknownLevel(#[from] UnknownWord),
@@ -143,7 +135,7 @@ pub fn read(text: &str) -> Result<Manifest, ManifestError> {
 }
 
 impl Lines {
-    /// Behind a key `schema: |`, all lines of the block stand as deep.
+    /// Finds the `schema: |` block that contains `schema`.
     fn find(file: &str, schema: &str) -> Option<Lines> {
         let is_key = |line: &str| {
             line.trim_start().strip_prefix("schema:").is_some_and(|rest| rest.trim_start().starts_with('|'))
@@ -178,13 +170,13 @@ impl Lines {
         Some(Lines(lines))
     }
 
-    /// A part of the schema, in the file.
+    /// Maps a span in the schema to a span in the file.
     pub fn in_file(&self, span: &Range<usize>) -> Range<usize> {
         let place = |at: usize| {
             let line = self.0.partition_point(|(start, _)| *start <= at).saturating_sub(1);
             self.0.get(line).map_or(at, |(start, in_file)| in_file + at - start)
         };
-        // What ends a line ends there in the file as well.
+        // Maps the last byte, so that a span does not extend into the next line's indentation.
         let last = span.end.saturating_sub(1).max(span.start);
         place(span.start)..place(last) + (span.end - last)
     }
@@ -221,11 +213,11 @@ mod tests {
     }
 
     #[rstest]
-    #[case::another_kind("kind: ConfigMap\n".to_owned(), "no Schema in it; name a file with a resource of kind Schema, or the text of a schema")]
-    #[case::no_text(resource("  subject: a\n"), "it has no spec.schema")]
+    #[case::another_kind("kind: ConfigMap\n".to_owned(), "contains no Schema; use a file with a resource of kind Schema, or a plain schema file")]
+    #[case::no_text(resource("  subject: a\n"), "spec.schema is missing")]
     #[case::no_block(
         resource("  schema: {\"type\": \"string\"}\n"),
-        "its spec.schema is no text; write it as a block, after `schema: |`"
+        "spec.schema is not a string; write it as a block, after `schema: |`"
     )]
     #[case::two([resource("  schema: a\n"), resource("  schema: b\n")].join("---\n"), "it holds 2 resources of kind Schema; name a file that holds one")]
     #[case::a_type_that_there_is_none_of(

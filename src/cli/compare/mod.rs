@@ -26,7 +26,7 @@ use crate::compat::verdicts::Answer;
 use comparison::{Comparison, Terms};
 use input::{Files, NamedFile};
 
-/// What is compared, and how.
+/// The arguments of `compare`.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "schema-registrar compare [OPTIONS] OLD NEW\n       schema-registrar compare --batch [--profile PROFILE]",
@@ -34,54 +34,55 @@ use input::{Files, NamedFile};
     after_long_help = EXAMPLES
 )]
 pub struct CompareArguments {
-    /// The schema that comes first: a file, or - for standard input. Its text, a manifest or a registry response.
+    /// The old schema: a file, or - for standard input. Plain text, a manifest or a registry response.
     #[arg(required_unless_present = "batch")]
     old: Option<PathBuf>,
-    /// The schema that is to follow it: a file, or - for standard input.
+    /// The new schema: a file, or - for standard input.
     #[arg(required_unless_present = "batch")]
     new: Option<PathBuf>,
-    /// AVRO, JSON or PROTOBUF. Unset: by the files' names (.avsc, .json, .proto).
+    /// AVRO, JSON or PROTOBUF. Default: inferred from the file names (.avsc, .json, .proto).
     #[arg(long = "type", value_name = "TYPE", value_parser = schema_type)]
     schema_type: Option<SchemaType>,
-    /// The level that NEW is to pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE. Default: the level
+    /// The level that NEW must pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE. Default: the level
     /// that NEW's manifest declares, or else BACKWARD.
     #[arg(long, value_parser = level)]
     level: Option<Level>,
-    /// Whose rules: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or apicurio-3.
+    /// The registry rules to apply: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or
+    /// apicurio-3.
     #[arg(long, default_value = "confluent-8.3", value_parser = profile)]
     profile: &'static Profile,
     /// STRICT, or LENIENT to let JSON Schemas open and close their content models.
     #[arg(long, default_value = "STRICT", value_parser = policy)]
     policy: Policy,
-    /// A schema that both refer to by NAME: an import, a $ref, a full name. Those that others need come first.
+    /// A schema that both reference as NAME (an import, $ref or full name). List dependencies first.
     #[arg(long = "reference", value_name = "NAME=FILE")]
     references: Vec<NamedFile>,
-    /// The same for OLD alone; read after those of both.
+    /// A reference of OLD only.
     #[arg(long = "old-reference", value_name = "NAME=FILE")]
     old_references: Vec<NamedFile>,
-    /// The same for NEW alone; read after those of both.
+    /// A reference of NEW only.
     #[arg(long = "new-reference", value_name = "NAME=FILE")]
     new_references: Vec<NamedFile>,
-    /// The schemas are those of messages' keys: advises about partitions and compaction, too.
+    /// Treats the schemas as key schemas, which adds advice on partitioning and compaction.
     #[arg(long)]
     key: bool,
-    /// Registries that NEW is to go to as well, by their profiles: advises where one would answer otherwise.
+    /// Other registry profiles to check. Warns if their verdict differs.
     #[arg(long, value_name = "PROFILE", value_delimiter = ',', value_parser = profile)]
     also: Vec<&'static Profile>,
-    /// Shows every difference, also those that do not break the level.
+    /// Shows every difference, including those that do not violate the level.
     #[arg(long)]
     all: bool,
-    /// How the answer is printed.
+    /// The output format.
     #[arg(long, short, value_enum, default_value_t, value_name = "FORM")]
     output: Output,
-    /// Reads pairs as JSON lines from standard input, and writes one JSON line for each. Exit code: 0 when every line has
-    /// its answer, whatever it says; 2 where input or output fails.
+    /// Reads pairs as JSON lines from standard input, and writes one JSON line for each. Exits with 0 regardless of the
+    /// verdicts, or 2 on an IO error.
     #[arg(long, conflicts_with_all = ["old", "new", "schema_type", "level", "policy", "references", "old_references",
                                       "new_references", "key", "also", "all", "output"])]
     batch: bool,
 }
 
-const EXIT_CODES: &str = "Exit code: 0 compatible at the level, 1 incompatible, 2 could not be told.";
+const EXIT_CODES: &str = "Exit codes: 0 compatible, 1 incompatible, 2 error or compatibility unknown.";
 
 const EXAMPLES: &str = "\
 Examples:
@@ -91,47 +92,45 @@ Examples:
   schema-registrar compare -o json old.json new.json | jq -r '[.differences[] | select(.breaks and .direction == \"backward\").message] | unique[]'
 
 A line of --batch is {\"id\", \"schemaType\", \"old\", \"new\", \"oldReferences\": [{\"name\", \"schema\"}], \"newReferences\", \"policy\"};
-schemas stand in it as texts.
+schemas are JSON strings.
 
-Exit code: 0 compatible at the level, 1 incompatible, 2 could not be told (a file or schema that cannot be read, a
-schema or profile whose verdict is not known here, or the registry would fail). Messages go to standard error.";
+Exit codes: 0 compatible, 1 incompatible, 2 error or compatibility unknown (unreadable input, rules that are
+not known for the profile, or a registry error). Errors go to standard error.";
 
-/// How a comparison is told.
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
 enum Output {
-    /// For a person, with the source text.
+    /// Diagnostics with source excerpts.
     #[default]
     Human,
-    /// As one JSON object.
+    /// One JSON object.
     Json,
 }
 
 fn schema_type(word: &str) -> Result<SchemaType, String> {
     word.to_ascii_uppercase()
         .parse()
-        .map_err(|_| format!("there is no type {word}; the types are AVRO, JSON, PROTOBUF"))
+        .map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
 }
 
 fn level(word: &str) -> Result<Level, String> {
     let names = Level::ALL.map(|level| level.to_string()).join(", ");
-    word.parse().map_err(|_| format!("there is no level {word}; the levels are {names}"))
+    word.parse().map_err(|_| format!("unknown level {word:?}; expected one of {names}"))
 }
 
 fn profile(name: &str) -> Result<&'static Profile, String> {
-    let names = crate::compat::PROFILES.map(|profile| profile.name).join(", ");
-    Profile::named(name).ok_or_else(|| format!("there is no profile {name}; the profiles are {names}"))
+    let names = crate::compat::model::profile::ALL.map(|profile| profile.name).join(", ");
+    Profile::named(name).ok_or_else(|| format!("unknown profile {name:?}; expected one of {names}"))
 }
 
 fn policy(word: &str) -> Result<Policy, String> {
     let names = Policy::ALL.map(Policy::spelling).join(", ");
     Policy::named(&word.to_ascii_uppercase())
-        .ok_or_else(|| format!("there is no policy {word}; the policies are {names}"))
+        .ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
 }
 
-/// What could not be told, or not be said.
+/// The exit code for an error or an unknown verdict.
 const COULD_NOT_TELL: u8 = 2;
 
-/// Compares.
 pub fn run(arguments: &CompareArguments) -> ExitCode {
     let result = match (&arguments.old, &arguments.new) {
         (Some(old), Some(new)) => compare(arguments, [old, new]),
@@ -154,7 +153,7 @@ fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode
     let [old, new] = input::read(&Files { schemas, references, schema_type: arguments.schema_type })?;
     let CompareArguments { level, profile, policy, key: is_key, ref also, .. } = *arguments;
     if profile.json.is_some_and(|rules| rules.policy(policy) != policy) {
-        return Err(format!("{} has no policy {}; leave --policy out", profile.name, policy.spelling()).into());
+        return Err(format!("{} does not support the policy {}; omit --policy", profile.name, policy.spelling()).into());
     }
     let level = level.or(new.declared.level).unwrap_or(Level::Backward);
     let terms = Terms { level, profile, policy, is_key, also };

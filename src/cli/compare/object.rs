@@ -1,4 +1,4 @@
-//! JSON objects, and nothing else: serde also takes a list for the fields of a struct, by their order.
+//! Deserializes a struct from a JSON object only. By default serde also accepts an array.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -6,7 +6,6 @@ use std::marker::PhantomData;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 
-/// What was read from an object.
 pub struct Object<T>(pub T);
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Object<T> {

@@ -1,5 +1,4 @@
-//! One line of `compare --batch` and its answer. `new` is read as a newly registered schema, `old` as one that the
-//! registry holds.
+//! One line of `compare --batch`. `new` is parsed as a new schema, `old` as a stored one.
 
 use std::borrow::Cow;
 
@@ -17,10 +16,10 @@ use crate::compat::model::impact::Taken;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::schema::{Reading, Reference, Version};
 
-/// What messages call the old schema.
+/// The version number of the old schema in messages.
 const OLD: Version = Version::FIRST;
 
-/// A key that is not known is refused: `schema_type` would be another comparison than the one that was meant.
+/// Unknown keys are rejected: ignoring a misspelt `schema_type` would run the wrong comparison.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Pair<'a> {
@@ -45,17 +44,17 @@ struct Named<'a> {
     name: Cow<'a, str>,
     #[serde(borrow)]
     schema: Cow<'a, str>,
-    /// A registry's own references have these too; what counts here is the text.
+    /// Accepted because registry responses contain them.
     #[serde(default, rename = "subject")]
     _subject: IgnoredAny,
     #[serde(default, rename = "version")]
     _version: IgnoredAny,
 }
 
-/// What is said to a line.
+/// One output line.
 #[derive(Serialize)]
 pub struct Answer<'a> {
-    /// As it was written.
+    /// Echoed verbatim.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<&'a RawValue>,
     backward: Word,
@@ -65,7 +64,7 @@ pub struct Answer<'a> {
     reason: Option<String>,
 }
 
-/// One difference. `breaks` is false for those that a checker names and takes.
+/// One difference. `breaks` is false for those that the registry lists but accepts.
 #[derive(Serialize)]
 struct Told {
     direction: &'static str,
@@ -75,15 +74,15 @@ struct Told {
     breaks: bool,
 }
 
-/// The answer to a line. One that is no pair is answered as well.
+/// Compares the pair in one input line.
 pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> Answer<'a> {
     let pair = match serde_json::from_slice::<Object<Pair>>(line) {
         Ok(Object(pair)) => pair,
-        Err(error) => return bad(id_of(line), format!("the line is no pair: {error}")),
+        Err(error) => return bad(id_of(line), format!("the line is not a valid pair: {error}")),
     };
     let policy = pair.policy.as_deref().unwrap_or(Policy::Strict.spelling());
     let Some(policy) = Policy::named(policy) else {
-        return bad(pair.id, format!("policy {policy} is not known; STRICT and LENIENT are"));
+        return bad(pair.id, format!("unknown policy {policy:?}; expected STRICT or LENIENT"));
     };
     let schema_type = pair.schema_type.unwrap_or_default();
     let listed = |references| Option::as_deref(references).unwrap_or_default();
@@ -132,7 +131,7 @@ fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Pr
     Answer { id, backward, forward, differences, reason }
 }
 
-/// Whether all data is read in spite of a difference takes too long to tell for many pairs.
+/// Leaves the data impact unknown, which is too expensive to compute in a batch.
 fn told(direction: Direction, difference: Finding) -> Told {
     let difference = difference.knowing(Taken::Unknown);
     let message = formats::sentence(&difference, direction, OLD);
@@ -146,18 +145,18 @@ fn told(direction: Direction, difference: Finding) -> Told {
 }
 
 fn unreadable<'a>(id: Option<&'a RawValue>, which: &str, error: Unreadable) -> Answer<'a> {
-    // A registry answers an error to what it cannot read.
+    // The registry returns an error for a schema that it cannot parse.
     let word = if error.is_refusal() { Word::RegistryError } else { Word::Unsupported };
     Answer { id, backward: word, forward: word, differences: Vec::new(), reason: Some(format!("{which}: {error}")) }
 }
 
-/// What is said to a line that is no pair.
+/// The output for a malformed line.
 pub fn bad(id: Option<&RawValue>, reason: String) -> Answer<'_> {
     let word = Word::Unsupported;
     Answer { id, backward: word, forward: word, differences: Vec::new(), reason: Some(reason) }
 }
 
-/// The id of a line that is JSON, but no pair.
+/// The id of a line that is valid JSON but not a valid pair.
 fn id_of(line: &[u8]) -> Option<&RawValue> {
     #[derive(Deserialize)]
     struct Named<'a> {
@@ -179,7 +178,7 @@ mod tests {
         assert!(answer(line.as_bytes(), &CONFLUENT_8_3).reason.unwrap().contains("Money"));
     }
 
-    /// All data of the old schema has c, so that `compare` says that none is ruled out.
+    /// All old data has c, so a full `compare` finds no affected data.
     #[test]
     fn no_loss_is_claimed_that_was_not_looked_into() {
         let old = r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#;

@@ -1,8 +1,8 @@
-//! Line and column of places in a text.
+//! Converts byte offsets to lines and columns.
 
 use serde::Serialize;
 
-/// A place as editors count it.
+/// A position in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Position {
     /// From 1.
@@ -18,7 +18,6 @@ pub struct Lines<'t> {
 }
 
 impl<'t> Lines<'t> {
-    /// Of a text.
     pub fn of(text: &'t str) -> Lines<'t> {
         let starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
         Lines { text, starts }

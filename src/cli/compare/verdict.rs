@@ -1,4 +1,4 @@
-//! The words for a verdict in all JSON that `compare` writes.
+//! The spelling of verdicts in JSON output.
 
 use serde::Serialize;
 
@@ -10,18 +10,16 @@ use crate::compat::verdicts::Answer;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Word {
-    /// It passes.
     Compatible,
-    /// It is refused.
     Incompatible,
-    /// The registry answers an error.
+    /// The registry would return an error.
     RegistryError,
-    /// It cannot be told here.
+    /// The engine cannot determine the verdict.
     Unsupported,
 }
 
 impl Word {
-    /// Of one direction.
+    /// The verdict for one direction.
     pub fn of(compared: &Result<&[Finding], &Failure>) -> Word {
         match compared {
             Ok(all) if all.iter().any(|difference| difference.breaks) => Word::Incompatible,
@@ -43,7 +41,6 @@ impl From<Answer> for Word {
     }
 }
 
-/// Who reads whose data.
 pub fn direction(direction: Direction) -> &'static str {
     match direction {
         Direction::Backward => "backward",

@@ -17,7 +17,7 @@ use crate::compat::model::impact::Harm;
 use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
-use crate::compat::{self};
+
 
 /// How many places are told for each direction.
 const MAX_TOLD: usize = 5;
@@ -64,7 +64,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
 }
 
 /// The same for one part that is reached in several ways.
-fn what_differs(difference: &Finding) -> (compat::Rule, String, Operand, Operand) {
+fn what_differs(difference: &Finding) -> (crate::compat::model::rule::Rule, String, Operand, Operand) {
     let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
     (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
 }

@@ -1,10 +1,10 @@
-//! The parts of an Avro schema: types, fields, symbols. A type that is defined within a field is a part of its own.
+//! Splits an Avro schema into types, fields and symbols. Types defined inline are separate elements.
 
 use serde_json::{Map, Value};
 
 use super::{Content, JAVA_STRING};
 
-/// Takes a schema apart.
+/// Adds the elements of a schema to `content`.
 pub(crate) fn take_apart(mut schema: Value, content: &mut Content) {
     let text = |key| schema.get(key).and_then(Value::as_str).map(str::to_owned);
     let (root, home) = (text("name"), text("namespace").unwrap_or_default());
@@ -15,14 +15,14 @@ pub(crate) fn take_apart(mut schema: Value, content: &mut Content) {
 
 struct Parts<'c> {
     content: &'c mut Content,
-    /// The name of the record that the schema is, if it is one: its fields need no record named.
+    /// The name of the root record, if any. Its fields are not qualified.
     root: Option<String>,
-    /// The namespace of the schema: what is in another one is named in full, since it may have a namesake.
+    /// The root namespace. Types in other namespaces use full names to avoid collisions.
     home: &'c str,
 }
 
 impl Parts<'_> {
-    /// Takes out every definition within a type, and leaves its name there. Depth is bounded by the text's.
+    /// Extracts each nested definition and replaces it with its name. Recursion is bounded by the JSON depth.
     fn definitions(&mut self, schema: &mut Value, enclosing: &str) {
         match schema {
             Value::Array(branches) => branches.iter_mut().for_each(|branch| self.definitions(branch, enclosing)),
@@ -57,10 +57,10 @@ impl Parts<'_> {
         }
         if let Some(Value::Array(symbols)) = object.remove("symbols") {
             for symbol in symbols.iter().filter_map(Value::as_str) {
-                self.content.add(format_args!("symbol {symbol} of {name}"), String::new());
+                self.content.add(format_args!("symbol \"{symbol}\" of enum \"{name}\""), String::new());
             }
         }
-        self.content.add(format_args!("type {name}"), Value::Object(object).to_string());
+        self.content.add(format_args!("type \"{name}\""), Value::Object(object).to_string());
     }
 
     fn field(&mut self, record: &str, mut field: Value, namespace: &str) {
@@ -69,8 +69,8 @@ impl Parts<'_> {
             self.definitions(kind, namespace);
         }
         match self.root.as_deref() == Some(record) {
-            true => self.content.add(format_args!("field {name}"), field),
-            false => self.content.add(format_args!("field {name} of {record}"), field),
+            true => self.content.add(format_args!("field \"{name}\""), field),
+            false => self.content.add(format_args!("field \"{record}.{name}\""), field),
         }
     }
 }

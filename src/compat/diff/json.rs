@@ -1,21 +1,21 @@
-//! The parts of a JSON Schema: properties at any depth, what is required, allowed values; the rest by its path.
+//! Splits a JSON Schema into nested properties, `required` entries, enum values and other subschemas.
 
 use serde_json::{Map, Value};
 
 use super::Content;
 
-/// Keywords whose value holds schemas by a name of its own.
+/// Keywords that map names to subschemas.
 const NAMED: [&str; 5] = ["properties", "patternProperties", "$defs", "definitions", "dependentSchemas"];
 
-/// Deeper than this is told as a whole: names of names grow with depth.
+/// Subschemas with a longer path, in bytes, are not split further, because paths grow with depth.
 const MAX_PLACE: usize = 500;
 
-/// Takes a schema apart.
+/// Adds the elements of a schema to `content`.
 pub(crate) fn take_apart(schema: Value, content: &mut Content) {
     schema_at("", schema, content);
 }
 
-/// `place` is empty for the schema itself. Depth is bounded by the text's.
+/// Adds a subschema and its children. `path` is empty for the root. Recursion is bounded by the JSON depth.
 fn schema_at(place: &str, schema: Value, content: &mut Content) {
     let says = match schema {
         Value::Object(mut object) if place.len() <= MAX_PLACE => {
@@ -30,7 +30,7 @@ fn schema_at(place: &str, schema: Value, content: &mut Content) {
         }
         other => other,
     };
-    let part = if place.is_empty() { "the schema itself".to_owned() } else { place.to_owned() };
+    let part = if place.is_empty() { "the root schema".to_owned() } else { place.to_owned() };
     content.add(part, says.to_string());
 }
 
@@ -41,26 +41,26 @@ fn named_at(place: &str, keyword: &str, named: Map<String, Value>, content: &mut
         _ => "definition",
     };
     for (name, schema) in named {
-        schema_at(&format!("{word} {name}{}", of(place)), schema, content);
+        schema_at(&format!("{word} \"{name}\"{}", of(place)), schema, content);
     }
 }
 
-/// Lists whose order says nothing.
+/// Adds each entry of `required` and `enum` separately, because their order is irrelevant.
 fn words_at(place: &str, object: &mut Map<String, Value>, content: &mut Content) {
-    for (keyword, word) in [("required", "the need for property"), ("enum", "value")] {
+    for (keyword, word) in [("required", "the requirement for property"), ("enum", "value")] {
         if !object.get(keyword).is_some_and(Value::is_array) {
             continue;
         }
         if let Some(Value::Array(all)) = object.remove(keyword) {
             for one in all {
                 let one = one.as_str().map_or_else(|| one.to_string(), str::to_owned);
-                content.add(format_args!("{word} {one}{}", of(place)), String::new());
+                content.add(format_args!("{word} \"{one}\"{}", of(place)), String::new());
             }
         }
     }
 }
 
-/// Schemas under a keyword, whose properties are parts of their own.
+/// Adds unnamed subschemas, such as `items` and combinator branches.
 fn inner_at(place: &str, object: &mut Map<String, Value>, content: &mut Content) {
     for keyword in ["items", "additionalProperties", "not", "contains"] {
         if object.get(keyword).is_some_and(Value::is_object)

@@ -1,5 +1,5 @@
-//! What schemas are made of, in the words of who writes them, and what one text has that another has not. No verdict
-//! follows from it: it tells a person what would be overwritten. Pure.
+//! A structural diff of schemas, which shows users the changes that a registration would overwrite. It does no I/O and
+//! does not affect verdicts.
 
 mod avro;
 mod json;
@@ -11,36 +11,36 @@ use std::fmt::Display;
 use crate::api::SchemaType;
 use crate::schema::Form;
 
-/// So many parts are told apart; a text with more is not taken apart.
+/// Schemas with this many elements are not diffed.
 const MAX_PARTS: usize = 50_000;
-/// So many bytes they have in all, since a long name stands in the name of every part of what it names.
+/// Limit on the total size of the elements. A long name is repeated in each of its children.
 const MAX_BYTES: usize = 8 << 20;
 /// Java's generated classes add this property to every string. It does not affect the data.
 const JAVA_STRING: &str = "property avro.java.string";
 
-/// So many names are listed of each kind of change.
+/// Maximum number of names listed for each kind of change.
 const LISTED: usize = 3;
 
-/// The parts of a schema: `field currency`, `symbol LATE of Status`; each with all that is said of it.
+/// The elements of a schema, such as `field "currency"`, each with its definition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Content {
     parts: BTreeMap<String, String>,
     bytes: usize,
 }
 
-/// How one schema differs from another, by the names of the parts.
+/// The names of the elements that differ between two schemas.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Changes {
-    /// Only the later one has these.
+    /// Elements only in the later schema.
     pub added: Vec<String>,
-    /// Only the earlier one has these.
+    /// Elements only in the earlier schema.
     pub removed: Vec<String>,
-    /// Both have these, and say other things of them.
+    /// Elements whose definition changed.
     pub changed: Vec<String>,
 }
 
 impl Content {
-    /// Takes a schema apart; none where it cannot be read as its format, or has too many parts or too long ones.
+    /// Splits a schema into elements. Returns `None` if it does not parse or exceeds the size limits.
     pub fn of(form: &Form) -> Option<Content> {
         let mut content = Content::default();
         match form.schema_type() {
@@ -63,13 +63,13 @@ impl Content {
         self.parts.len() >= MAX_PARTS || self.bytes >= MAX_BYTES
     }
 
-    /// What changed from this schema to a later one.
+    /// Returns the changes from this schema to `later`.
     pub fn changes_to(&self, later: &Content) -> Changes {
         self.changes_where(later, |_| true)
     }
 
-    /// Which of the changes from `base` to this schema a third one does not have. None where there are no changes that
-    /// could be told: then nothing is known of what they were.
+    /// Returns the changes from `base` to this schema that `third` lacks. Returns `None` if the diff detects no change
+    /// from `base`, so the answer is unknown.
     pub fn changes_that_are_not_in(&self, base: &Content, third: &Content) -> Option<Changes> {
         let differs = |part: &str| third.parts.get(part) != self.parts.get(part);
         (base.parts != self.parts)
@@ -95,7 +95,7 @@ impl Content {
     }
 }
 
-/// `the default of `, for parts that are JSON objects.
+/// Names the keys that differ between two JSON objects, as a prefix such as `the default of `.
 fn changed_attributes(one: &str, other: &str) -> Option<String> {
     let read = |text| serde_json::from_str::<serde_json::Map<_, _>>(text).ok();
     let (one, other) = (read(one)?, read(other)?);
@@ -105,13 +105,13 @@ fn changed_attributes(one: &str, other: &str) -> Option<String> {
 }
 
 impl Changes {
-    /// Whether there are none.
+    /// Whether there are no changes.
     pub fn is_empty(&self) -> bool {
         self.added.is_empty() && self.removed.is_empty() && self.changed.is_empty()
     }
 }
 
-/// A few of the names: `field a, field b and 3 more`.
+/// Lists the first few names and counts the rest: `a, b, c and 2 more`.
 pub fn listed(parts: &[String]) -> String {
     let shown = parts.iter().take(LISTED).cloned().collect::<Vec<_>>().join(", ");
     match parts.len().saturating_sub(LISTED) {

@@ -1,9 +1,9 @@
-//! The parts of a Protobuf schema: messages, fields by their number, values of enums; and the text around them.
+//! Splits a Protobuf schema into messages, fields, enums, enum values and the remaining text.
 
 use super::Content;
 use crate::schema::protobuf::{Body, Field, Message, Schema, outline};
 
-/// Takes a text apart. Nothing is told where it cannot be read.
+/// Adds the elements of a schema to `content`. Returns `None` if it does not parse.
 pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
     let schema = outline(text).ok()?;
     let file = schema.main();
@@ -11,7 +11,7 @@ pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
     let mut around = text.to_owned();
     for id in &file.types {
         let definition = schema.get(*id);
-        // What is told below is blanked out, at the same length: spans stay true.
+        // Types are handled below. Overwrite them with spaces so that spans stay valid.
         if let Some(told) = text.get(definition.span.clone()) {
             around.replace_range(definition.span.clone(), &" ".repeat(told.len()));
         }
@@ -25,19 +25,19 @@ pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
                 next.extend(&message.nested);
                 message_parts(&definition.local_name, message, text, content);
                 content.add(
-                    format_args!("message {}", definition.local_name),
+                    format_args!("message \"{}\"", definition.local_name),
                     rest(&schema, text, definition.span.clone(), message),
                 );
             }
             Body::Enum(values) => {
                 for value in &values.constants {
                     content.add(
-                        format_args!("value {} of {}", value.name, definition.local_name),
+                        format_args!("value \"{}\" of enum \"{}\"", value.name, definition.local_name),
                         value.number.to_string(),
                     );
                 }
                 let said = format!("{:?}", values.reserved);
-                content.add(format_args!("enum {}", definition.local_name), said);
+                content.add(format_args!("enum \"{}\"", definition.local_name), said);
             }
         }
     }
@@ -47,7 +47,7 @@ pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
 fn message_parts(name: &str, message: &Message, text: &str, content: &mut Content) {
     let mut field = |field: &Field, oneof: &str| {
         let says = text.get(field.span.clone()).map(words).unwrap_or_default();
-        content.add(format_args!("field {} = {} of {name}", field.name, field.number), format_args!("{oneof} {says}"));
+        content.add(format_args!("field \"{name}.{}\" = {}", field.name, field.number), format_args!("{oneof} {says}"));
     };
     message.fields.iter().for_each(|one| field(one, ""));
     for oneof in &message.oneofs {
@@ -55,7 +55,7 @@ fn message_parts(name: &str, message: &Message, text: &str, content: &mut Conten
     }
 }
 
-/// What a message says besides its fields and the types in it: reserved numbers, options, groups.
+/// Returns a message's text without its fields and nested types: reservations, options and groups.
 fn rest(schema: &Schema, text: &str, span: std::ops::Range<usize>, message: &Message) -> String {
     let fields = message.fields.iter().chain(message.oneofs.iter().flat_map(|oneof| &oneof.fields));
     let mut told: Vec<_> = fields.map(|field| field.span.clone()).collect();
@@ -70,7 +70,7 @@ fn rest(schema: &Schema, text: &str, span: std::ops::Range<usize>, message: &Mes
     words(&rest)
 }
 
-/// The text with one blank between words. Semicolons end fields, and are left out with them or not.
+/// Collapses whitespace and drops semicolons, which a field's span may or may not include.
 fn words(text: &str) -> String {
     text.replace(';', " ").split_whitespace().collect::<Vec<_>>().join(" ")
 }

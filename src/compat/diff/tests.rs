@@ -1,3 +1,5 @@
+//! Tests of the structural diff.
+
 use rstest::rstest;
 
 use super::*;
@@ -6,7 +8,7 @@ fn content(schema_type: SchemaType, text: &str) -> Content {
     Content::of(&Form::read(schema_type, text).unwrap()).unwrap()
 }
 
-/// What changed, as `+added -removed ~changed`.
+/// Formats changes as `+added, -removed, ~changed`.
 fn told(changes: &Changes) -> String {
     let mark = |mark: &str, parts: &[String]| parts.iter().map(|part| format!("{mark}{part}")).collect::<Vec<_>>();
     [mark("+", &changes.added), mark("-", &changes.removed), mark("~", &changes.changed)].concat().join(", ")
@@ -63,7 +65,7 @@ fn what_someone_else_did_is_kept_or_lost() {
     let lost = |ours: &str| theirs.changes_that_are_not_in(&base, &with(ours)).map(|lost| told(&lost));
     assert_eq!(lost(&format!("{A},{B},{C}")).as_deref(), Some(""), "built on theirs");
     assert_eq!(lost(&format!("{A},{C}")).as_deref(), Some("+field b"));
-    assert_eq!(base.changes_that_are_not_in(&base, &theirs), None, "they changed nothing that could be told");
+    assert_eq!(base.changes_that_are_not_in(&base, &theirs), None, "they made no detectable change");
     let removed = with(B).changes_that_are_not_in(&theirs, &theirs).map(|lost| told(&lost));
     assert_eq!(removed.as_deref(), Some("-field a"), "they removed it, and it would come back");
 }

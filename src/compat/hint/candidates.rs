@@ -1,4 +1,4 @@
-//! The changes of a newer schema that come into question for a difference, in its own format.
+//! Dispatches to each format's generator of candidate fixes.
 
 use super::model::{Candidate, Mended, Older, Terms};
 use super::{avro, json, protobuf};
@@ -6,7 +6,7 @@ use crate::api::SchemaType;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 
-/// Those that the rule asks for, the best one first. `text` is the newer schema's, with or without other changes made.
+/// Returns the minimal fixes for a finding, best first. `text` is the new schema, possibly already edited.
 pub(super) fn asked_for(
     schema_type: SchemaType,
     text: &str,
@@ -37,7 +37,7 @@ pub(super) fn is_allowed_by_lenient(
         && json::fix::is_accepted_by_lenient(difference, direction, terms.policy_in_force())
 }
 
-/// The part that differs as it was, the least first.
+/// Returns edits that revert the affected element, smallest first.
 pub(super) fn restored(
     candidate: &Candidate<'_>,
     older: &Older<'_>,

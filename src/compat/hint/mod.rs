@@ -1,5 +1,5 @@
-//! What change of the newer schema would mend a difference: tried out before it is told, on all that the level compares
-//! the schema with.
+//! Suggests edits to the new schema that fix violations. Each is first verified against every version that the level
+//! checks.
 
 pub(crate) mod avro;
 mod candidates;
@@ -19,14 +19,13 @@ use verify::{Trials, Tried};
 pub use model::{Candidate, Older, Terms};
 pub use released::hints;
 
-/// Where more breaks, each for a cause of its own, no change of one part is a way out, and trying some takes long.
+/// Hints are skipped above this many independent violations: no single edit would help, and verification is slow.
 const MOST_MENDED: usize = 5_000;
 
-/// What would mend each of the first `most` violations in the newer schema.
+/// Returns a hint, if there is one, for each of the first `most` violations.
 ///
-/// `older` are all that the level compares it with, and `violations` all that there are. A change is told only if the
-/// engine, asked again with that change made, no longer finds the violation, and finds nothing new against any of the
-/// older schemas, in the level's directions and the violation's own.
+/// `older` must have every version that the level checks, and `violations` must be complete. A fix is suggested only if
+/// it resolves the violation and adds none against any version, in the level's directions or the violation's own.
 pub(crate) fn suggest(
     candidate: &Candidate<'_>,
     older: &[Older<'_>],
@@ -45,8 +44,8 @@ pub(crate) fn suggest(
     (0..told.len()).map(hint).collect()
 }
 
-/// The change to tell of a violation: its own, or one that mends it too, leaves less to be mended, and is asked for in
-/// the other direction or against another version. So what breaks there as well has one hint.
+/// Selects the hint for a violation. A fix from another direction or version wins if it resolves this violation too and
+/// more in total, so that related violations share one hint.
 fn best(trials: &Trials<'_, '_>, told: &[Violation], own: &[Vec<Tried>], at: usize) -> Option<String> {
     let worth = |change: &Tried| trials.worth(change, at);
     let first = own[at].iter().find(|change| worth(change).is_some());

@@ -5,52 +5,52 @@ use crate::compat::formats::Parsed;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::schema::{Reference, Version};
 
-/// A change of the newer schema that may mend a difference.
+/// An edit to the new schema that may fix a violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mended {
-    /// The change in words: `give currency a default`.
+    /// The description, such as `add a default to field "currency"`.
     pub hint: String,
-    /// The schema's text with the change made.
+    /// The edited schema text.
     pub text: String,
 }
 
-/// The text of a newer schema.
+/// The new schema to suggest fixes for.
 #[derive(Clone, Copy, Debug)]
 pub struct Candidate<'a> {
-    /// Its type.
+    /// The schema format.
     pub schema_type: SchemaType,
-    /// Its text.
+    /// The schema text.
     pub text: &'a str,
-    /// What it refers to.
+    /// The referenced schemas.
     pub references: &'a [Reference<'a>],
 }
 
-/// An older schema.
+/// An earlier version that the candidate is compared with.
 #[derive(Clone, Copy, Debug)]
 pub struct Older<'a> {
-    /// Its version.
+    /// The version number.
     pub version: Version,
-    /// What it says.
+    /// The parsed schema.
     pub schema: &'a Parsed,
-    /// Its text.
+    /// The schema text.
     pub text: &'a str,
-    /// What it is called: `version 3`, `the old schema`.
+    /// The display name, such as `version 3` or `the old schema`.
     pub name: &'a str,
 }
 
-/// What a change has to pass.
+/// The settings under which a fix must be compatible.
 #[derive(Clone, Copy, Debug)]
 pub struct Terms<'a> {
-    /// The level in force.
+    /// The effective compatibility level.
     pub level: Level,
     /// The registry's rules.
     pub profile: &'a Profile,
-    /// The subject's.
+    /// The subject's JSON Schema compatibility policy.
     pub policy: Policy,
 }
 
 impl Terms<'_> {
-    /// Not every release knows another than the strict one.
+    /// Returns the effective policy. Some registry releases support only STRICT.
     pub(crate) fn policy_in_force(&self) -> Policy {
         self.profile.json.map_or(Policy::Strict, |rules| rules.policy(self.policy))
     }

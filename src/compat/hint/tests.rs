@@ -1,4 +1,4 @@
-//! What mends a difference, where it takes the old schema to know: one row a kind of change.
+//! Tests hints that depend on the old schema.
 
 use rstest::rstest;
 
@@ -12,13 +12,13 @@ use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::{Past, judge_candidate};
 use crate::schema::{Reading, Version};
 
-/// The hints at all that breaks in a direction, in the order of the differences; `-` where there is none.
+/// Returns the hint for each violation in one direction, in order, with `-` for none.
 fn hints_one_way(schema_type: SchemaType, old: &str, new: &str, direction: Direction) -> String {
     let level = if direction == Direction::Backward { Level::Backward } else { Level::Forward };
     hints_at(schema_type, level, &[old], new)
 }
 
-/// The hints at all that breaks a level with these versions, the oldest first.
+/// Returns the hint for each violation of `level` against `versions` (oldest first).
 fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str) -> String {
     let past = |(index, text): (usize, &&str)| Past {
         version: Version::new(index as i64 + 1).unwrap(),
@@ -175,11 +175,11 @@ fn what_was_before_mends_json(#[case] old: &str, #[case] new: &str, #[case] hint
     assert_eq!(hints_one_way(Json, old, new, Direction::Backward), hint);
 }
 
-/// An object that takes what it lists and nothing else, and the same by branches.
+/// A closed object. `CLOSED_IN_PARTS` is its equivalent using `allOf`.
 const CLOSED: &str = r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object","properties":{"a":{"type":"string"},"b":{"type":"integer"}},"additionalProperties":false}"#;
 const CLOSED_IN_PARTS: &str = r##"{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object","allOf":[{"$ref":"#/$defs/A"},{"properties":{"b":{"type":"integer"}}}],"unevaluatedProperties":false,"$defs":{"A":{"type":"object","properties":{"a":{"type":"string"}}}}}"##;
 
-/// Two definitions stay as they are; which one a property may be changes.
+/// Builds a schema with two fixed definitions, in which property `next` refers to the given one.
 fn next_is(definition: &str) -> String {
     let next = format!(r##"{{"anyOf":[{{"type":"null"}},{{"$ref":"#/definitions/{definition}"}}]}}"##);
     let a = r##"{"type":"object","properties":{"x":{"type":"string"},"n":{"$ref":"#/definitions/B"}},"additionalProperties":false}"##;
@@ -450,7 +450,7 @@ fn order(fields: &str) -> String {
     format!(r#"{{"type":"record","name":"Order","fields":[{fields}]}}"#)
 }
 
-/// What is true under one level is none under another: a hint holds for all that the level in force compares with.
+/// A hint must be valid for every version and direction that the level checks.
 #[rstest]
 #[case::rename(Level::Backward, &[r#"{"name":"order_id","type":"int"}"#], r#"{"name":"orderId","type":"int"}"#,
     "give field orderId the alias order_id")]
@@ -498,7 +498,7 @@ fn a_record_under_another_name(#[case] level: Level, #[case] hints: &str) {
     assert_eq!(hints_at(Avro, level, &[&old], &old.replace("Order", "Purchase")), hints);
 }
 
-/// All that use it get the name back with it.
+/// Restoring the name also updates all references to the record.
 #[rstest]
 #[case::once("")]
 #[case::by_its_short_name(r#",{"name":"y","type":"Line"}"#)]
@@ -509,10 +509,10 @@ fn a_record_under_another_name_in_several_places(#[case] uses: &str) {
     let line = r#"{"name":"x","type":{"type":"record","name":"Line","fields":[]}}"#;
     let old = format!(r#"{{"type":"record","name":"shop.Order","fields":[{line}{uses}]}}"#);
     let hints = hints_at(Avro, Level::Full, &[&old], &old.replace("Line", "Item"));
-    assert!(hints.split("; ").all(|hint| hint == "keep the name shop.Line, unless it is another record"), "{hints}");
+    assert!(hints.split("; ").all(|hint| hint == "keep the name \"shop.Line\", unless it is a different record"), "{hints}");
 }
 
-/// What is old stays as it was, and nothing makes one of the two.
+/// Unrelated records get a revert rather than an alias.
 #[test]
 fn a_record_in_the_place_of_another() {
     let place =
@@ -520,10 +520,10 @@ fn a_record_in_the_place_of_another() {
     let old = place("Address", r#"{"name":"street","type":"string"}"#);
     let new = place("GeoPoint", r#"{"name":"lat","type":"double"},{"name":"lon","type":"double"}"#);
     let hints = hints_at(Avro, Level::Backward, &[&old], &new);
-    assert_eq!(hints, ["keep field e as in version 1"; 3].join("; "));
+    assert_eq!(hints, ["revert field \"e\" to version 1"; 3].join("; "));
 }
 
-/// Each branch that is gone has its own way back, and so has the one that is left under another name.
+/// Each removed or renamed branch gets its own hint.
 #[rstest]
 #[case::as_it_was("Card", "keep record Cash in the schema; keep record Cheque in the schema")]
 #[case::renamed(
@@ -538,7 +538,7 @@ fn a_union_of_which_one_branch_is_left(#[case] left: &str, #[case] hints: &str) 
     assert_eq!(hints_at(Avro, Level::Backward, &[&old], &named(left)), hints);
 }
 
-/// Its fields are told by the name of their record, which changes with the hint.
+/// Field findings include the record name, which the fix changes.
 #[test]
 fn a_record_under_another_name_whose_field_changed() {
     let (old, new) = (order(r#"{"name":"a","type":"int"}"#), order(r#"{"name":"a","type":"string"}"#));
@@ -559,7 +559,7 @@ fn all_that_a_branch_is_refused_for_is_mended_at_once() {
     assert_eq!(hints_at(Avro, Level::Backward, &[&union("")], &union(new)), hint);
 }
 
-/// What thousands of fields break for one cause has one way out; where each has its own, none is looked for.
+/// Thousands of violations with one cause get a hint. With thousands of causes, the search is skipped.
 #[test]
 fn a_way_out_is_looked_for_where_causes_are_few() {
     let uses = |kind: &str, first: &str| {
@@ -568,7 +568,7 @@ fn a_way_out_is_looked_for_where_causes_are_few() {
     };
     let shared = |symbols: &str| uses(r#""E""#, &format!(r#"{{"type":"enum","name":"E","symbols":[{symbols}]}}"#));
     let one_cause = hints_at(Avro, Level::Backward, &[&shared(r#""A","B""#)], &shared(r#""A""#));
-    assert!(one_cause.starts_with("keep B in enum E; "), "{one_cause}");
+    assert!(one_cause.starts_with("keep \"B\" in enum \"E\"; "), "{one_cause}");
     let (int, string) = (uses(r#""int""#, r#""int""#), uses(r#""string""#, r#""string""#));
     let own_causes = hints_at(Avro, Level::Backward, &[&int], &string);
     assert!(own_causes.split("; ").all(|hint| hint == "-"), "{own_causes}");

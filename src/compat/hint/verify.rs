@@ -1,4 +1,4 @@
-//! Tries changes: the schema with one made is compared with all older ones.
+//! Verifies a fix by comparing the edited schema with all earlier versions.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -13,47 +13,47 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
 use crate::schema::{Reading, Version};
 
-/// A change that breaks nothing new where the level looks.
+/// A fix that introduces no new violation of the level.
 pub(super) struct Tried {
-    /// It in words.
+    /// The description of the fix.
     pub(super) hint: String,
     outcome: Rc<Outcome>,
 }
 
-/// What comes of a change.
+/// The effect of a fix on the violations.
 struct Outcome {
-    /// Which of the violations that are told are gone.
+    /// For each reported violation, whether the fix resolves it.
     mends: Vec<bool>,
-    /// By how much less breaks in each direction that is asked; none where something new does.
+    /// The number of violations resolved in each checked direction, or `None` if the fix adds one.
     less: Vec<Option<usize>>,
 }
 
 impl Tried {
-    /// Whether another one makes the same of the text.
+    /// Whether both fixes produce the same schema text.
     pub(super) fn is_the_same(&self, other: &Tried) -> bool {
         Rc::ptr_eq(&self.outcome, &other.outcome)
     }
 }
 
-/// Where changes are tried, and what came of them.
+/// Verifies fixes and caches the results.
 pub(super) struct Trials<'a, 'e> {
     candidate: &'a Candidate<'a>,
     older: &'a [Older<'a>],
     told: &'a [Violation],
-    /// What breaks as it is.
+    /// The violations of the unedited schema.
     before: HashMap<(Version, Direction), Broken<'a>>,
-    /// Those of the level, and of the violations that are told.
+    /// The directions of the level and of the reported violations.
     directions: Vec<Direction>,
     terms: &'a Terms<'a>,
     effort: &'e mut Effort,
-    /// By the text with the change made; none where it breaks the level anew, or cannot be read.
+    /// Results by edited text. `None` if the text does not parse or adds a violation of the level.
     known: HashMap<String, Option<Rc<Outcome>>>,
 }
 
-/// Making a change and reading what comes of it, in units of effort.
+/// Budget cost per byte of editing and parsing a schema.
 const WORK_OF_BYTE: usize = 3;
 
-/// So many parts of one branch are mended together.
+/// Maximum number of causes within one branch that a single hint fixes.
 const MAX_REASONS: usize = 5;
 
 impl<'a, 'e> Trials<'a, 'e> {
@@ -76,7 +76,7 @@ impl<'a, 'e> Trials<'a, 'e> {
         Trials { candidate, older, told, before, directions, terms, effort, known: HashMap::new() }
     }
 
-    /// The changes that a violation asks for by itself, the best one first.
+    /// Returns the verified minimal fixes for a violation, best first.
     pub(super) fn asked_for(&mut self, violation: &Violation) -> Vec<Tried> {
         let Some(older) = self.older_of(violation) else { return Vec::new() };
         let changes = self.made(self.candidate.text, older, &violation.difference, violation.direction);
@@ -85,15 +85,15 @@ impl<'a, 'e> Trials<'a, 'e> {
             let mut change = self.with_further_reasons(change, violation);
             if is_allowed_by_lenient(self.candidate.schema_type, &violation.difference, violation.direction, self.terms)
             {
-                // First, because a property that is declared without a type cannot get one later.
-                change.hint.insert_str(0, "set the policy LENIENT, which accepts new optional properties, or ");
+                // Suggest LENIENT first, because a property that is declared without a type cannot get one later.
+                change.hint.insert_str(0, "set the policy to LENIENT, which accepts new optional properties, or ");
             }
             tried.extend(self.tried(change));
         }
         tried
     }
 
-    /// The part that a violation is about as it was, where that mends it.
+    /// Returns a hint to revert the affected element, if that resolves the violation at index `at`.
     pub(super) fn restored(&mut self, at: usize) -> Option<String> {
         let violation = &self.told[at];
         let older = self.older_of(violation)?;
@@ -105,8 +105,8 @@ impl<'a, 'e> Trials<'a, 'e> {
         changes.find_map(|change| self.tried(change).filter(|tried| self.worth(tried, at).is_some())).map(|it| it.hint)
     }
 
-    /// By how much less breaks with a change that mends a violation, where it does and nothing new breaks in the
-    /// directions that count for it.
+    /// Counts the violations that a fix resolves. Returns `None` if it leaves the one at index `at`, or adds one in
+    /// that violation's direction or the level's.
     pub(super) fn worth(&self, tried: &Tried, at: usize) -> Option<usize> {
         let counts =
             |direction| direction == self.told[at].direction || directions(self.terms.level).contains(&direction);
@@ -121,8 +121,8 @@ impl<'a, 'e> Trials<'a, 'e> {
         }
     }
 
-    /// Of a branch that does not fit only the first reason is told, and the next one when that is mended: all of them are
-    /// mended at once.
+    /// Extends a fix to the remaining causes of a branch mismatch. The checker reports one cause at a time, so this
+    /// alternates between fixing and checking.
     fn with_further_reasons(&mut self, mut change: Mended, violation: &Violation) -> Mended {
         let Violation { difference, direction, .. } = violation;
         let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else { return change };
@@ -166,8 +166,8 @@ impl<'a, 'e> Trials<'a, 'e> {
         Some(Outcome { mends, less })
     }
 
-    /// By how much less breaks one way; none where something new does, or where that cannot be told. Notes which
-    /// violations are gone.
+    /// Counts the violations resolved in one direction and marks them in `resolved`. Returns `None` if there is a new
+    /// violation or the comparison fails.
     fn less(&mut self, new: &Parsed, direction: Direction, mends: &mut [bool]) -> Option<usize> {
         let mut less = 0;
         for older in self.older {
@@ -199,7 +199,7 @@ impl<'a, 'e> Trials<'a, 'e> {
         formats::read(schema_type, text, references, Reading::New, self.terms.profile).ok()
     }
 
-    /// What breaks with another schema in the newer one's place.
+    /// Returns the breaking findings between an edited schema and an earlier version.
     fn broken(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Finding>> {
         if self.effort.is_spent() {
             return None;
@@ -210,7 +210,7 @@ impl<'a, 'e> Trials<'a, 'e> {
         };
         let Terms { profile, policy, .. } = *self.terms;
         let mut found = formats::differences_within(reader, writer, profile, policy, self.effort).ok()?;
-        // Where paths are long, telling the differences takes longer than finding them.
+        // With long paths, building the findings costs more than the comparison.
         self.effort.spend(found.iter().map(Finding::bytes).sum());
         found.retain(|difference| difference.breaks);
         Some(found)

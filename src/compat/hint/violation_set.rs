@@ -1,4 +1,4 @@
-//! What breaks between two schemas, told apart though a change of one moves it, or renames what it is in.
+//! Tracks violations across an edit that may move them or rename their parents.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,15 +8,15 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::operands::Operand;
 use crate::compat::model::rule::{self, Rule};
 
-/// All that breaks one way between two schemas.
+/// The violations between two schemas in one direction.
 #[derive(Default)]
 pub(super) struct Broken<'d> {
     by_path: HashSet<Key<'d, str>>,
-    /// And in how many places.
+    /// The number of paths at which each violation occurs, keyed by element.
     by_subject: HashMap<Key<'d, Element>, usize>,
-    /// The same as the registry lists it: what a person is told of it depends on what else there is.
+    /// The violations as the registry lists them. Unlike the user-facing form, this does not depend on other findings.
     listed: HashSet<Key<'d, str>>,
-    /// The branches of the writer's unions that are not read, whatever for: another reason makes none a new one.
+    /// Unreadable branches of writer unions. A branch that fails for a different cause is not a new violation.
     branches: HashSet<(&'d str, &'d Operand)>,
 }
 
@@ -31,18 +31,18 @@ impl<'d> Broken<'d> {
         self.listed.insert(words(difference, path));
         self.branches.extend(branch(difference));
         let difference = difference.as_told();
-        // Registries repeat themselves.
+        // Registries report duplicates.
         if self.by_path.insert(words(difference, path)) {
             *self.by_subject.entry(words(difference, subject)).or_default() += 1;
         }
     }
 
-    /// How much it is.
+    /// Counts the distinct violations.
     pub(super) fn len(&self) -> usize {
         self.by_path.len()
     }
 
-    /// Whether a difference is part of it, wherever that stands now.
+    /// Whether the set contains a finding, possibly at another path.
     pub(super) fn has(&self, difference: &Finding) -> bool {
         let told = difference.as_told();
         self.listed.contains(&words(difference, path))
@@ -51,7 +51,7 @@ impl<'d> Broken<'d> {
             || branch(difference).is_some_and(|branch| self.branches.contains(&branch))
     }
 
-    /// Whether a difference that is part of it is none of what breaks later.
+    /// Whether a finding from this set is absent from `later`.
     pub(super) fn has_lost(&self, difference: &Finding, later: &Broken<'_>) -> bool {
         let told = difference.as_told();
         !later.listed.contains(&words(difference, path))
@@ -70,9 +70,9 @@ type Key<'d, L> = Vec<(&'static str, &'d L, &'d Operand, &'d Operand)>;
 fn words<L: ?Sized>(difference: &Finding, place: fn(&Finding) -> &L) -> Key<'_, L> {
     let facts = &difference.facts;
     let (reader, writer) = match difference.rule {
-        // A union that takes one more type still lacks the others.
+        // Ignore the reader: adding one branch to a union leaves the others missing.
         Rule::Avro(rule::avro::Rule::MissingBranch) => (&Operand::None, &facts.writer),
-        // What a new field was called is a guess.
+        // Ignore the field's former name, which is only a guess.
         _ if avro::lacks_field(difference) => (&facts.reader, &Operand::None),
         _ => (&facts.reader, &facts.writer),
     };
@@ -81,7 +81,7 @@ fn words<L: ?Sized>(difference: &Finding, place: fn(&Finding) -> &L) -> Key<'_, 
     words
 }
 
-/// A branch that is not read: its place, and what it is.
+/// Returns the path and type of the branch in a `MissingBranch` finding.
 fn branch(difference: &Finding) -> Option<(&str, &Operand)> {
     let is_branch = difference.rule == Rule::Avro(rule::avro::Rule::MissingBranch);
     is_branch.then(|| (&*difference.path, &difference.facts.writer))

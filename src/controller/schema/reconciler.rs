@@ -13,7 +13,7 @@ use crate::reconcile::schema::decision::{Plan, Wait};
 use crate::reconcile::schema::drive::{Outcome, drive};
 use crate::reconcile::schema::observed::ConfigSeen;
 
-/// Looks at one Schema, does what is to be done, and reports.
+/// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     if schema.metadata.deletion_timestamp.is_some() {
         return Action::await_change();

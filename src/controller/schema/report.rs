@@ -1,4 +1,4 @@
-//! Tells what was seen and done: status, events, metrics; and says when to look again.
+//! Reports the outcome for a Schema in status, events and metrics, and schedules the next reconcile.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,15 +23,14 @@ use crate::reconcile::state::Memory;
 use crate::reconcile::timeouts::until_more_is_said;
 use crate::telemetry::RefusedBy;
 
-/// A write that is not seen yet is looked for this often.
+/// The polling interval for a write that has not been read back.
 const READBACK_EVERY: Duration = Duration::from_secs(1);
-/// A SubjectConfig that settles wakes its Schema; should that be missed, this is when it is noticed.
+/// Fallback interval while waiting for a SubjectConfig, whose watch normally triggers sooner.
 const CONFIG_EVERY: Duration = Duration::from_secs(30);
 
 /// Fallback interval while a ConfigMap or reference is unavailable.
 const INPUT_EVERY: Duration = Duration::from_secs(10);
 
-/// Tells what was seen and done.
 pub async fn report(
     schema: &Schema,
     before: &SchemaStatus,
@@ -47,10 +46,10 @@ pub async fn report(
         let transition = transition(before, &next, seen, plan, effect);
         match write(schema, next, effect, seen.provenance.is_restored, context, memory).await {
             Ok(true) => {}
-            // The object has moved on, and so will the next look.
+            // The object has changed, so another reconcile follows.
             Ok(false) => return look_again(seen, plan, memory),
             Err(error) => {
-                tracing::warn!(%error, "status not written, trying again");
+                tracing::warn!(%error, "failed to write the status; retrying");
                 return again_soon(memory);
             }
         }
@@ -69,7 +68,7 @@ pub async fn report(
     look_again(seen, plan, memory)
 }
 
-/// Whether the API server took the status; if not, the object has moved on.
+/// Returns false if the object changed or was deleted meanwhile.
 async fn write(
     schema: &Schema,
     status: SchemaStatus,
@@ -118,7 +117,7 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
     }
     let Plan::Wait(wait) = plan else {
         memory.waits = 0;
-        // What was decided on while something else was done is done now.
+        // A step is left over when the step limit was reached.
         return if matches!(plan, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize) {
             Action::requeue(READBACK_EVERY)
         } else {
@@ -132,7 +131,7 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
         (Wait::Confirmation, _) => READBACK_EVERY,
         (Wait::Config, _) => CONFIG_EVERY,
         (Wait::Grace { left }, _) => *left,
-        // Without a write of ours that is to show, a registry that contradicts itself may do so for good.
+        // Backs off, because inconsistent reads without a pending write may be permanent.
         (Wait::Readback | Wait::RegistryNotFound | Wait::RegistryAway(_) | Wait::RegistryFailed { .. }, _) => {
             return again_soon(memory);
         }
@@ -141,7 +140,7 @@ fn look_again(seen: &Observed, plan: &Plan, memory: &mut Memory<SchemaMemory>) -
     Action::requeue(after)
 }
 
-/// What an event tells: never a fresh resource that is in order, and nothing that did not change.
+/// The event for a status change. A resource that is healthy at its first report gets none.
 fn transition(
     before: &SchemaStatus,
     next: &SchemaStatus,
@@ -163,7 +162,7 @@ fn transition(
         (_, Progress::Settled) if was_stalled && now.ready == Truth::True => {
             Some(Transition::normal(now.reason.as_str(), now.message))
         }
-        // Each version that someone else registers, though it is accepted.
+        // One event for each accepted external version.
         (_, Progress::Settled) if now.reason == Reason::Superseded && next.latest_version != before.latest_version => {
             Some(Transition::normal(now.reason.as_str(), now.message))
         }
@@ -171,7 +170,7 @@ fn transition(
     }
 }
 
-/// Who alone refuses the change, where registry and own check both said something and not the same.
+/// The side that rejects the change, if the registry and the engine disagree.
 fn disagreement(seen: &Observed, effect: Effect) -> Option<RefusedBy> {
     let judged = seen.judged_like_registry()?;
     let registry_takes = match seen.answer {

@@ -1,4 +1,4 @@
-//! The controller of `SchemaRegistry`: opens the connection, and shows how it is.
+//! The controller of `SchemaRegistry`: opens the connection and reports its health.
 
 mod report;
 mod status;
@@ -13,7 +13,6 @@ use crate::reconcile::object::{is_paused, key_of};
 use crate::reconcile::written::newest;
 use status::Seen;
 
-/// Looks at one SchemaRegistry and reports.
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
         return Action::await_change();

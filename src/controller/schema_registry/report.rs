@@ -1,4 +1,4 @@
-//! Tells how the connection is: status and events.
+//! Reports a connection's health in status and events.
 
 use std::sync::Arc;
 
@@ -15,7 +15,6 @@ use crate::reconcile::conditions::{Truth, Verdict};
 use crate::reconcile::retry::backoff;
 use crate::reconcile::state::Memory;
 
-/// Tells how the connection is.
 pub async fn report(
     registry: &SchemaRegistry,
     before: &SchemaRegistryStatus,
@@ -39,7 +38,7 @@ pub async fn report(
             }
             Ok(None) => {}
             Err(error) => {
-                tracing::warn!(%error, "status not written, trying again");
+                tracing::warn!(%error, "failed to write the status; retrying");
                 memory.waits += 1;
                 return Action::requeue(backoff(memory.waits - 1, fastrand::f64()));
             }
@@ -49,7 +48,7 @@ pub async fn report(
     Action::await_change()
 }
 
-/// That a registry went away or came back is told here, once, and not on each of its subjects.
+/// An outage or recovery gets one event here, instead of one per subject.
 fn transition(before: &SchemaRegistryStatus, now: Verdict) -> Option<Transition> {
     let was = find_condition(&before.conditions, condition::READY)?;
     if was.reason == now.reason.as_str() {

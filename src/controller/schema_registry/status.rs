@@ -12,10 +12,9 @@ use crate::reconcile::error::Trouble;
 use crate::reconcile::profile;
 use crate::registry::Facts;
 
-/// What the definition lets a release be long: a registry's own words must not make a status that is refused.
+/// The CRD's limit. A longer release from the registry would make the status invalid.
 const MAX_VERSION: usize = 128;
 
-/// The status that follows.
 pub fn status(
     registry: &SchemaRegistry,
     seen: &Seen,
@@ -66,7 +65,8 @@ pub fn verdict(registry: &SchemaRegistry, seen: &Seen) -> Verdict {
             Truth::Unknown,
             Progress::Settled,
             Reason::Paused,
-            "paused: nothing of this registry is looked at or written until the annotation schemaregistrar.dev/paused is removed".to_owned(),
+            "paused: nothing in this registry is reconciled until the annotation schemaregistrar.dev/paused is \
+             removed".to_owned(),
         ),
         Seen::Connected { facts, .. } => (Truth::True, Progress::Settled, Reason::Connected, connected(registry, facts)),
         Seen::Trouble(trouble) if trouble.passes => {
@@ -83,12 +83,12 @@ fn connected(registry: &SchemaRegistry, facts: &Facts) -> String {
         None => facts.implementation.to_string(),
     };
     match registry.spec.management {
-        Management::Full => format!("{who} answers"),
-        Management::Observe => format!("{who} answers; management is Observe, so nothing is written to it"),
+        Management::Full => format!("connected to {who}"),
+        Management::Observe => format!("connected to {who}; management is Observe, so nothing is written"),
     }
 }
 
-/// What a look at a connection found.
+/// The observed state of a connection.
 pub(crate) enum Seen {
     Paused,
     Connected { facts: Arc<Facts>, identity: String },

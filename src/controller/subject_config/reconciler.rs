@@ -10,7 +10,7 @@ use crate::controller::context::Context;
 use crate::reconcile::object::key_of;
 use crate::reconcile::subject_config::drive::{Outcome, drive};
 
-/// Looks at one SubjectConfig, does what is to be done, and reports.
+/// Reconciles one SubjectConfig and reports the outcome.
 pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action {
     if config.metadata.deletion_timestamp.is_some() {
         return Action::await_change();

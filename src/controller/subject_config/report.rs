@@ -1,4 +1,4 @@
-//! Tells what was seen and done: status, events; and says when to look again.
+//! Reports the outcome for a SubjectConfig in status and events, and schedules the next reconcile.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use crate::reconcile::subject_config::state::{ConfigMemory, Set};
 use crate::reconcile::subject_config::status;
 use crate::reconcile::timeouts::until_more_is_said;
 
-/// Tells what was seen and done. `set` tells what was sent to the registry, where anything was.
+/// `set` is the level that was written, if any.
 pub async fn report(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
@@ -33,11 +33,11 @@ pub async fn report(
         Some(next) => match write(config, next, set, context, memory).await {
             Ok(written) => written,
             Err(error) => {
-                tracing::warn!(%error, "status not written, trying again");
+                tracing::warn!(%error, "failed to write the status; retrying");
                 return again_soon(memory);
             }
         },
-        // The status is as before: only the event tells that the level was put back.
+        // The status is unchanged, so only the event reports the restored level.
         None => set.is_some() && seen.is_put_back(),
     };
     if told && let Some(transition) = transition(before, seen, plan, set) {
@@ -46,7 +46,7 @@ pub async fn report(
     look_again(before, seen, plan, memory)
 }
 
-/// Whether the API server took the status; if not, the object has moved on.
+/// Returns false if the object changed or was deleted meanwhile.
 async fn write(
     config: &SubjectConfig,
     status: SubjectConfigStatus,
@@ -75,8 +75,7 @@ fn look_again(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, memory
         (Plan::Wait(Wait::RegistryNotFound), RegistrySeen::NotFound { missed_for }) => {
             Action::requeue(until_more_is_said(*missed_for))
         }
-        // Looked at once more, in case the first version came before it was known that this waits; from then on the
-        // Schema's changes wake it, and each tick of the drift check does.
+        // One retry covers a first version that arrived before this status. After that the Schema's watch triggers.
         (Plan::Wait(Wait::SubjectMissing), _) if is_missing_subject(&before.conditions) => {
             memory.waits = 0;
             Action::await_change()
@@ -92,7 +91,7 @@ fn look_again(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, memory
     }
 }
 
-/// A level that was put back, and trouble that came or went.
+/// The event for a written level, a new error or a recovery.
 fn transition(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, set: Option<Set>) -> Option<Transition> {
     let now = status::verdict(seen, plan);
     let was = find_condition(&before.conditions, condition::READY);
@@ -106,7 +105,7 @@ fn transition(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, set: O
             } else {
                 format!("removed the level of subject {subject}")
             };
-            let note = format!("someone else {what}; {level} was put back");
+            let note = format!("another client {what}; restored {level}");
             Some(Transition::normal("LevelPutBack", note))
         }
         (Some(_), Progress::Settled) if was.is_some() => Some(Transition::normal("LevelSet", now.message)),

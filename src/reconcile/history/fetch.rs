@@ -5,8 +5,7 @@ use crate::reconcile::error::Trouble;
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
 
-/// A version, where it is there; or why it cannot be read and will not be by waiting: then it is not compared with, which
-/// keeps nobody from registering.
+/// Fetches a version. A permanent error is the inner `Err`: it skips the comparison but does not block registering.
 pub(crate) async fn version_of(
     connection: &Connection,
     subject: &Subject,
@@ -16,7 +15,7 @@ pub(crate) async fn version_of(
     readable(connection.track(result), || format!("version {version} of subject {}", subject.shown()))
 }
 
-/// Trouble that does not pass is told, the other is waited for.
+/// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
 pub(crate) fn readable<T>(result: Result<T, Trouble>, what: impl Fn() -> String) -> Result<Result<T, String>, Trouble> {
     match result {
         Err(trouble) if !trouble.passes => Ok(Err(format!("{} cannot be read: {}", what(), trouble.message))),

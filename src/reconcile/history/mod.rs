@@ -1,5 +1,4 @@
-//! The live versions of a subject as our own check compares them: their texts, what they refer to, under which policy,
-//! and which of them count. Reads the registry; decides nothing.
+//! Fetches a subject's live versions, their references and the comparison settings for the engine.
 
 pub mod fetch;
 pub mod references;
@@ -18,18 +17,18 @@ use crate::schema::{Reading, SchemaId, Subject, Version};
 use fetch::version_of;
 use references::{Named, borrowed};
 
-/// So many of the newest versions are read; what a transitive level says of older ones is the registry's word alone.
+/// Only this many of the newest versions are read. The registry alone checks older ones.
 pub const MAX_VERSIONS: usize = 1000;
 
-/// So much text is read for one subject, newest versions first.
+/// The limit on text read for one subject, newest versions first.
 const MAX_BYTES: usize = 16 << 20;
-/// So much of it is kept between looks; more is read again.
+/// The limit on text cached between reconciles.
 const KEPT_BYTES: usize = 256 << 10;
 
-/// Bytes of texts that are held parsed at once, which takes many times as much.
+/// The limit on text that is parsed at once. The parsed form is many times larger.
 const MAX_PARSED_BYTES: usize = 4 << 20;
 
-/// Texts as read, kept between looks: a version never changes.
+/// Versions cached between reconciles.
 #[derive(Debug, Default)]
 pub struct Texts {
     versions: BTreeMap<Version, Stored>,
@@ -38,12 +37,12 @@ pub struct Texts {
 /// The live versions that a schema is compared with, oldest first.
 #[derive(Debug, Default)]
 pub struct History {
-    /// What the registry compares them by.
+    /// The subject's compatibility policy.
     pub policy: Policy,
     versions: Vec<(Version, Result<Whole, String>)>,
 }
 
-/// A version and all that it refers to.
+/// A version with all its references.
 #[derive(Debug)]
 struct Whole {
     stored: Stored,
@@ -51,8 +50,7 @@ struct Whole {
 }
 
 impl Texts {
-    /// Keeps a version that was just read, to be compared with. An older id in its place, or a newer version than it,
-    /// belongs to a history that is gone.
+    /// Caches the latest version. Clears the cache if it contradicts that version, as after a permanent delete.
     pub fn keep(&mut self, latest: &Stored) {
         let is_other = |known: &Stored| known.version == latest.version && known.id != latest.id;
         if self.versions.values().any(|known| known.version > latest.version || is_other(known)) {
@@ -61,7 +59,6 @@ impl Texts {
         self.versions.insert(latest.version, latest.clone());
     }
 
-    /// Keeps nothing.
     pub fn forget(&mut self) {
         *self = Texts::default();
     }
@@ -73,7 +70,7 @@ pub async fn read(session: &Session, subject: &Subject, texts: &mut Texts) -> Re
     read_listed(session, subject, &live, texts).await
 }
 
-/// The same of versions that were listed just now, oldest first.
+/// Reads the given versions, which are listed oldest first.
 pub async fn read_listed(
     session: &Session,
     subject: &Subject,
@@ -90,7 +87,7 @@ pub async fn read_listed(
         let whole = if age < MAX_VERSIONS && bytes < MAX_BYTES {
             whole(connection, subject, *version, texts).await?
         } else {
-            Err("the version was not read: newer ones are enough to compare with at once".to_owned())
+            Err("the version was not read, because the history exceeds the size limit".to_owned())
         };
         bytes += whole.as_ref().map_or(0, Whole::bytes);
         versions.push((*version, whole));
@@ -137,7 +134,7 @@ async fn whole(
         texts.versions.extend(stored.map(|stored| (version, stored)));
     }
     let Some(stored) = texts.versions.get(&version).cloned() else {
-        return Ok(Err("the version went while it was being read".to_owned()));
+        return Ok(Err("the version was deleted while it was being read".to_owned()));
     };
     let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
     Ok(references.map(|references| Whole { stored, references }).map_err(|error| error.to_string()))
@@ -166,26 +163,25 @@ impl Whole {
 }
 
 impl History {
-    /// Versions that refer to nothing.
+    /// A history without references.
     #[cfg(test)]
     pub fn of(versions: impl IntoIterator<Item = Stored>) -> History {
         let whole = |stored: Stored| (stored.version, Ok(Whole { stored, references: Vec::new() }));
         History { policy: Policy::default(), versions: versions.into_iter().map(whole).collect() }
     }
 
-    /// Only what came before a version.
+    /// Keeps the versions before `version`.
     pub fn before(mut self, version: Version) -> History {
         self.versions.retain(|(earlier, _)| *earlier < version);
         self
     }
 
-    /// What tells this history from another one of the subject: versions, and what they hold.
+    /// A cache key: the version numbers and ids.
     pub fn key(&self) -> Vec<(Version, Option<SchemaId>)> {
         let id = |whole: &Result<Whole, String>| whole.as_ref().ok().map(|whole| whole.stored.id);
         self.versions.iter().map(|(version, whole)| (*version, id(whole))).collect()
     }
 
-    /// The versions' numbers.
     pub fn numbers(&self) -> Vec<Version> {
         self.versions.iter().map(|(version, _)| *version).collect()
     }
@@ -210,15 +206,14 @@ impl History {
         whole.as_ref().ok().map(|whole| &whole.stored)
     }
 
-    /// A version, parsed by a registry's rules. Parsed, they take many times the
-    /// memory of their texts: no more of them are held than are needed at once.
+    /// Parses one version on demand, which bounds memory.
     pub fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
         let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
         let whole = whole.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
         Some(Past { version, schema: whole.and_then(|whole| whole.read(profile)) })
     }
 
-    /// The versions, oldest first, parsed to be compared with each other: the newest ones that there is memory for.
+    /// Parses the newest versions that fit the memory limit, oldest first.
     pub fn parse_all(&self, profile: &Profile) -> Vec<Past> {
         let mut room = MAX_PARSED_BYTES;
         let mut newest_first = Vec::new();

@@ -1,4 +1,4 @@
-//! Reads what a version refers to, and what that refers to, so that it can be compared as a whole. Reads only.
+//! Fetches the transitive references of a version.
 
 use std::collections::HashSet;
 
@@ -8,7 +8,7 @@ use crate::reconcile::error::Trouble;
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{Reference, Subject};
 
-/// So many versions at most are read for one; the largest known schema refers to 54.
+/// The limit on references of one version. The largest known schema has 54.
 const MAX_REFERENCES: usize = 256;
 
 /// A directly or indirectly referenced version.
@@ -24,29 +24,25 @@ pub fn borrowed(all: &[Named]) -> Vec<Reference<'_>> {
     all.iter().map(|named| Reference { name: &named.name, text: &named.stored.text }).collect()
 }
 
-/// Why a version cannot be compared as a whole.
+/// Why a version's references cannot be fetched.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unresolved {
-    /// The registry does not have it.
     #[error("the version refers to {subject}, version {version}, which the registry does not have")]
     Missing {
-        /// The subject, as it is referred to.
         subject: String,
         /// The version: a number, or latest.
         version: String,
     },
-    /// The registry does not let it be read.
     #[error("the version refers to another one: {why}")]
     Unreadable {
-        /// Which, and why.
         why: String,
     },
-    /// More than is read for one.
     #[error("the version refers to more than {MAX_REFERENCES} others")]
     TooMany,
 }
 
-/// Everything that a version refers to, what others need first. A name counts once, as registries take it.
+/// Fetches all transitive references, dependencies first. Like registries, it uses each name once.
+///
 /// `replacement` stands in for every version of its subject, to evaluate a version before anything references it.
 pub async fn resolve(
     subject: &str,
@@ -85,7 +81,7 @@ enum Step {
     Give(Named),
 }
 
-/// The last one is taken first.
+/// Reversed, because the steps are popped from a stack.
 fn steps(subject: &str, references: &[StoredReference]) -> Vec<Step> {
     let read = |reference: &StoredReference| Step::Read { parent: subject.to_owned(), reference: reference.clone() };
     references.iter().rev().map(read).collect()

@@ -1,4 +1,4 @@
-//! The advice in status: what a change brought up, what the registry made of it, and what was acknowledged. Pure.
+//! Builds `status.advice`, without the acknowledged entries. Pure.
 
 use std::collections::HashSet;
 
@@ -12,11 +12,11 @@ use crate::reconcile::inheritance::SETTINGS_LOST;
 use crate::reconcile::messages::advice_status;
 use crate::schema::Version;
 
-/// The registry takes the latest version for the spec, though it holds another text.
+/// The registry treats the spec as the latest version, although the texts differ.
 pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
-/// Registry and own check say different things about the change.
+/// The registry and the engine disagree about the change.
 const VERDICTS_DIFFER: &str = "VerdictsDiffer";
-/// An acknowledgement names advice that there is none of.
+/// `spec.acknowledge` names an unknown code.
 const UNKNOWN_CODE: &str = "UnknownCode";
 /// A newer version of a referenced schema exists.
 const REFERENCE_BEHIND: &str = "ReferenceBehind";
@@ -38,17 +38,14 @@ const DERIVED: [&str; 7] = [
     UNSUPPORTED_DRAFT,
     SETTINGS_LOST,
 ];
-/// Stands for what was cut.
+/// Marks a truncated list.
 const MORE: &str = "MoreAdvice";
 
-/// How much advice is listed.
 const MAX_ADVICE: usize = 12;
-/// How much advice about references is listed.
 const MAX_REFERENCE_ADVICE: usize = 4;
-/// How many acknowledgements of no advice are listed.
 const MAX_UNKNOWN: usize = 8;
 
-/// The advice to show. `told` is the status before, where it speaks of the same version.
+/// The advice to report. The last argument is the previous status, if it describes the same version.
 pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
     let mut all: Vec<AdviceStatus> = ignored_change(seen, plan).into_iter().collect();
     match (&seen.judged, told) {
@@ -56,7 +53,7 @@ pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<
             all.extend(verdicts_differ(seen, plan));
             all.extend(judged.advice.iter().map(advice_status));
         }
-        // Nobody compared anew: what was said of this version still holds.
+        // No new comparison ran, so the previous advice still applies.
         (None, Some(told)) => all.extend(told.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
         (None, None) => {}
     }
@@ -100,12 +97,12 @@ fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
     known.code == advice.code && (known.path.is_none() || known.path == advice.path)
 }
 
-/// A code that is misspelt silences nothing, which nobody would notice.
+/// Reports a misspelt code, which would otherwise silently have no effect.
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
     let is_known =
         DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
     let message =
-        || format!("spec.acknowledge names {}, which is the code of no advice; correct or remove it", known.code);
+        || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
 }
 
@@ -114,7 +111,7 @@ fn ignored_change(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     messages::registry_ignored_change(seen).filter(|_| ignored).map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
 }
 
-/// The registry decided alone, and otherwise than our own check would have.
+/// Reports that the registry decided alone, and the engine disagrees.
 fn verdicts_differ(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     let judged = seen.judged_like_registry()?;
     match (plan, judged.answer) {

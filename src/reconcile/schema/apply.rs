@@ -1,5 +1,4 @@
-//! Carries out one step of a plan, and takes what came of it into what is known. The plan is made anew from that: only
-//! `plan` decides.
+//! Runs one step of a plan, and records the result in `Observed` for the next call of `plan`.
 
 use tokio::time::Instant;
 
@@ -16,12 +15,12 @@ use crate::reconcile::state::Memory;
 use crate::registry::{Candidate, Check, Implementation, Placement, Refusal, Register, RegistryError, Stored};
 use crate::schema::{SchemaId, Version};
 
-/// What a step did to the registry.
+/// The effect of a step on the registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Nothing was written.
     None,
-    /// The registry took a schema.
+    /// The registry accepted a schema.
     Registered(Change),
 }
 
@@ -90,7 +89,7 @@ async fn apply_step(step: Step, seen: &mut Observed, target: &Target, memory: &m
     }
 }
 
-/// Where registry and own check disagree, one of them may go by a registry-wide level of before.
+/// If the registry and the engine disagree, the cached global level may be stale.
 fn doubt_level(seen: &Observed, target: &Target) {
     let judged = seen.judged_like_registry().map(|judged| judged.answer);
     let disagree = match (&seen.answer, judged) {
@@ -104,11 +103,11 @@ fn doubt_level(seen: &Observed, target: &Target) {
 }
 
 async fn register(change: Change, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
-    // Whatever is still unread was looked for long enough: it came to nothing, and is sent again after a pause.
+    // The read-back timed out, so the write counts as failed and is retried with backoff.
     if let Some(write) = memory.own.unread_write.take() {
         let message = match write.said {
-            Some(said) => format!("{said}; nothing came of it"),
-            None => "it takes the schema and does not show it".to_owned(),
+            Some(said) => format!("{said}; the version was not stored"),
+            None => "it accepts the schema but does not return it".to_owned(),
         };
         fail(seen, memory, message);
         return Effect::None;
@@ -165,7 +164,7 @@ async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> b
         && target.session.connection.client.latest(&target.subject).await.is_ok_and(|latest| !has_id(latest))
 }
 
-/// The registry took the schema: the subject is read again, since whatever is reported must have been read.
+/// Reads the subject back after an accepted write. Status reports only what was read.
 async fn accepted(
     change: Change,
     id: SchemaId,
@@ -185,7 +184,7 @@ async fn accepted(
     }
 }
 
-/// Where the schema that the registry took now stands, if it shows.
+/// The version that the accepted schema became, if the read-back shows it.
 fn brought_about(change: Change, id: SchemaId, seen: &Observed) -> Option<Applied> {
     let fingerprint = seen.spec.fingerprint.as_ref().ok()?.clone();
     let reading = seen.reading()?;
@@ -193,12 +192,12 @@ fn brought_about(change: Change, id: SchemaId, seen: &Observed) -> Option<Applie
     if let Some(latest) = latest {
         return Some(latest.applied(fingerprint));
     }
-    // Someone may have registered a newer version right after us: then this one is ours, and that one is foreign.
+    // Another client may have registered a newer version immediately after ours.
     let version = reading.spec_at.filter(|_| change.placement() == Placement::Append)?;
     Some(Applied { fingerprint, version, id, stored: None })
 }
 
-/// Remembers a write that the registry took, or may have taken: one whose outcome is unknown counts as a revert too.
+/// Records a write that was or may have been accepted. Both count towards the revert limit.
 fn sent(change: Change, answer: Result<SchemaId, String>, seen: &mut Observed, memory: &mut Memory<SchemaMemory>) {
     if matches!(change, Change::Revert(_)) {
         memory.own.reverts.push(seen.now.clone());
@@ -209,7 +208,7 @@ fn sent(change: Change, answer: Result<SchemaId, String>, seen: &mut Observed, m
     memory.own.unread_write = Some(UnreadWrite { fingerprint, id, said, change, absent_since: None });
 }
 
-/// Takes an answer in. One about the candidate ends the failures over it.
+/// Records an answer. Any verdict on the candidate resets its failure count.
 fn settle(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, answer: Answer) {
     if !matches!(answer, Answer::Away(_)) {
         memory.own.failures.forget();
@@ -218,7 +217,7 @@ fn settle(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, answer: Answer
     seen.answer = Some(answer);
 }
 
-/// Takes in that the registry failed over the candidate.
+/// Records a registry error for the candidate.
 fn fail(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, message: String) {
     let now = Instant::now();
     memory.own.fail(seen, message, now);
@@ -226,10 +225,10 @@ fn fail(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, message: String)
     seen.unread_write = None;
 }
 
-/// The registry failed over the candidate; in its words.
+/// The registry's error message for the candidate.
 struct Failure(String);
 
-/// No registry has a check for a first version; whether its text is a schema can be told all the same.
+/// Registries cannot check a first version, so only its text is validated.
 async fn read_text(target: &Target) -> Answer {
     match evaluate::why_invalid(target).await {
         Some(message) => Answer::Invalid { message },
@@ -237,7 +236,7 @@ async fn read_text(target: &Target) -> Answer {
     }
 }
 
-/// Asks without writing.
+/// Calls the registry's compatibility endpoint.
 async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> {
     let connection = &target.session.connection;
     let Some(level) = seen.reading().map(|reading| reading.level.level) else { return Ok(Answer::WouldTake) };
@@ -253,7 +252,7 @@ async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> 
         return Ok(Answer::Incompatible { refusal, compared: compared(seen, target).await });
     }
     Ok(match connection.track(connection.client.check_submission(&target.subject, target.submission(), level).await) {
-        // A registry without the call says what it thinks when it is written to.
+        // Without that endpoint, the register call decides.
         Ok(Check::Compatible | Check::Unavailable) => Answer::WouldTake,
         Ok(Check::Incompatible(refusal)) => Answer::Incompatible { refusal, compared: compared(seen, target).await },
         Ok(Check::Invalid { message }) => invalid(message, target).await,
@@ -262,34 +261,34 @@ async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> 
     })
 }
 
-/// What is wrong with the text in our own words, where we see it: a registry's can be poor.
+/// Prefers our parser's error, because the registry's is often unclear.
 async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
-        Some(ours) => format!("{}; its own words: {message}", one_line(&ours, 400)),
+        Some(ours) => format!("{}; registry message: {message}", one_line(&ours, 400)),
         None if is_unrecognised(target) => format!(
-            "it finds out by itself what a text is, and knows JSON Schema by \"$schema\": write that into the schema; its own words: {message}"
+            "it detects JSON Schema by \"$schema\", so add that keyword; registry message: {message}"
         ),
         None => message,
     };
     Answer::Invalid { message }
 }
 
-/// Why a registry is known to fail over a text, beside its own words.
+/// Adds a known cause to the registry's error message.
 fn failure(message: String, target: &Target) -> String {
     match target.has_unsupported_draft() {
-        true => format!("it compares JSON Schema up to draft 7 only, as \"$schema\" says; its own words: {message}"),
+        true => format!("it compares JSON Schema only up to draft 7; registry message: {message}"),
         false => message,
     }
 }
 
-/// Apicurio takes nobody's word for the type of a text.
+/// Apicurio detects the format itself and ignores `schemaType`.
 fn is_unrecognised(target: &Target) -> bool {
     let Candidate { schema_type, text, .. } = &target.candidate;
     let finds_out = target.session.facts.implementation == Implementation::Apicurio;
     finds_out && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
 }
 
-/// A refusal without reasons is followed by one check that gives them, where the registry's does.
+/// If a rejection has no details, gets them from a verbose check.
 async fn incompatible(mut refusal: Refusal, seen: &Observed, target: &Target) -> Answer {
     let client = &target.session.connection.client;
     let level = seen.reading().map(|reading| reading.level.level);
@@ -303,7 +302,7 @@ async fn incompatible(mut refusal: Refusal, seen: &Observed, target: &Target) ->
     Answer::Incompatible { refusal, compared: compared(seen, target).await }
 }
 
-/// The versions that the level names: as our own check found them, else the latest, or every live one.
+/// The versions that the level compares with.
 async fn compared(seen: &Observed, target: &Target) -> Vec<Version> {
     if let Some(judged) = seen.judged_like_registry().filter(|judged| !judged.compared.is_empty()) {
         return judged.compared.clone();

@@ -1,4 +1,4 @@
-//! Texts as their forms: the spec's, cached until it changes, and what the registry holds.
+//! Computes canonical forms of the spec (cached) and of stored versions.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::reconcile::state::Memory;
 use crate::registry::Stored;
 use crate::schema::{Form, Subject, TextError, Version, is_plainly_another_type};
 
-/// A text longer than this is parsed on a thread that may block.
+/// A longer text is parsed on a blocking thread.
 const PARSE_IN_PLACE: usize = 16 * 1024;
 
 /// The form of the spec's text, without references.
@@ -47,11 +47,11 @@ async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<For
     let _few_at_once = env.parsers.acquire().await;
     let owned = text.to_owned();
     let parsed = tokio::task::spawn_blocking(move || Form::read(schema_type, &owned)).await;
-    // A parser that panicked is asked again here, where the panic is caught with the object's name.
+    // Repeats a panicked parse here, where the panic is logged with the object's name.
     parsed.unwrap_or_else(|_| Form::read(schema_type, text))
 }
 
-/// The form of what the registry holds, where it can be read.
+/// The canonical form of a stored version, if it parses.
 pub async fn form_in(target: &Target, stored: &Stored) -> Option<Form> {
     let form = read_form(stored.schema_type, &stored.text, &target.session.env).await.ok()?;
     Some(with_references(form, &target.subject, &references_of(stored)))

@@ -1,4 +1,4 @@
-//! What can be decided about one `Schema`, and why.
+//! The output of the `Schema` planner.
 
 use std::time::Duration;
 
@@ -8,18 +8,18 @@ use crate::reconcile::input_error::InputError;
 use crate::registry::{Placement, Refusal};
 use crate::schema::Version;
 
-/// What is to be done.
+/// The decision for one Schema.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Plan {
-    /// Nothing, on request.
+    /// The resource is paused.
     Paused,
-    /// Nothing: nothing is pending, and the registry's trouble is shown on the registry.
+    /// Leave the status unchanged. The registry resource reports any outage.
     Keep,
-    /// Nothing: the registry is as the spec says.
+    /// The registry matches the spec.
     InSync(InSync),
-    /// A request that may change the registry, or a question to it.
+    /// Run a step, then plan again.
     Act(Step),
-    /// `management: Observe`: what would be done.
+    /// The step that would run without `management: Observe`.
     Planned(Step),
     /// Write `spec.compatibility` as the subject's level.
     SetLevel(Level),
@@ -27,37 +27,37 @@ pub enum Plan {
     PlannedLevel(Level),
     /// Register the latest version again, normalized.
     Normalize,
-    /// Nothing yet.
+    /// Retry later.
     Wait(Wait),
-    /// Nothing: the candidate cannot be registered.
+    /// The candidate is rejected.
     Refused(Refused),
-    /// Nothing, until a person decides.
+    /// A user has to act.
     Blocked(Blocked),
 }
 
-/// Why all is well.
+/// The way in which the subject matches the spec.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InSync {
     /// The latest version is the spec.
     Latest,
-    /// The registry takes the latest version for the spec, though it holds another text.
+    /// The registry treats the spec as the latest version, although the texts differ.
     LatestToRegistry,
-    /// A newer version by someone else is accepted.
+    /// A newer external version is accepted.
     Superseded,
 }
 
-/// A request to the registry.
+/// One step towards a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Compare with the live versions, by our own check.
+    /// Compare with the live versions in the engine.
     Judge(Change),
-    /// Only ask whether the change would be taken.
+    /// Call the registry's compatibility endpoint.
     Check(Change),
     /// Register the spec.
     Register(Change),
 }
 
-/// What kind of change is to be made.
+/// The kind of change to a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// The first version of the subject.
@@ -66,33 +66,33 @@ pub enum Change {
     Next,
     /// An older version is made the latest again.
     Rollback(Version),
-    /// The version last applied is made the latest again, over someone else's.
+    /// The last applied version is made the latest again, after an external version.
     Revert(Version),
 }
 
-/// What is waited for.
+/// The cause of a wait.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Wait {
-    /// The registry resource.
+    /// The registry resource does not exist yet.
     RegistryNotFound,
-    /// The registry.
+    /// The registry is unavailable.
     RegistryAway(Trouble),
     /// A ConfigMap or a reference.
     Input(InputError),
     /// Confirmation that the subject has lost its latest version.
     Confirmation,
-    /// A write to show up.
+    /// A write has not been read back.
     Readback,
-    /// The subject's SubjectConfig.
+    /// The subject's SubjectConfig has not been applied.
     Config,
-    /// The rest of one commit: spec or level only just changed.
+    /// The spec or level has just changed, and the rest of the same apply may follow.
     Grace {
-        /// When to look again.
+        /// The remaining grace period.
         left: Duration,
     },
-    /// Another try after the registry failed over the candidate.
+    /// The registry returned an error for the candidate; a retry is scheduled.
     RegistryFailed {
-        /// The registry's words.
+        /// The registry's message.
         message: String,
     },
 }
@@ -100,38 +100,38 @@ pub enum Wait {
 /// Why the candidate cannot be registered.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Refused {
-    /// It breaks the level in force.
+    /// It violates the effective level.
     Incompatible {
-        /// What breaks.
+        /// The registry's reasons.
         refusal: Refusal,
         /// The versions that it was compared with.
         compared: Vec<Version>,
     },
-    /// The registry would take it; our own check finds that it breaks the level in force.
+    /// The registry would accept it, but the engine finds a violation.
     ByEngine,
-    /// The subject cannot be addressed.
+    /// The subject name is invalid.
     Subject(String),
-    /// The text cannot be read.
+    /// The text does not parse.
     Text(String),
-    /// The text names what it does not define.
+    /// The text uses an undefined name.
     Undefined(String),
-    /// The registry cannot read the text.
+    /// The registry cannot parse the text.
     Invalid(String),
-    /// The registry cannot take it, whatever the level.
+    /// The registry rejects it at any level.
     NotTaken(String),
 }
 
-/// Why a person has to decide.
+/// Why a user has to act.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Blocked {
     /// Another resource owns the subject.
     Conflict {
-        /// Which, as far as may be told.
+        /// The owner's name, which is hidden if it is in another namespace.
         owner: String,
     },
-    /// `registryRef` names nothing.
+    /// The registry resource does not exist.
     RegistryNotFound,
-    /// The registry's trouble does not pass by itself.
+    /// The registry returned a permanent error.
     RegistryTrouble(Trouble),
     /// A ConfigMap or a reference cannot be used.
     Input(InputError),
@@ -140,11 +140,11 @@ pub enum Blocked {
         /// That version.
         applied: Version,
     },
-    /// Someone else registered a newer version.
+    /// Another client registered a newer version.
     Drifted {
         /// The newer version.
         latest: Version,
-        /// Why the policy Revert does not put it aside.
+        /// Why it is not reverted.
         revert: RevertHindrance,
     },
     /// The spec is an older version.
@@ -156,43 +156,43 @@ pub enum Blocked {
         /// Whether the registry could make it the latest.
         can_make_latest: bool,
     },
-    /// The subject has versions that this resource did not make.
+    /// The subject has versions that this resource did not register.
     NotAdopted {
         /// The latest.
         latest: Version,
     },
-    /// A change, while the latest version is someone else's.
+    /// The change would undo part of an external version.
     OverwritesForeign {
         /// The latest.
         latest: Version,
     },
-    /// The registry does not hold the subject to the level of its SubjectConfig, and nobody else can tell what breaks it.
+    /// The registry does not enforce the declared level, and the engine cannot check the change.
     LevelNotHeld {
-        /// The level that the SubjectConfig demands.
+        /// The declared level.
         demanded: Level,
     },
-    /// The mode takes no writes.
+    /// The mode forbids writes.
     ReadOnly(String),
-    /// The registry keeps failing over this candidate.
+    /// The registry repeatedly returns an error for this candidate.
     RegistryFails {
-        /// The registry's words.
+        /// The registry's message.
         message: String,
     },
 }
 
-/// Why a foreign version is not put aside.
+/// Why an external version is not reverted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RevertHindrance {
-    /// The policy does not ask for it.
+    /// `driftPolicy` is not Revert.
     NotAsked,
     /// The registry has no way to make an older version the latest.
     CannotMakeLatest,
-    /// It was done too often within an hour: someone fights back.
+    /// The hourly limit on reverts was reached.
     TooOften,
 }
 
 impl Change {
-    /// How the registry is asked for it.
+    /// The kind of register request that the change needs.
     pub fn placement(self) -> Placement {
         match self {
             Change::First | Change::Next => Placement::Append,
@@ -202,7 +202,7 @@ impl Change {
 }
 
 impl Blocked {
-    /// One word.
+    /// The condition reason.
     pub fn reason(&self) -> Reason {
         match self {
             Blocked::Conflict { .. } => Reason::SubjectConflict,

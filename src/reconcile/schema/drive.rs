@@ -14,12 +14,11 @@ use crate::reconcile::state::Memory;
 use crate::reconcile::written::newest;
 use crate::schema::Version;
 
-/// Steps in one reconcile: the level, our own check, a question or a register, and what follows from its answer. More means that plan
-/// and registry disagree about what a step did; then the next look decides.
+/// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
 const STEPS: usize = 4;
 
-/// What is in sync is compared with what came before it, once a generation, level, and list of versions: for a subject that
-/// was taken over nobody did, and one that was in the way may be gone. Where that fails, the next look tries again.
+/// Evaluates an in-sync schema against its predecessors, once per generation, level and version list. This covers
+/// adopted subjects and deleted versions. After an error, the next reconcile retries.
 async fn look_back(
     why: InSync,
     seen: &mut Observed,
@@ -43,7 +42,7 @@ async fn look_back(
     }
 }
 
-/// What was edited, deleted or paused meanwhile is not written any more; its next look is on its way.
+/// False if the Schema was edited, deleted or paused during this reconcile.
 fn is_still_asked_for(schema: &Schema, env: &Arc<Env>, target: &target::Target) -> bool {
     env.is_still_asked_for(
         env.resources.schema(&key_of(schema)),
@@ -91,7 +90,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, memory: &mut Memory<SchemaMe
             break;
         }
     }
-    // A write that shows only now is told of now.
+    // Emit the event once the read-back confirms the write.
     if let (apply::Effect::None, Some(change)) = (effect, memory.own.shown.take()) {
         effect = apply::Effect::Registered(change);
     }
@@ -107,7 +106,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, memory: &mut Memory<SchemaMe
         seen.inputs.broken_dependents =
             dependents::broken(schema, &seen, target, &mut memory.own.dependents).await.ok();
     }
-    // Texts are kept only for a change that is looked at again and again.
+    // Versions stay cached only while a change is pending.
     if seen.judged.is_none() {
         memory.own.texts.forget();
     }

@@ -1,4 +1,4 @@
-//! Has our own check compare a schema with the live versions, and puts what it says into words. Reads only.
+//! Runs the engine on a schema and the subject's live versions. Reads only.
 
 use super::observed::{EngineAnswer, Explained, Judged, Observed};
 use super::state::{Question, SchemaMemory};
@@ -20,13 +20,13 @@ use crate::registry::{Implementation, Stored};
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
 
-/// For so many violations a hint is tried out; status lists fewer.
+/// The number of violations for which a hint is searched.
 const MAX_HINTS: usize = 20;
 
-/// Advice that holds whatever the registry's rules are.
+/// Advice that applies under any registry's rules.
 const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
-/// What our own check says to the candidate.
+/// Evaluates the candidate against the live versions.
 pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Result<Judged, Trouble> {
     let history = history::read(&target.session, &target.subject, &mut memory.own.texts).await?;
     let question = Question {
@@ -37,7 +37,7 @@ pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaM
         is_required: seen.settings.required_by.is_some(),
         profile: profile(target).name,
     };
-    // A refused change is looked at again and again: nothing is compared anew until something changed.
+    // A rejected change is reconciled on every drift tick, so its result is cached.
     if let Some((asked, judged)) = &memory.own.judged
         && *asked == question
     {
@@ -57,14 +57,13 @@ fn profile(target: &Target) -> &'static Profile {
     choose(facts.implementation, facts.version.as_deref()).profile
 }
 
-/// What it says of the latest version, which is the spec, as a change of those before it.
+/// Evaluates the latest version, which is the spec, against its predecessors.
 pub async fn judge_latest(
     seen: &Observed,
     target: &Target,
     memory: &mut Memory<SchemaMemory>,
     latest: Version,
 ) -> Result<Judged, Trouble> {
-    // A first version comes after nothing.
     let history = if latest == Version::FIRST {
         History::default()
     } else {
@@ -123,8 +122,7 @@ fn profile_or_confluent(target: &Target) -> &'static Profile {
     Some(profile(target)).filter(|own| own.judges(target.candidate.schema_type)).unwrap_or(&CONFLUENT_8_3)
 }
 
-/// What our own reading finds wrong with the candidate, which may simply be of another format than it is said to be. Where
-/// the registry's rules are not known, by those of Confluent's: what is no schema to one is none to the other.
+/// The candidate's parse error under the registry's rules or Confluent's. Detects a wrong `schemaType`.
 pub async fn why_invalid(target: &Target) -> Option<String> {
     let (schema_type, text, own) = (target.candidate.schema_type, target.candidate.text.clone(), profile(target));
     let references = target.referenced().await.ok()?.ok()?;
@@ -138,8 +136,8 @@ pub async fn why_invalid(target: &Target) -> Option<String> {
     target.session.blocking(read).await.flatten()
 }
 
-/// What the candidate names and does not define. Where the latest version `refers` to others, a URL is taken for one of
-/// them, though a registry might fetch it; Apicurio never does.
+/// The first name that the candidate uses but does not define. A URL counts if the latest version has references, or on
+/// Apicurio, which never fetches one.
 pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, Trouble> {
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     let profile = profile_or_confluent(target);
@@ -149,7 +147,7 @@ pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, 
         if schema_type == SchemaType::Json {
             let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));
             let first = dangling.find(|one| counts_urls || !one.is_url)?;
-            return Some(format!("\"$ref\": \"{}\" leads to nothing in this schema", first.reference));
+            return Some(format!("\"$ref\": \"{}\" does not resolve in this schema", first.reference));
         }
         let error = formats::read(schema_type, &text, &borrowed(&references), Reading::New, profile).err()?;
         let is_undefined =
@@ -159,7 +157,7 @@ pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, 
     Ok(target.session.blocking(read).await.flatten())
 }
 
-/// A schema, and all that it is compared with.
+/// The owned inputs of a comparison on a blocking thread.
 struct Work {
     schema_type: SchemaType,
     text: std::sync::Arc<str>,
@@ -250,7 +248,7 @@ impl Work {
     }
 }
 
-/// The check itself failed, which is a mistake of ours: the registry decides.
+/// The result when the engine cannot run. The registry then decides.
 fn cannot_tell() -> Judged {
     Judged {
         answer: EngineAnswer::Unknown,

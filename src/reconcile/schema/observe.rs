@@ -1,4 +1,4 @@
-//! Gathers all that is needed to decide about one `Schema`. Reads only.
+//! Collects the planner's input for one `Schema`. Reads only.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,17 +27,16 @@ use crate::reconcile::subject_config::readiness::{demanded_level, is_converged, 
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
 use crate::schema::{Subject, Version, comment_hides_definitions};
 
-/// How long after a change of spec or level a refusal is looked at once more before it is reported.
+/// A rejection is not reported for this long after a change of spec or level.
 const GRACE: Duration = Duration::from_secs(5);
-/// What a look found, and what is needed to act on it.
+/// The planner's input, and the session for applying its plan.
 pub struct Look {
-    /// What is known.
     pub seen: Observed,
-    /// A place in the registry's connection, where the registry was read.
+    /// Present if the registry was read.
     pub target: Option<Target>,
 }
 
-/// Looks at a resource and its subject. `before` is its status as it now stands.
+/// Reads a Schema's inputs and subject. `before` is its current status.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
@@ -128,7 +127,7 @@ pub async fn observe(
     memory.own.level_failures.begin(&session.connection, memory.is_asked_anew);
     memory.own.rejection.take_if(|_| memory.is_asked_anew);
     let turn = env.turns.take(&session.connection.identity(), &subject).await;
-    // All this may have taken long.
+    // The resource may have changed while waiting for the permit and the lock.
     if !env.is_still_asked_for(
         env.resources.schema(&key_of(schema)),
         schema,
@@ -137,8 +136,7 @@ pub async fn observe(
     ) {
         return Look { seen, target: None };
     }
-    // Which registry this is may only be known since its first probe, which was waited for; and whoever had the turn
-    // before may have given the subject up.
+    // Ownership may have changed too: the first probe can reveal the registry's identity.
     seen.claim = env.schema_claim(&key);
     if seen.claim != Claim::Owner {
         return Look { seen, target: None };
@@ -156,7 +154,7 @@ pub async fn observe(
         return Look { seen, target: None };
     }
     read(&mut seen, &target, memory).await;
-    // Asked last: the status of a SubjectConfig that settled meanwhile is the fresher one.
+    // Read last, to get the freshest status.
     let config = env.config_of(&key).and_then(|key| env.resources.config(&key));
     if let Some(config) = config.as_ref().and_then(|config| config.0.as_ref().ok()) {
         take_in_config(&mut seen, config, &target, memory).await;
@@ -207,8 +205,7 @@ async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Inputs) {
     }
 }
 
-/// Where the SubjectConfig of the subject stands, and whether the level that it demands is in force. With `management:
-/// Observe` a change is held to the one that would be set before it would be registered.
+/// Records whether the SubjectConfig's level is in effect. Under `management: Observe`, substitutes the planned level.
 async fn take_in_config(
     seen: &mut Observed,
     config: &SubjectConfig,
@@ -244,17 +241,16 @@ async fn take_in_config(
     }
 }
 
-/// Another level than the one demanded is in force.
+/// Classifies a difference between the declared and the effective level.
 fn unheld(demanded: Level, in_force: Level, is_set_next: bool) -> ConfigSeen {
     match is_set_next {
         true => ConfigSeen::Overruled,
-        // The registry refuses all that breaks the one demanded, and more.
+        // The effective level is stricter.
         false if in_force.implies(demanded) => ConfigSeen::Settled,
         false => ConfigSeen::NotHeld { demanded },
     }
 }
 
-/// Reads the level anew.
 async fn read_level(seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) {
     match level(target).await {
         Ok(None) => {}
@@ -269,13 +265,13 @@ async fn read_level(seen: &mut Observed, target: &Target, memory: &mut Memory<Sc
     }
 }
 
-/// A level that only just changed may be followed by a change of spec.
+/// Extends the grace period after a level change, because a spec change may follow.
 fn take_in_age(seen: &mut Observed, level: Level, memory: &mut Memory<SchemaMemory>) {
     let age = memory.own.level_age(level, Instant::now());
     seen.grace_left = seen.grace_left.max(age.and_then(|age| GRACE.checked_sub(age)));
 }
 
-/// Reads the subject, and takes in what that says about earlier writes and about the level.
+/// Reads the subject, and updates the state of pending writes and timers.
 pub async fn read(seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) {
     let reading = match reading(seen, target, &mut memory.own).await {
         Ok(reading) => memory.own.as_taken(seen, reading),
@@ -298,7 +294,7 @@ pub async fn read(seen: &mut Observed, target: &Target, memory: &mut Memory<Sche
     seen.failed = memory.own.failed(seen, now);
 }
 
-/// Not every registry asks whether what a schema names is defined; to whoever reads the version, it has to be.
+/// Finds undefined names. Some registries accept them, but no client could use such a version.
 async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Result<Option<String>, Trouble> {
     let latest = reading.latest.as_ref();
     let is_known = reading.spec_at.is_some() || latest.is_some_and(|latest| latest.sameness != Sameness::Other);
@@ -310,9 +306,9 @@ async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Resul
         return Ok(None);
     }
     let undefined = evaluate::undefined(target, referring.is_some()).await?;
-    // The same text, registered anew, would only lose its references.
+    // Registering the same text again would only drop its references.
     let again = referring.filter(|latest| latest.has_same_text);
-    Ok(undefined.or_else(|| again.map(|latest| format!("version {} has this text, and references", latest.version))))
+    Ok(undefined.or_else(|| again.map(|latest| format!("version {} has the same text with references", latest.version))))
 }
 
 fn spec(spec: &SchemaSpec, name: &str, form: &ReadForm) -> Spec {

@@ -1,4 +1,4 @@
-//! All that is known about one `Schema` when it is decided what to do: plain data, gathered by `observe`.
+//! The input of the `Schema` planner: plain data, collected by `observe`.
 
 use std::time::Duration;
 
@@ -23,35 +23,34 @@ use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Ver
 
 pub use crate::compat::verdicts::Answer as EngineAnswer;
 
-/// What is known when a decision is made.
+/// Everything that the planner may use.
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// The generation of the resource that all of this speaks of.
+    /// The observed generation of the resource.
     pub generation: i64,
-    /// The time of the look.
+    /// The time of the reconcile.
     pub now: Time,
-    /// What asks for nothing to be done: this resource, or the registry resource.
+    /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
-    /// Who owns the subject.
+    /// Whether this resource owns the subject.
     pub claim: Claim,
-    /// What the resource asks for.
+    /// The desired state.
     pub spec: Spec,
-    /// What the resource last brought about.
+    /// The version that the resource last registered or adopted.
     pub last_applied: Option<Applied>,
-    /// Whether the status as it stands is not of this generation, says that nobody looks or what was wrong with the registry,
-    /// or that work is under way: it must not stay.
+    /// Whether the current status is outdated or transient, and so must be replaced even during an outage.
     pub unsettled_before: bool,
-    /// When a foreign version was last put aside (`driftPolicy: Revert`), within the last hour.
+    /// The times of reverts within the last hour.
     pub reverts: Vec<Time>,
     /// The name of the registry resource.
     pub registry_name: String,
-    /// What the registry showed.
+    /// The result of reading the registry.
     pub registry: RegistrySeen,
-    /// What is left of the time in which a stricter level may follow a change of spec.
+    /// The time left for a stricter level of the same apply to arrive.
     pub may_be_tightened: Option<Duration>,
-    /// Where that stands.
+    /// The state of the subject's SubjectConfig.
     pub config: ConfigSeen,
-    /// What the spec names and does not define, where it is not in the registry.
+    /// The error for an undefined name in a spec that is not registered yet.
     pub undefined: Option<String>,
     /// The state of its ConfigMap, references and dependents.
     pub inputs: Inputs,
@@ -59,19 +58,19 @@ pub struct Observed {
     pub settings: SettingsState,
     /// How far the stored status and the last read can be trusted.
     pub provenance: Provenance,
-    /// A write was sent that no reading has shown yet.
+    /// A write that has not been read back.
     pub unread_write: Option<Unread>,
-    /// The version last applied was there, and every reading since, for this long, has not shown it.
+    /// For how long the last applied version has been missing.
     pub missing: Option<Duration>,
-    /// What is left of the time in which a refusal is not reported yet, because spec or level only just changed.
+    /// The time left before a rejection is reported.
     pub grace_left: Option<Duration>,
-    /// What the registry answered to the candidate, in this reconcile.
+    /// The registry's answer for the candidate in this reconcile.
     pub answer: Option<Answer>,
-    /// How the registry failed over this candidate, if it did the last time.
+    /// The registry's last error for this candidate.
     pub failed: Option<Failed>,
-    /// What our own check says to the candidate, in this reconcile; in sync, to the latest version after those before.
+    /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Judged>,
-    /// Advice that is silenced: its code, and the path where only one is meant.
+    /// The entries of `spec.acknowledge`.
     pub acknowledged: Vec<Acknowledgement>,
 }
 
@@ -141,114 +140,114 @@ pub struct Inputs {
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }
 
-/// What our own check says to the candidate.
+/// The engine's result for a schema.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Judged {
-    /// Under the level in force.
+    /// The verdict under the effective level.
     pub answer: EngineAnswer,
-    /// What breaks the level in force.
+    /// The violations of the effective level.
     pub violations: Vec<Explained>,
-    /// Under each of the seven levels; none where there is nothing to compare with.
+    /// The verdict under each level. None for a first version.
     pub levels: Option<LevelVerdicts>,
-    /// Who is upgraded first, where that can be told.
+    /// The rollout order, if it is known.
     pub order: Option<UpgradeOrder>,
-    /// The versions that the level in force names.
+    /// The versions that the effective level compares with.
     pub compared: Vec<Version>,
-    /// What is worth knowing about the change from the newest version.
+    /// Warnings about the change from the latest version.
     pub advice: Vec<Advice>,
-    /// Whether a candidate was compared; else the latest version, which is the spec.
+    /// False if the evaluated schema is already the latest version.
     pub is_of_candidate: bool,
 }
 
-/// One thing that breaks, explained.
+/// A rendered violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Explained {
     /// The registry's name of the rule, where there is one.
     pub rule: Option<String>,
-    /// Where in the schema.
+    /// The location in the schema.
     pub path: Option<String>,
     /// The version compared with.
     pub version: Option<Version>,
-    /// What breaks, in one sentence.
+    /// The change and its consequence.
     pub message: String,
-    /// What would mend it.
+    /// A verified fix.
     pub hint: Option<String>,
 }
 
-/// What the resource asks for.
+/// The desired state.
 #[derive(Clone, Debug)]
 pub struct Spec {
     /// The subject.
     pub subject: Result<Subject, SubjectError>,
     /// The format of the schema.
     pub schema_type: SchemaType,
-    /// What identifies the schema, where its text can be read.
+    /// The fingerprint, or the parse error.
     pub fingerprint: Result<Fingerprint, TextError>,
-    /// How versions of unknown making are met.
+    /// The policy for existing versions.
     pub adoption: Adoption,
-    /// How a newer version by someone else is met.
+    /// The policy for newer external versions.
     pub drift_policy: DriftPolicy,
 }
 
-/// What the resource last brought about.
+/// The version that the resource last registered or adopted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// What identifies the schema.
+    /// The fingerprint of the spec.
     pub fingerprint: Fingerprint,
     /// Its version.
     pub version: Version,
     /// Its id.
     pub id: SchemaId,
-    /// What the registry keeps for it, where that is another text that it takes for the same schema.
+    /// The fingerprint of the text that the registry stored, if that differs.
     pub stored: Option<Fingerprint>,
 }
 
-/// What the registry showed.
+/// The result of reading the registry.
 #[derive(Clone, Debug)]
 pub enum RegistrySeen {
-    /// Not at all: something earlier decides.
+    /// Not read, because an earlier rule decides.
     NotLooked,
-    /// There is no such registry resource that the resource may use.
+    /// The registry resource does not exist or may not be used.
     NotFound {
-        /// Since it was first missed.
+        /// For how long it has been missing.
         missed_for: Duration,
     },
-    /// The registry did not answer, or not usefully.
+    /// The registry is unavailable or returned an error.
     Away(Trouble),
     /// The subject was read.
     Read(Box<Reading>),
 }
 
-/// The subject, as the registry showed it.
+/// A snapshot of the subject in the registry.
 #[derive(Clone, Debug)]
 pub struct Reading {
     /// Whether the registry may be written to.
     pub management: Management,
     /// The latest live version; none where the subject is unknown.
     pub latest: Option<Latest>,
-    /// The version that the registry says is the spec, where that is not the latest.
+    /// The version that equals the spec, if that is not the latest.
     pub spec_at: Option<Version>,
-    /// Whether the latest version was read from a node that lags: the registry knows the spec as a newer one.
+    /// Whether a lagging node served the latest version: the lookup found the spec as a newer one.
     pub lags: bool,
-    /// Whether the version last applied is still there, with what was applied.
+    /// Whether the last applied version still exists with the same content.
     pub applied_is_there: bool,
-    /// The level in force.
+    /// The effective level.
     pub level: LevelInForce,
     /// False if the account may not read the level. `level` is then a placeholder, and the registry decides alone.
     pub level_is_known: bool,
     /// Whether the registry's compatibility endpoint works for this candidate. Apicurio's fails on any reference.
     pub can_check: bool,
-    /// The mode in force.
+    /// The effective mode.
     pub mode: Mode,
     /// Whether the registry can make an older version the latest.
     pub can_make_latest: bool,
     /// Whether a subject keeps the format of its first version, whatever the level.
     pub one_type_a_subject: bool,
-    /// Whether our own check can refuse a change, or only explain.
+    /// Whether the engine may reject a change, rather than only explain.
     pub engine_binds: bool,
-    /// How the spec differs from the latest version, where that is for a person to look at.
+    /// The differences from the latest version, if a user has to review them.
     pub from_latest: Option<Changes>,
-    /// What someone else's newer version changed and the spec does not have; none where that cannot be told.
+    /// The changes of a newer external version that the spec would undo, if they are known.
     pub lost: Option<Changes>,
 }
 
@@ -261,80 +260,80 @@ pub struct Latest {
     pub id: SchemaId,
     /// Its format.
     pub schema_type: SchemaType,
-    /// Whether it is what the spec says.
+    /// Whether it equals the spec.
     pub sameness: Sameness,
     /// Whether it refers to versions of other subjects.
     pub refers: bool,
     /// Whether its text is that of the spec, whatever the references.
     pub has_same_text: bool,
-    /// What identifies its text, where that can be read and is not the spec's.
+    /// Its fingerprint, if it parses and differs from the spec's.
     pub stored: Option<Fingerprint>,
 }
 
-/// Whether a version is what the spec says.
+/// Whether a version equals the spec.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sameness {
-    /// Equal form.
+    /// The canonical forms are equal.
     Same,
-    /// Another form, but the registry takes the two for one schema and would not store the spec's.
+    /// The canonical forms differ, but the registry treats them as one schema.
     SameToRegistry,
     /// Another schema.
     Other,
 }
 
-/// Where the SubjectConfig of the subject stands.
+/// The state of the subject's SubjectConfig.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigSeen {
-    /// There is none, or what it demands is in force.
+    /// There is none, or its level is in effect.
     Settled,
-    /// It is there, owns the subject, and was not looked at yet or is being worked on.
+    /// It has not been applied yet.
     Unsettled,
-    /// Its level is not in force, as where someone else changed that: it is looked at before the change is judged.
+    /// Its level was changed externally, and must be restored first.
     Overruled,
-    /// Its level cannot be brought into force, and a person has to see to that. The registry would take what breaks it.
+    /// Its level cannot be applied, so the registry would accept violations of it.
     NotHeld {
-        /// The level that it demands.
+        /// The declared level.
         demanded: Level,
     },
 }
 
-/// A write that does not show.
+/// A write that has not been read back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unread {
-    /// For how long every reading has not shown it.
+    /// For how long reads have not returned it.
     pub lasted: Duration,
-    /// What is known in place of an answer; none where the registry took it.
+    /// The request's error. None if the registry accepted it.
     pub said: Option<String>,
 }
 
-/// What the registry answered to the candidate.
+/// The registry's answer for the candidate.
 #[derive(Clone, Debug)]
 pub enum Answer {
-    /// It would take it (only asked, nothing was written).
+    /// The compatibility endpoint accepts it.
     WouldTake,
-    /// It breaks the level in force.
+    /// It violates the effective level.
     Incompatible {
         /// The registry's reasons.
         refusal: Refusal,
         /// The versions that it was compared with.
         compared: Vec<Version>,
     },
-    /// It is not a schema.
+    /// It does not parse.
     Invalid {
-        /// The registry's words.
+        /// The registry's message.
         message: String,
     },
-    /// The mode takes no writes.
+    /// The mode forbids writes.
     ReadOnly {
-        /// The registry's words.
+        /// The registry's message.
         message: String,
     },
-    /// It cannot be taken, whatever the level: too large, or a name that is not allowed.
+    /// It is rejected at any level, for example for its size or name.
     Refused {
-        /// The registry's words.
+        /// The registry's message.
         message: String,
     },
-    /// The registry went away meanwhile.
+    /// The request failed.
     Away(Trouble),
 }
 
@@ -349,14 +348,14 @@ impl Inputs {
 }
 
 impl Latest {
-    /// The spec, as brought about by this version.
+    /// The `lastApplied` record for this version.
     pub fn applied(&self, fingerprint: Fingerprint) -> Applied {
         Applied { fingerprint, version: self.version, id: self.id, stored: self.stored.clone() }
     }
 }
 
 impl Observed {
-    /// The subject as read, where it was read.
+    /// The subject snapshot, if the registry was read.
     pub fn reading(&self) -> Option<&Reading> {
         match &self.registry {
             RegistrySeen::Read(reading) => Some(reading),
@@ -364,13 +363,13 @@ impl Observed {
         }
     }
 
-    /// Whether our own check finds that the candidate breaks the level in force, and may refuse it.
+    /// Whether the engine finds a violation and is allowed to reject.
     pub fn engine_refuses(&self) -> bool {
         let breaks = self.judged.as_ref().is_some_and(|judged| judged.answer == EngineAnswer::Incompatible);
         breaks && self.reading().is_some_and(|reading| reading.engine_binds)
     }
 
-    /// The level that the SubjectConfig demands and the registry does not hold the subject to.
+    /// The declared level, if the registry does not enforce it.
     pub fn unheld_level(&self) -> Option<Level> {
         match self.config {
             ConfigSeen::NotHeld { demanded } => Some(demanded),
@@ -378,28 +377,28 @@ impl Observed {
         }
     }
 
-    /// The level that our own check holds the change to.
+    /// The level that the engine checks.
     pub fn judged_level(&self) -> Option<Level> {
         self.unheld_level().or_else(|| self.known_level())
     }
 
-    /// The level in force, if it could be read.
+    /// The effective level, if it could be read.
     pub(crate) fn known_level(&self) -> Option<Level> {
         self.reading().filter(|reading| reading.level_is_known).map(|reading| reading.level.level)
     }
 
-    /// What our own check says to the candidate, where it went by the level that the registry goes by.
+    /// The engine's result for the candidate, if it used the registry's level.
     pub fn judged_like_registry(&self) -> Option<&Judged> {
         let is_same_level = self.unheld_level().is_none() && self.known_level().is_some();
         self.judged.as_ref().filter(|judged| judged.is_of_candidate && is_same_level)
     }
 
-    /// Whether the level is one that `management: Observe` keeps from being set.
+    /// Whether the level is only planned, because of `management: Observe`.
     pub fn has_planned_level(&self) -> bool {
         self.reading().is_some_and(|reading| reading.level.source == LevelSource::Planned)
     }
 
-    /// Whether the spec is something else than what was last applied.
+    /// Whether the spec differs from the last applied schema.
     pub fn is_pending(&self) -> bool {
         let applied = self.last_applied.as_ref().map(|applied| &applied.fingerprint);
         applied != self.spec.fingerprint.as_ref().ok()

@@ -1,7 +1,7 @@
 //! Decides what to do about one `Schema`.
 //!
-//! Total, no IO, no clock: all it needs is in [`Observed`]. The first rule that speaks wins; their order is the
-//! precedence in the design. A rule that speaks only when there is a change to make stands in [`CHANGE_RULES`].
+//! A total function of [`Observed`], without IO or clock. The first matching rule wins. [`CHANGE_RULES`] apply only
+//! when a change is pending.
 
 use super::decision::{Blocked, Change, InSync, Plan, Refused, RevertHindrance, Step, Wait};
 use super::observed::{Answer, ConfigSeen, EngineAnswer, Latest, Observed, Reading, RegistrySeen, Sameness, Unread};
@@ -14,10 +14,10 @@ use crate::reconcile::timeouts::{MISSING_PATIENCE, READBACK_PATIENCE};
 use crate::registry::Refusal;
 use crate::schema::Version;
 
-/// How often an hour a foreign version is put aside before a person is asked.
+/// The number of reverts in an hour after which the resource is Stalled.
 pub const REVERTS_AN_HOUR: usize = 3;
 
-/// What to do about the resource.
+/// Returns the next step or the final result for a Schema.
 pub fn plan(seen: &Observed) -> Plan {
     match first(RULES, seen).unwrap_or_else(|| make(seen, next_version(seen))) {
         plan @ Plan::InSync(_) => first(SETTINGS_RULES, seen).unwrap_or(plan),
@@ -68,7 +68,7 @@ fn first(rules: &[Rule], seen: &Observed) -> Option<Plan> {
     rules.iter().find_map(|rule| rule(seen))
 }
 
-/// A change is to be made: what stands in its way, else the request.
+/// Returns the first obstacle to a change, or else the step that registers it.
 fn make(seen: &Observed, change: Change) -> Plan {
     CHANGE_RULES.iter().find_map(|rule| rule(seen, change)).unwrap_or(Plan::Act(Step::Register(change)))
 }
@@ -86,7 +86,7 @@ fn subject_conflict(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// `registryRef` names something missing or not allowed: waited for, then a mistake.
+/// The registry resource is missing: wait, then stall.
 fn registry_missing(seen: &Observed) -> Option<Plan> {
     match seen.registry {
         RegistrySeen::NotFound { missed_for } if missed_for < MISSING_PATIENCE => {
@@ -109,15 +109,14 @@ fn input_unavailable(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// Text or subject that no registry can take.
+/// The subject name or the schema text is invalid.
 fn invalid_text(seen: &Observed) -> Option<Plan> {
     let subject = seen.spec.subject.as_ref().err().map(|error| Refused::Subject(error.to_string()));
     let text = seen.spec.fingerprint.as_ref().err().map(|error| Refused::Text(error.to_string()));
     subject.or(text).map(Plan::Refused)
 }
 
-/// The registry is down: retried when work is pending, or when the status is not of this generation or still says that
-/// nobody looks; else only the registry resource shows it, unless it is about this subject alone.
+/// The registry is unavailable. A converged resource keeps its status, unless the error is specific to its subject.
 fn registry_away(seen: &Observed) -> Option<Plan> {
     let trouble = match &seen.registry {
         RegistrySeen::Read(_) | RegistrySeen::NotFound { .. } => return None,
@@ -137,12 +136,12 @@ fn away(trouble: Trouble) -> Plan {
     }
 }
 
-/// A write's outcome is unknown, or the reading is older than it or contradicts itself: never write twice.
+/// A write has not been read back, or reads contradict each other: never write twice.
 fn awaiting_readback(seen: &Observed) -> Option<Plan> {
     let lags = reading(seen).is_some_and(|reading| reading.lags);
     let is_looked_for = |unread: &Unread| !latest_is_spec(seen) && unread.lasted < READBACK_PATIENCE;
     let unread = seen.unread_write.as_ref().is_some_and(is_looked_for);
-    // One that came to nothing before is told as that until it shows.
+    // A retry keeps reporting the earlier failure until it is read back.
     let failed = seen.failed.as_ref().filter(|_| unread && !lags).map(|before| failed(seen, before));
     failed.or_else(|| (lags || unread).then_some(Plan::Wait(Wait::Readback)))
 }
@@ -182,8 +181,7 @@ fn in_sync(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// The version last applied, or the whole subject, is gone: nothing is written over whoever did that. A node that lags
-/// does not know of the version yet, and is given the time to.
+/// The last applied version was deleted. Waits first, because a lagging node looks the same.
 fn version_missing(seen: &Observed) -> Option<Plan> {
     let applied = seen.last_applied.as_ref()?;
     if reading(seen)?.applied_is_there {
@@ -195,7 +193,7 @@ fn version_missing(seen: &Observed) -> Option<Plan> {
     Some(Plan::Blocked(Blocked::VersionMissing { applied: applied.version }))
 }
 
-/// The spec is what was last applied, and someone else registered a newer version.
+/// The spec is unchanged, and another client registered a newer version.
 fn drifted(seen: &Observed) -> Option<Plan> {
     let applied = seen.last_applied.as_ref().filter(|_| !seen.is_pending())?.version;
     let latest = latest(seen).map(|latest| latest.version).filter(|latest| *latest > applied)?;
@@ -209,7 +207,7 @@ fn drifted(seen: &Observed) -> Option<Plan> {
     Some(Plan::Blocked(Blocked::Drifted { latest, revert: hindrance }))
 }
 
-/// A version without what it names could not be read by anyone, also where the registry takes it.
+/// No client could use a schema with an undefined name, even if the registry accepts it.
 fn undefined(seen: &Observed) -> Option<Plan> {
     seen.undefined.clone().map(|why| Plan::Refused(Refused::Undefined(why)))
 }
@@ -227,8 +225,8 @@ fn not_adopted(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// The spec changed while the latest version is someone else's, and does not have all that it changed. An older version that
-/// is never put over the latest, whatever the policy, is left to [`rollback`].
+/// The edited spec would undo changes of an external latest version. An older version that could never become the
+/// latest is left to [`rollback`].
 fn overwrites_foreign(seen: &Observed) -> Option<Plan> {
     let applied = seen.last_applied.as_ref()?.version;
     let latest = latest(seen)?.version;
@@ -239,7 +237,7 @@ fn overwrites_foreign(seen: &Observed) -> Option<Plan> {
     foreign.then_some(Plan::Blocked(Blocked::OverwritesForeign { latest }))
 }
 
-/// The spec is an older version of what this resource made: made the latest again, where the registry can.
+/// The spec is an older version than the last applied one: make it the latest, if the registry can.
 fn rollback(seen: &Observed) -> Option<Plan> {
     let spec_at = reading(seen)?.spec_at?;
     let latest = latest(seen)?.version;
@@ -256,12 +254,12 @@ fn not_latest(seen: &Observed, spec_at: Version, latest: Version) -> Plan {
     Plan::Blocked(Blocked::NotLatest { spec_at, latest, can_make_latest })
 }
 
-/// One commit may change both level and schema, and anyone may change the level in the registry: the SubjectConfig goes first.
+/// The SubjectConfig is applied first, because one commit may change both level and schema.
 fn waiting_for_config(seen: &Observed, _: Change) -> Option<Plan> {
     matches!(seen.config, ConfigSeen::Unsettled | ConfigSeen::Overruled).then_some(Plan::Wait(Wait::Config))
 }
 
-/// READONLY, READONLY_OVERRIDE, IMPORT and FORWARD take no plain register.
+/// Only READWRITE accepts an ordinary new version.
 fn read_only(seen: &Observed, _: Change) -> Option<Plan> {
     if let Some(Answer::ReadOnly { message }) = &seen.answer {
         return Some(Plan::Blocked(Blocked::ReadOnly(message.clone())));
@@ -270,8 +268,7 @@ fn read_only(seen: &Observed, _: Change) -> Option<Plan> {
     (!mode.takes_writes()).then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
-/// Under NONE, a registry that keeps one format a subject stores another one all the same, and serves it as the first.
-/// Under other levels it is refused like any change.
+/// Under NONE, some registries store a version of another format but serve it as the subject's first format.
 fn type_is_fixed(seen: &Observed, _: Change) -> Option<Plan> {
     let (reading, latest) = (reading(seen)?, latest(seen)?);
     let (from, to) = (latest.schema_type, seen.spec.schema_type);
@@ -283,20 +280,19 @@ fn type_is_fixed(seen: &Observed, _: Change) -> Option<Plan> {
     })
 }
 
-/// The registry failed over this candidate, and is left alone for a while.
+/// The registry returned an error for this candidate, and the backoff has not expired.
 fn failing(seen: &Observed, _: Change) -> Option<Plan> {
     let resting = seen.failed.as_ref().filter(|failed| failed.rest.is_some())?;
     Some(failed(seen, resting))
 }
 
-/// Where there are versions to compare with, our own check looks first.
+/// The engine runs before any write, unless this is the first version.
 fn judge_first(seen: &Observed, change: Change) -> Option<Plan> {
     let nothing_known = change != Change::First && seen.judged.is_none() && seen.answer.is_none();
     nothing_known.then_some(Plan::Act(Step::Judge(change)))
 }
 
-/// The registry does not hold the subject to the level that its SubjectConfig demands, and takes what breaks it: our own
-/// check decides, and where it cannot, nothing is registered.
+/// The registry does not enforce the declared level. The engine decides; if it cannot, nothing is registered.
 fn level_not_held(seen: &Observed, change: Change) -> Option<Plan> {
     let demanded = seen.unheld_level().filter(|_| change != Change::First)?;
     let answer = seen.judged.as_ref()?.answer;
@@ -309,22 +305,22 @@ fn level_not_held(seen: &Observed, change: Change) -> Option<Plan> {
     Some(seen.grace_left.map_or(hindrance, |left| Plan::Wait(Wait::Grace { left })))
 }
 
-/// What our own check refuses is not registered; the registry is asked without writing, so that both views are told.
+/// The engine rejects the change. The registry's check is called too, so that both verdicts are reported.
 fn ask_first(seen: &Observed, change: Change) -> Option<Plan> {
     let asks = seen.engine_refuses() && seen.answer.is_none() && !seen.has_planned_level();
     asks.then_some(Plan::Act(Step::Check(change)))
 }
 
-/// `management: Observe`: the registry's check is asked where it can say no, and nothing is written.
+/// `management: Observe`: call the registry's check if it could reject, and write nothing.
 fn observed_only(seen: &Observed, change: Change) -> Option<Plan> {
     let reading = reading(seen)?;
     if reading.management == Management::Full {
         return None;
     }
-    // Of a first version the text alone is looked at.
+    // For a first version, the check only validates the text.
     let nothing_to_ask = change != Change::First && reading.level.level == Level::None;
     if seen.has_planned_level() && change != Change::First {
-        // The registry's check knows of the level in force only.
+        // The registry cannot check at a level that is not set yet.
         return Some(match (seen.engine_refuses(), seen.grace_left) {
             (true, Some(left)) => Plan::Wait(Wait::Grace { left }),
             (true, None) => Plan::Refused(Refused::ByEngine),
@@ -339,7 +335,7 @@ fn observed_only(seen: &Observed, change: Change) -> Option<Plan> {
     }
 }
 
-/// A refusal right after a change of spec or level gets one more look before it is reported.
+/// A rejection right after a change of spec or level is checked again before it is reported.
 fn grace(seen: &Observed, _: Change) -> Option<Plan> {
     let is_refused = match seen.answer {
         Some(Answer::Incompatible { .. }) => true,
@@ -350,7 +346,7 @@ fn grace(seen: &Observed, _: Change) -> Option<Plan> {
     Some(Plan::Wait(Wait::Grace { left }))
 }
 
-/// What the registry said to the candidate.
+/// The registry's answer decides.
 fn verdict(seen: &Observed, _: Change) -> Option<Plan> {
     Some(match seen.answer.as_ref()? {
         Answer::Incompatible { refusal, compared } => {
@@ -366,15 +362,14 @@ fn verdict(seen: &Observed, _: Change) -> Option<Plan> {
     })
 }
 
-/// One commit may make the level stricter as well, and the Schema may be applied first: what only some levels let pass waits
-/// for that.
+/// A change that some level would reject waits briefly, because the same commit may tighten the level.
 fn may_be_tightened(seen: &Observed, change: Change) -> Option<Plan> {
     let left = seen.may_be_tightened.filter(|_| change != Change::First)?;
     let passes_all = seen.judged.as_ref()?.levels.is_some_and(LevelVerdicts::pass_all);
     (!passes_all).then_some(Plan::Wait(Wait::Grace { left }))
 }
 
-/// The registry failed over this candidate alone: some tries, then a person. Another schema type is a known cause.
+/// An error for this candidate is retried, then stalls. A changed schema type is a known cause.
 fn failed(seen: &Observed, failed: &Failed) -> Plan {
     if let Some(refused) = another_type(seen) {
         return refused;
@@ -387,8 +382,7 @@ fn failed(seen: &Observed, failed: &Failed) -> Plan {
     }
 }
 
-/// Under any level but NONE a subject keeps its schema type. Apicurio fails over such a change (500), or cannot read the
-/// text as what it is said to be (422).
+/// Only NONE allows another schema type. Apicurio returns 500 or 422 for it instead of a verdict.
 fn another_type(seen: &Observed) -> Option<Plan> {
     let (latest, level) = (latest(seen)?, reading(seen)?.level.level);
     if latest.schema_type == seen.spec.schema_type || level == Level::None {

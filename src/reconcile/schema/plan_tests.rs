@@ -1,8 +1,7 @@
-//! The decision table, one row a line, in the order and the words of the design.
+//! The decision table, one row per case, in rule order.
 //!
-//! A row says what differs from "all is well": a Schema for subject orders-value, nothing applied yet, a registry that
-//! answers, may be written to, and holds no version of the subject. A, B and C are three schemas; a history is the list of
-//! the subject's versions, the first being version 1.
+//! Each row states its differences from the default: a new Schema for orders-value, and a writable registry without
+//! that subject. A, B and C are three schemas; a history lists the subject's versions from 1.
 
 use std::time::Duration;
 
@@ -34,7 +33,7 @@ impl Text {
     }
 }
 
-/// What differs from "all is well".
+/// A builder for `Observed`.
 #[derive(Clone)]
 struct Seen {
     spec: Text,
@@ -96,7 +95,7 @@ fn seen() -> Seen {
     Seen { spec: A, history: Vec::new(), applied: None, observed, away: false }
 }
 
-/// What our own check says; what breaks is told elsewhere.
+/// An engine result without violation details.
 fn judged(answer: EngineAnswer) -> Judged {
     Judged {
         answer,
@@ -133,7 +132,7 @@ impl Seen {
         self
     }
 
-    /// This resource brought this version about.
+    /// Sets `lastApplied`.
     fn applied(mut self, text: Text, version: i64) -> Self {
         self.applied = Some((text, version));
         self
@@ -188,7 +187,7 @@ impl Seen {
         self.reading(|reading| reading.management = Management::Observe)
     }
 
-    /// Our own check has not looked yet, or says this.
+    /// Sets the engine's verdict; None if it has not run.
     fn engine(self, says: Option<EngineAnswer>) -> Self {
         self.with(|observed| observed.judged = says.map(judged))
     }
@@ -201,7 +200,7 @@ impl Seen {
         plan(&self.observed())
     }
 
-    /// Works out what the registry would have shown of the history.
+    /// Derives the subject snapshot from the history.
     fn observed(self) -> Observed {
         let Seen { spec, history, applied, mut observed, away } = self;
         if observed.spec.fingerprint.is_ok() {
@@ -239,7 +238,7 @@ impl Seen {
         observed
     }
 
-    /// The latest version, in a way that a history of texts cannot say.
+    /// Overrides the latest version.
     fn latest(self, schema_type: SchemaType, sameness: Sameness) -> Self {
         self.reading(|reading| {
             reading.latest = Some(Latest {
@@ -321,7 +320,7 @@ fn failed_before(times: u32) -> impl FnOnce(&mut Observed) {
     move |observed| observed.failed = failed(times)
 }
 
-/// The pause is over.
+/// Expires the backoff.
 fn due_again(observed: &mut Observed) {
     observed.failed = Some(Failed { rest: None, ..failed(3).unwrap() });
 }
@@ -330,7 +329,7 @@ fn not_held(observed: &mut Observed) {
     observed.config = ConfigSeen::NotHeld { demanded: Level::Full };
 }
 
-/// Someone manages the level, and this change does not pass all.
+/// The level is managed, and the change fails some levels.
 fn passes_some_levels(observed: &mut Observed) {
     let levels = observed.judged.as_mut().and_then(|judged| judged.levels.as_mut()).unwrap();
     levels.full = LevelVerdict::Incompatible;
@@ -680,7 +679,7 @@ fn only_a_status_that_still_says_so_is_unsettled() {
     assert!(!is_unsettled(&told(seen().history([A, B]).applied(A, 1))), "drifted");
 }
 
-/// The level became stricter over a version that breaks it.
+/// The level was tightened after a version that violates it.
 #[rstest]
 #[case::known_to_break_it(LevelVerdict::Incompatible, true, "False")]
 #[case::passes_it(LevelVerdict::Compatible, true, "True")]
@@ -716,7 +715,6 @@ fn where_only_the_registry_can_tell_its_answer_says_what_the_level_says() {
     assert_eq!(levels(changed().mode(Mode::Readonly)), LevelVerdict::Unknown, "not asked");
 }
 
-/// What it says was so of one spec, and nobody looked at another.
 #[test]
 fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
     let refused = seen().history([A]).spec(B).applied(A, 1).answer(incompatible()).observed();
@@ -734,7 +732,7 @@ fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
     assert_eq!(paused(3)(&told), told, "an edit changes nothing, so nothing is written");
 }
 
-/// Of a namespace that is deleted the registry resource may go first, and nobody reads what is said of the rest.
+/// When a namespace is deleted, the registry resource may go first.
 #[rstest]
 #[case(0, false)]
 #[case(4, false)]
@@ -747,7 +745,7 @@ fn a_registry_that_has_just_gone_is_not_told_at_once(#[case] missed_for: u64, #[
     assert!(missed_for >= 30 || next == Duration::from_secs(if told { 30 } else { 5 }), "looked at again in time");
 }
 
-/// A registry that no longer takes the version last applied for the spec: nobody else did anything.
+/// The registry no longer treats the last applied version as the spec.
 #[test]
 fn the_version_last_applied_is_no_drift() {
     let mut observed = seen().history([A]).spec(B).applied(B, 1).observed();
@@ -756,7 +754,7 @@ fn the_version_last_applied_is_no_drift() {
     assert_eq!(plan(&observed), register(Change::Next));
 }
 
-/// First match wins: where two rows apply, the earlier one speaks.
+/// If two rules apply, the earlier one wins.
 #[rstest]
 #[case::paused_before_conflict(
     seen().with(|o| { o.paused_by = Some("this resource".into()); o.claim = Claim::Conflict { owner: "old".into() } }), Plan::Paused

@@ -1,4 +1,4 @@
-//! Reads one subject, and what that says of the spec and of what was last applied. Reads only.
+//! Reads one subject, and locates the spec and the last applied version in it.
 
 use super::canonical::{form_in, references_of, with_references};
 use super::identify;
@@ -17,7 +17,6 @@ use crate::schema::{Fingerprint, Form, Version};
 const UNKNOWN_LEVEL: LevelInForce =
     LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
 
-/// Reads the subject.
 pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMemory) -> Result<Reading, Trouble> {
     let Target { session, subject, .. } = target;
     let connection = &session.connection;
@@ -82,7 +81,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     if !applied_is_there || has_other_id {
         trust::check_identity(connection, &session.env, identity::CONCLUSIVE).await?;
     }
-    // What was read before a write of this look holds for it: level and mode are not read twice.
+    // A read-back reuses the level and mode from before the write.
     let known = seen.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
     let (level, mode) = match known {
         Some(known) => known,
@@ -119,8 +118,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     })
 }
 
-/// What a person has to see before a version that this resource did not make is overwritten: how the spec differs from
-/// it, and where it came after one of this resource, what of it would be lost.
+/// The differences between the spec and an external latest version, and the external changes that would be lost.
 async fn differences(
     seen: &Observed,
     target: &Target,
@@ -157,7 +155,7 @@ fn diff_references(mut changes: Changes, from: &Form, to: &Form) -> Changes {
     changes
 }
 
-/// The level in force; none if the account may not read it.
+/// The effective level; None if the account may not read it.
 pub async fn level(target: &Target) -> Result<Option<LevelInForce>, Trouble> {
     let connection = &target.session.connection;
     match connection.client.level(&target.subject, &target.session.facts.global).await {
@@ -175,7 +173,8 @@ async fn mode(target: &Target, latest: Option<&Latest>) -> Result<Mode, Trouble>
     connection.track(connection.client.mode(&target.subject).await)
 }
 
-/// Whether the registry takes the latest version, which has another form, for the spec; if not, which version is.
+/// Looks the spec up in the registry. Returns whether it matches the latest version, and otherwise the version that
+/// does.
 async fn sameness(
     seen: &Observed,
     target: &Target,
@@ -190,12 +189,12 @@ async fn sameness(
     for normalize in [normalize, !normalize] {
         let connection = &target.session.connection;
         let lookup = connection.client.lookup_submission(&target.subject, target.submission(), normalize).await;
-        // What trips over this schema alone is asked to take it: that is counted, and ends with a person.
+        // The register call will hit the same error, and its failures are counted.
         if let Err(RegistryError::CandidateFailed { .. }) = lookup {
             break;
         }
         match connection.track(lookup)? {
-            // What the registry serves as another format is not the spec to any reader, whatever was sent.
+            // A version that is served as another format never equals the spec.
             Lookup::Found(version) if version == latest.version => {
                 // A lookup may match on the resolved text alone; declared references still have to be registered.
                 let registered = with_references((*target.form).clone(), &target.subject, &references_of(latest));
@@ -211,8 +210,8 @@ async fn sameness(
     Ok((Sameness::Other, None))
 }
 
-/// Whether the registry took this very version, with this very text, for the spec before: some say so only when the spec
-/// is registered. An id alone says little: in a registry that was wiped they start anew.
+/// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry
+/// reuses ids.
 fn was_taken_for(seen: &Observed, latest: &Stored, kept: Option<&Fingerprint>) -> bool {
     let applied = seen.last_applied.as_ref().filter(|_| !seen.is_pending());
     applied.is_some_and(|applied| {
@@ -222,7 +221,7 @@ fn was_taken_for(seen: &Observed, latest: &Stored, kept: Option<&Fingerprint>) -
     })
 }
 
-/// Whether the version last applied is still there, with what was applied, where the latest version is not the spec.
+/// Whether the last applied version still exists with the same content. Called if the latest version is not the spec.
 async fn applied_is_there(
     seen: &Observed,
     target: &Target,
@@ -232,7 +231,7 @@ async fn applied_is_there(
     let Some(applied) = &seen.last_applied else { return Ok(true) };
     let Some(latest) = latest else { return Ok(false) };
     if latest.version <= applied.version {
-        // Where the spec is what was applied, it is known by now that this version is not.
+        // With an unchanged spec, this version is already known to differ.
         return Ok(latest.version == applied.version && seen.is_pending() && is_applied(applied, target, latest).await);
     }
     if spec_at == Some(applied.version) && !seen.is_pending() {
@@ -244,7 +243,7 @@ async fn applied_is_there(
     }
 }
 
-/// Whether a version is what was applied, by its text. The id says so only where the text cannot be read.
+/// Compares by fingerprint, or by id if the stored text does not parse.
 async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool {
     let Some(form) = form_in(target, stored).await else { return stored.id == applied.id };
 
@@ -271,7 +270,7 @@ mod tests {
             references: Vec::new(),
             properties: Default::default(),
         };
-        // The spec is int, and the registry keeps long for it.
+        // The spec is int, and the registry stored long.
         let is_taken =
             |spec: &Fingerprint, applied: Option<&Fingerprint>, latest: Stored, kept: Option<&Fingerprint>| {
                 let applied = Applied {

@@ -1,5 +1,4 @@
-//! What this process remembers of one Schema between two looks, and what a reading says about it. Nothing here is needed
-//! after a restart.
+//! The in-memory state of one Schema between reconciles. None of it is needed after a restart.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -20,10 +19,10 @@ use crate::reconcile::written::Written;
 use crate::registry::{Placement, Stored};
 use crate::schema::{Fingerprint, Form, SchemaId, Subject, TextError, Version};
 
-/// The form of a spec and its fingerprint, or why its text cannot be read.
+/// The canonical form and fingerprint of a spec, or its parse error.
 pub type ReadForm = Result<(Arc<Form>, Fingerprint), TextError>;
 
-/// What this process remembers of one Schema.
+/// The in-memory state of one Schema between reconciles.
 #[derive(Debug, Default)]
 pub struct SchemaMemory {
     /// The status as last written by this process.
@@ -50,42 +49,42 @@ pub struct SchemaMemory {
     pub(crate) level_failures: Failures<Level>,
     /// The inherited settings of the last write, until they are read back.
     pub(crate) sent_settings: crate::registry::settings::Settings,
-    /// A write whose effect was not read yet.
+    /// A write that has not been read back.
     pub unread_write: Option<UnreadWrite>,
-    /// What a write of the present spec brought about, when it first shows.
+    /// A write of the current spec that has just been read back.
     pub shown: Option<Change>,
-    /// Since when the version last applied does not show.
+    /// Since when the last applied version has been missing.
     missing_since: Option<Instant>,
-    /// What this process brought about and no status tells yet.
+    /// A registered version that is not in status yet.
     pub unreported: Option<Applied>,
-    /// The id that the registry answered for a candidate: it takes the schema of that id for this one.
+    /// The id that the registry returned for a candidate.
     pub taken_as: Option<(Fingerprint, SchemaId)>,
-    /// The level last seen, and since when, if it changed.
+    /// The last observed level, and when it changed.
     level: Option<(Level, Option<Instant>)>,
-    /// What the spec is compared with, while it is not the latest version.
+    /// The cached versions, while a change is pending.
     pub texts: Texts,
-    /// What our own check was last asked about a candidate, and answered.
+    /// The engine's last inputs and result.
     pub judged: Option<(Question, Judged)>,
-    /// The versions of the subject when the latest was last compared with those before it.
+    /// The version list when the latest version was last evaluated.
     pub came_after: Option<Vec<Version>>,
-    /// How the registry failed over a candidate that it was to hold to a level.
+    /// The registry's errors for a candidate at a level.
     pub failures: Failures<(Fingerprint, Level)>,
-    /// Reverts that a status may not tell yet.
+    /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
 }
 
-/// A write whose effect was not read yet.
+/// A write that has not been read back.
 #[derive(Debug)]
 pub struct UnreadWrite {
-    /// What was sent; the spec may be another one by now.
+    /// The fingerprint that was sent. The spec may have changed since.
     pub fingerprint: Fingerprint,
-    /// The id that the registry gave it, where it answered.
+    /// The id in the response, if there was one.
     pub id: Option<SchemaId>,
-    /// What is known in place of an answer.
+    /// The request's error.
     pub said: Option<String>,
-    /// What it is to bring about.
+    /// The intended change.
     pub change: Change,
-    /// Since when readings do not show it.
+    /// The time of the first read that did not return it.
     pub absent_since: Option<Instant>,
 }
 
@@ -116,20 +115,20 @@ impl SchemaMemory {
         now.duration_since(since)
     }
 
-    /// How the registry failed over the spec, if it did the last time.
+    /// The registry's last error for the current spec.
     pub fn failed(&self, seen: &Observed, now: Instant) -> Option<Failed> {
         self.failures.of(&asked(seen)?, now)
     }
 
-    /// The registry failed over the spec.
+    /// Records a registry error for the current spec.
     pub fn fail(&mut self, seen: &Observed, message: String, now: Instant) {
         if let Some(asked) = asked(seen) {
             self.failures.add(asked, message, now, fastrand::f64());
         }
     }
 
-    /// A registry can take the latest version for the spec and say so only when the spec is registered. That counts for
-    /// the reading that first shows it; from then on the text that it keeps is known.
+    /// Marks the latest version as equal to the spec if the register call returned its id. Some lookups do not show
+    /// that.
     pub fn as_taken(&mut self, seen: &Observed, mut reading: Reading) -> Reading {
         let is_taken = |(candidate, id): &mut (Fingerprint, SchemaId)| match &reading.latest {
             Some(latest) => seen.spec.fingerprint.as_ref() == Ok(candidate) && latest.id == *id,
@@ -146,12 +145,12 @@ impl SchemaMemory {
         reading
     }
 
-    /// Whether a write that was not read yet was of another spec than the present one.
+    /// Whether an unconfirmed write belongs to an earlier spec.
     pub fn has_earlier_write(&self, seen: &Observed) -> bool {
         self.unread_write.as_ref().is_some_and(|write| seen.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
     }
 
-    /// The write of an earlier spec shows: that version is ours, and the present spec is judged as a change of it.
+    /// If the latest version is that earlier write, records it as last applied.
     pub fn take_in_earlier_write(&mut self, seen: &mut Observed, latest: &Stored, form: Option<&Form>) {
         let shows = |write: &mut UnreadWrite| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
@@ -164,7 +163,7 @@ impl SchemaMemory {
         }
     }
 
-    /// A write that has not shown in readings; none if it shows, or if there is none.
+    /// The pending write, unless this snapshot confirms it.
     pub fn unread(&mut self, seen: &Observed, reading: &Reading, now: Instant) -> Option<Unread> {
         let is_earlier = self.has_earlier_write(seen);
         let write = self.unread_write.as_mut()?;
@@ -172,7 +171,7 @@ impl SchemaMemory {
         let shows =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
-        // One of an earlier spec shows otherwise, and after this long was never made.
+        // A write of an earlier spec is confirmed elsewhere, and here only times out.
         let is_settled = if is_earlier { absent >= READBACK_PATIENCE } else { shows };
         if is_settled {
             self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
@@ -181,7 +180,7 @@ impl SchemaMemory {
         Some(Unread { lasted: absent, said: write.said.clone() })
     }
 
-    /// Time in which nothing could be read says nothing of what is there.
+    /// Resets the absence timers after a failed read.
     pub fn nothing_was_read(&mut self) {
         self.regressed_since = None;
         self.missing_since = None;
@@ -190,12 +189,12 @@ impl SchemaMemory {
         }
     }
 
-    /// The same write, where nothing could be read.
+    /// The pending write, after a failed read.
     pub fn still_unread(&self) -> Option<Unread> {
         self.unread_write.as_ref().map(|write| Unread { lasted: Duration::ZERO, said: write.said.clone() })
     }
 
-    /// How long the version last applied has not shown in readings; none if it shows.
+    /// For how long the last applied version has been missing.
     pub fn missing_for(&mut self, reading: &Reading, now: Instant) -> Option<Duration> {
         if reading.applied_is_there {
             self.missing_since = None;
@@ -204,7 +203,7 @@ impl SchemaMemory {
         Some(now.duration_since(*self.missing_since.get_or_insert(now)))
     }
 
-    /// How long ago the level changed; none if it did not while this process looked.
+    /// The time since this process saw the level change.
     pub fn level_age(&mut self, level: Level, now: Instant) -> Option<Duration> {
         match &mut self.level {
             Some((known, since)) if *known == level => since.map(|since| now.duration_since(since)),
@@ -220,12 +219,12 @@ impl SchemaMemory {
     }
 }
 
-/// What a registry may fail over: it may take the same schema under another level.
+/// Includes the level, because the same schema may succeed under another one.
 fn asked(seen: &Observed) -> Option<(Fingerprint, Level)> {
     Some((seen.spec.fingerprint.as_ref().ok()?.clone(), seen.reading()?.level.level))
 }
 
-/// All that an answer depends on.
+/// The cache key of an engine result.
 #[derive(Debug, PartialEq)]
 pub struct Question {
     pub(crate) candidate: Option<Fingerprint>,
@@ -275,7 +274,7 @@ pub(crate) mod tests {
         seen_with(Form::read(SchemaType::Avro, spec).unwrap().fingerprint(), None)
     }
 
-    /// A look that has not come to the registry yet.
+    /// The observation before the registry is read.
     pub fn seen_with(spec: Fingerprint, last_applied: Option<Applied>) -> Observed {
         Observed {
             generation: 1,

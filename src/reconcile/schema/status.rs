@@ -1,4 +1,4 @@
-//! The status that follows from what was seen and what is to be done. Pure.
+//! Builds the status of a `Schema` from the observation and the plan. Pure.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
@@ -15,29 +15,28 @@ use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// How many violations are listed; the summary counts them all.
 const MAX_VIOLATIONS: usize = 10;
-/// The longest plan that the definition takes: a subject alone may be as long.
+/// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
 
-/// The status to write; none where what is reported stays as it is.
+/// The status to write, or None to keep the current one.
 pub fn status(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
     match plan {
         Plan::Keep => None,
         Plan::Wait(Wait::RegistryNotFound) if is_untold(seen) => None,
-        // A refusal is not reported within the grace, and neither is anything else about the change.
+        // Nothing is reported during the grace period.
         Plan::Wait(Wait::Grace { .. }) => None,
         Plan::Paused => Some(paused(seen, before)),
         _ => Some(reported(seen, plan, before)),
     }
 }
 
-/// Whether the registry resource has not been missed for long: it may have gone with the namespace, or be on its way.
+/// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
 fn is_untold(seen: &Observed) -> bool {
     matches!(seen.registry, RegistrySeen::NotFound { missed_for } if missed_for < MISSING_UNTOLD)
 }
 
-/// Everything stays, of the generation that it was said of, but Ready says that nobody looks.
+/// Keeps the status and its generation, and sets Ready to Paused.
 fn paused(seen: &Observed, before: &SchemaStatus) -> SchemaStatus {
-    // Compatible is among what stays.
     let verdict = Verdict { compatible: None, ..verdict(seen, &Plan::Paused) };
     let mut all = frozen(&verdict, &before.conditions, before.observed_generation, &seen.now);
     let kept = |condition: &&Condition| [condition::COMPATIBLE, condition::DRIFTED].contains(&condition.type_.as_str());
@@ -54,7 +53,7 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
     let reading = seen.reading().filter(|_| is_confirmed);
     let provenance = &seen.provenance;
     let last_applied_status = last_applied.as_ref().map(applied_status);
-    // What was said of a schema holds while it is the same one, and stands to the same versions.
+    // Earlier results stay valid while the schema and the versions are unchanged.
     let spoke_of = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
     let is_told = fingerprint.map(Fingerprint::as_str) == spoke_of.map(String::as_str)
         && before.last_applied == last_applied_status
@@ -107,7 +106,7 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
     }
 }
 
-/// What the resource brought about: the latest version if that is the spec, else as before.
+/// The latest version if it is the spec, and otherwise the previous record.
 fn last_applied(seen: &Observed, plan: &Plan) -> Option<Applied> {
     let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
     let latest =
@@ -118,7 +117,7 @@ fn last_applied(seen: &Observed, plan: &Plan) -> Option<Applied> {
     }
 }
 
-/// The latest version as read, else as last read.
+/// The latest version and id, from this read or else from the previous status.
 fn latest(seen: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
     match seen.reading() {
         Some(reading) => {
@@ -187,7 +186,7 @@ fn compatibility(
     })
 }
 
-/// What every level says to the change, and who is upgraded first: as judged now, else as told before of the same version.
+/// Adds the verdicts by level and the upgrade order, from this reconcile or the previous status.
 fn with_judgement(
     seen: &Observed,
     plan: &Plan,
@@ -209,7 +208,7 @@ fn with_judgement(
     }
 }
 
-/// Where only the registry can tell, its answer to the change tells of the level in force.
+/// Fills unknown verdicts from the registry's answer at the effective level.
 fn with_answer(levels: LevelVerdicts, seen: &Observed, plan: &Plan) -> LevelVerdicts {
     let is_of_candidate = seen.judged.as_ref().is_some_and(|judged| judged.is_of_candidate);
     let answer = match plan {
@@ -220,15 +219,14 @@ fn with_answer(levels: LevelVerdicts, seen: &Observed, plan: &Plan) -> LevelVerd
     seen.known_level().map_or(levels, |level| levels.or(level, answer))
 }
 
-/// Whether the version that the registry holds is known to break the level in force, which was another one when it came.
-/// Where the registry decides alone, what it took under that level passes it, whatever our own check says.
+/// Whether the registered version violates a level that was set later. Never true if the registry decides alone.
 fn breaks_its_level(seen: &Observed, told: &CompatibilityStatus) -> bool {
     let can_tell = seen.reading().is_some_and(|reading| reading.engine_binds);
     let verdict = told.levels.zip(told.level).map(|(levels, level)| levels.of(level));
     can_tell && verdict == Some(LevelVerdict::Incompatible)
 }
 
-/// Compatible says of a schema that is in sync what its level says of it.
+/// Sets Compatible to False for an in-sync schema that violates the current level.
 fn with_level(verdict: Verdict, seen: &Observed, plan: &Plan, told: Option<&CompatibilityStatus>) -> Verdict {
     let breaks = matches!(plan, Plan::InSync(_)) && told.is_some_and(|told| told.compatible == Some(false));
     if !breaks {
@@ -238,7 +236,7 @@ fn with_level(verdict: Verdict, seen: &Observed, plan: &Plan, told: Option<&Comp
 }
 
 fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
-    // Not every registry says which version a reason is about; with one version there is no question.
+    // Not every registry names the version of a violation.
     let only = compared.first().filter(|_| compared.len() == 1);
     let listed = all.iter().take(MAX_VIOLATIONS);
     listed
@@ -261,7 +259,7 @@ fn applied_status(applied: &Applied) -> LastApplied {
     }
 }
 
-/// What a status says was last applied.
+/// Parses `status.lastApplied`.
 pub fn applied_from(status: &SchemaStatus) -> Option<Applied> {
     let applied = status.last_applied.as_ref()?;
     Some(Applied {
@@ -272,13 +270,12 @@ pub fn applied_from(status: &SchemaStatus) -> Option<Applied> {
     })
 }
 
-/// Whether the status says that all is well.
+/// Whether Ready is True.
 pub fn is_ready(status: &SchemaStatus) -> bool {
     find_condition(&status.conditions, condition::READY).is_some_and(|ready| ready.status == "True")
 }
 
-/// What a status may say that is not so any more once the registry is away, or another one: that nobody looks, or what
-/// was wrong with the registry.
+/// Reasons that must not stay in status once the registry is unavailable.
 const PASSING: [Reason; 12] = [
     Reason::RegistryIdentityChanged,
     Reason::InvalidCredentials,
@@ -294,14 +291,14 @@ const PASSING: [Reason; 12] = [
     Reason::InvalidSubject,
 ];
 
-/// Whether the status says what cannot stay, or that work is under way.
+/// Whether the status is transient, and so must be replaced even during an outage.
 pub fn is_unsettled(status: &SchemaStatus) -> bool {
     let ready = find_condition(&status.conditions, condition::READY);
     ready.is_some_and(|ready| PASSING.iter().any(|reason| ready.reason == reason.as_str()))
         || find_condition(&status.conditions, condition::RECONCILING).is_some()
 }
 
-/// The conditions' content, a line a row of the design's table.
+/// Maps a plan to the content of the conditions.
 pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
     let (ready, progress, reason) = match plan {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
@@ -351,7 +348,7 @@ fn refused_reason(refused: &Refused) -> Reason {
     }
 }
 
-/// Whether nothing is left to do or to tell about it.
+/// Whether the Schema is Ready at its current generation.
 pub fn is_converged(schema: &Schema) -> bool {
     schema
         .status

@@ -19,7 +19,7 @@ pub struct Target {
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
     pub form: Arc<Form>,
-    /// Keeps other reconciles away from the subject.
+    /// Excludes other reconciles of the subject.
     pub _lock: Turn,
 }
 

@@ -1,4 +1,4 @@
-//! Sets a level, and takes what came of it into what is known.
+//! Writes a subject's level, and records the result in `Observed`.
 
 use tokio::time::Instant;
 
@@ -10,7 +10,7 @@ use crate::reconcile::session::Session;
 use crate::registry::{RegistryError, SetLevel};
 use crate::schema::Subject;
 
-/// Sets the level, and reads what is in force then.
+/// Writes the level and reads it back.
 pub(crate) async fn apply(
     set: Set,
     seen: &mut Observed,
@@ -31,7 +31,7 @@ pub(crate) async fn apply(
         Ok(SetLevel::SubjectMissing) => Answer::SubjectMissing,
         Ok(SetLevel::ReadOnly { message }) => Answer::ReadOnly(message),
         Ok(SetLevel::Refused { message }) => Answer::Refused(message),
-        // Setting a level again does no harm: it is tried again after a pause, unless it shows by then.
+        // The write is idempotent, so it is retried with backoff.
         Err(RegistryError::OutcomeUnknown { why, .. }) => {
             memory.failures.add(set.level, why.to_string(), Instant::now(), fastrand::f64());
             seen.failed = memory.failures.of(&set.level, Instant::now());

@@ -1,5 +1,4 @@
-//! Holds the versions that a subject has to the level that it was given: what breaks it already, and whether anything
-//! could still pass. The level is in force all the same. Reads only.
+//! Checks a subject's existing versions against its level, and whether any new version could pass. Reads only.
 
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, HistoryStatus, HistoryViolation, Level, SubjectConfigStatus};
@@ -15,11 +14,9 @@ use crate::reconcile::profile::choose;
 use crate::reconcile::session::Session;
 use crate::schema::Version;
 
-/// How many violations and pieces of advice are listed.
 const MAX_LISTED: usize = 10;
 
-/// What the versions say to the level; as told before where that was about this level and spec. Where it cannot be read,
-/// the next look tries again.
+/// Audits the history, or reuses the previous result if nothing changed. After an error, the next reconcile retries.
 pub async fn look_back(
     seen: &mut Observed,
     plan: &Plan,
@@ -51,7 +48,7 @@ fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
     let broken = judge_history(&past, level, profile, history.policy);
     let mut given = advice::of_history(level, &past, profile, history.policy);
     let frozen = advice::frozen(level, &past, profile, history.policy);
-    // That nothing can pass any more matters more than what broke once.
+    // A frozen subject matters more than past violations.
     let summary = match &frozen {
         Some(advice) => advice_status(advice).message,
         None => summary(level, &numbers, &broken),
@@ -73,7 +70,7 @@ fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
     }
 }
 
-/// Whether all data is read in spite of a violation takes too long to tell for a whole history.
+/// Leaves the data impact unknown, which is too expensive to compute for a whole history.
 fn violation(version: Version, violation: &Violation) -> HistoryViolation {
     let Violation { version: against, direction, difference } = violation;
     let difference = difference.clone().knowing(Taken::Unknown);
@@ -93,14 +90,14 @@ fn summary(level: Level, all: &[Version], broken: &[(Version, Verdict)]) -> Stri
         .map(|(version, _)| *version)
         .collect();
     let unknown = broken.len() - refused.len();
-    let unread = if unknown == 0 { String::new() } else { format!("; of {unknown} it cannot be told here") };
+    let unread = if unknown == 0 { String::new() } else { format!("; {unknown} could not be checked") };
     match (all.len(), refused.len()) {
         (0, _) => "the subject has no versions yet".to_owned(),
-        (1, _) => "the subject has one version, which comes after none".to_owned(),
-        (many, 0) if unknown == 0 => format!("all {many} versions would pass {level}, each after those before it"),
-        (many, 0) => format!("none of {many} versions is known to break {level}{unread}"),
+        (1, _) => "the subject has only one version".to_owned(),
+        (many, 0) if unknown == 0 => format!("all {many} versions pass {level}"),
+        (many, 0) => format!("none of {many} versions is known to violate {level}{unread}"),
         (many, some) => format!(
-            "{some} of {many} versions would not pass {level} if it came now: {}{unread}; the level holds for the next version",
+            "{some} of {many} versions would not pass {level}: {}{unread}; the level applies to the next version",
             versions(&refused)
         ),
     }

@@ -28,7 +28,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, memory: &mut Memory<C
     let before = before.cloned().unwrap_or_default();
     let (mut seen, session) = observe::observe(config, &before, env, memory).await;
     let mut plan = plan::plan(&seen);
-    // A level that shows only now is told of now.
+    // Emit the event once the read-back confirms the write.
     let mut set = memory.own.shown.take();
     if let (Plan::Set(level), Some(session), Ok(subject), Some(found)) =
         (&plan, &session, seen.subject.clone(), seen.level().copied())

@@ -1,4 +1,4 @@
-//! Gathers all that is needed to decide about one `SubjectConfig`. Reads only.
+//! Collects the planner's input for one `SubjectConfig`. Reads only.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use crate::reconcile::state::{Memory, within_the_hour};
 use crate::registry::Priority;
 use crate::schema::Subject;
 
-/// Looks at a resource and its subject. `before` is its status as it now stands.
+/// Reads a SubjectConfig's subject. `before` is its current status.
 pub async fn observe(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
@@ -52,7 +52,7 @@ pub async fn observe(
     let namespace = config.namespace().unwrap_or_default();
     match session::begin(env, &namespace, &config.spec.registry_ref, priority, memory).await {
         Ok(session) => {
-            // All this may have taken long.
+            // The resource may have changed while waiting for the permit.
             if !env.is_still_asked_for(
                 env.resources.config(&key_of(config)),
                 config,
@@ -61,7 +61,7 @@ pub async fn observe(
             ) {
                 return (seen, None);
             }
-            // Which registry this is may only be known since its first probe, which was waited for.
+            // The first probe can reveal the registry's identity, and so change ownership.
             seen.claim = env.config_claim(&key_of(config));
             if seen.claim != Claim::Owner {
                 return (seen, None);
@@ -96,7 +96,7 @@ pub async fn observe(
     }
 }
 
-/// Those of this generation: whoever edits the resource, or asks for a look at it, has looked.
+/// The recent restores. An edit or a requested reconcile resets them.
 fn put_backs(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
@@ -110,7 +110,7 @@ fn put_backs(
     within_the_hour(before.put_backs.iter().chain(&memory.own.put_backs), now)
 }
 
-/// Reads the level, and the mode where the level is to change.
+/// Reads the level, and also the mode if a write is needed.
 pub async fn read(session: &Session, subject: &Subject, wanted: Option<Level>) -> Result<RegistrySeen, Trouble> {
     let connection = &session.connection;
     let level = connection.track(connection.client.level(subject, &session.facts.global).await)?;

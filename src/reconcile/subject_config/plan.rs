@@ -1,4 +1,4 @@
-//! Decides what to do about one `SubjectConfig`. Total, no IO, no clock. The first rule that speaks wins.
+//! Decides what to do about one `SubjectConfig`, without IO or clock. The first matching rule wins.
 
 use std::time::Duration;
 
@@ -13,41 +13,41 @@ use crate::reconcile::timeouts::{MISSING_PATIENCE, READBACK_PATIENCE};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 
-/// How often an hour someone else's level is changed back before a person is asked.
+/// The number of restores in an hour after which the resource is Stalled.
 pub const PUT_BACKS_AN_HOUR: usize = 3;
 
-/// All that is known about one SubjectConfig.
+/// The input of the `SubjectConfig` planner.
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// The generation of the resource that all of this speaks of.
+    /// The observed generation of the resource.
     pub generation: i64,
-    /// The time of the look.
+    /// The time of the reconcile.
     pub now: Time,
-    /// What asks for nothing to be done: this resource, or the registry resource.
+    /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
-    /// Who owns the subject.
+    /// Whether this resource owns the subject.
     pub claim: Claim,
     /// The subject.
     pub subject: Result<Subject, SubjectError>,
-    /// The level that is asked for; none: not managed.
+    /// The declared level. None if it is not managed.
     pub wanted: Option<Level>,
-    /// Whether the level was in order at this generation when last reported.
+    /// Whether the status is Ready at this generation.
     pub was_in_sync: bool,
-    /// Whether the level was seen in force at this generation before.
+    /// Whether this process has seen the level in effect at this generation.
     pub was_held: bool,
-    /// When someone else's level was changed back to that of this generation, within the last hour.
+    /// The times at which the level was restored, within the last hour.
     pub put_backs: Vec<Time>,
     /// The name of the registry resource.
     pub registry_name: String,
-    /// What the registry showed.
+    /// The result of reading the registry.
     pub registry: RegistrySeen,
-    /// How long ago the registry took the level, where every reading since has shown another.
+    /// The age of an accepted write that has not been read back.
     pub unread: Option<Duration>,
-    /// What the registry answered to the level, in this reconcile.
+    /// The registry's answer to the write in this reconcile.
     pub answer: Option<Answer>,
-    /// How the registry failed over the level, if it did the last time.
+    /// The last failure to write the level.
     pub failed: Option<Failed>,
-    /// How the versions stand to the level, once it is in force.
+    /// The audit of existing versions, once the level is in effect.
     pub history: Option<HistoryStatus>,
     /// Whether the subject is known to have no versions.
     pub is_empty: bool,
@@ -55,129 +55,129 @@ pub struct Observed {
     pub inheritance: Option<Inheritance>,
 }
 
-/// What the registry showed.
+/// The result of reading the registry.
 #[derive(Clone, Debug)]
 pub enum RegistrySeen {
-    /// Not at all: something earlier decides.
+    /// Not read, because an earlier rule decides.
     NotLooked,
-    /// There is no such registry resource that the resource may use.
+    /// The registry resource does not exist or may not be used.
     NotFound {
-        /// Since it was first missed.
+        /// For how long it has been missing.
         missed_for: Duration,
     },
-    /// The registry did not answer, or not usefully.
+    /// The registry is unavailable or returned an error.
     Away(Trouble),
     /// The level and the mode were read.
     Read {
         /// Whether the registry may be written to.
         management: Management,
-        /// The level in force.
+        /// The effective level.
         level: LevelInForce,
-        /// The mode in force.
+        /// The effective mode.
         mode: Mode,
     },
 }
 
-/// What the registry answered to the level.
+/// The registry's answer to a config write.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Answer {
-    /// It took it.
+    /// The write was accepted.
     Stored,
-    /// It takes none before the first version.
+    /// The subject needs a version first.
     SubjectMissing,
-    /// The mode takes no writes.
+    /// The mode forbids writes.
     ReadOnly(String),
-    /// It does not take this one.
+    /// The value was rejected.
     Refused(String),
-    /// It went away meanwhile, or did not say what it did.
+    /// The request failed.
     Away(Trouble),
 }
 
-/// What is to be done.
+/// The decision for one SubjectConfig.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Plan {
-    /// Nothing, on request.
+    /// The resource is paused.
     Paused,
-    /// Nothing: nothing is pending, and the registry's trouble is shown on the registry.
+    /// Leave the status unchanged. The registry resource reports any outage.
     Keep,
-    /// Nothing: the level is as the spec says, or not managed.
+    /// The registry matches the spec.
     InSync,
-    /// The level is to be set.
+    /// Write the level.
     Set(Level),
     /// `management: Observe`: the level would be set.
     Planned(Level),
-    /// Nothing yet.
+    /// Retry later.
     Wait(Wait),
-    /// Nothing, until a person decides.
+    /// A user has to act.
     Blocked(Blocked),
 }
 
-/// What is waited for.
+/// The cause of a wait.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Wait {
-    /// The registry resource.
+    /// The registry resource does not exist yet.
     RegistryNotFound,
-    /// The registry.
+    /// The registry is unavailable.
     RegistryAway(Trouble),
-    /// The first version of the subject.
+    /// The subject needs a version first.
     SubjectMissing,
-    /// A level that was taken to show up.
+    /// A write has not been read back.
     Readback,
-    /// Another try after the registry failed over the level.
+    /// The write failed; a retry is scheduled.
     RegistryFailed {
-        /// What is known of that.
+        /// The error message.
         message: String,
     },
 }
 
-/// Why a person has to decide.
+/// Why a user has to act.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Blocked {
     /// Another resource owns the subject.
     Conflict {
-        /// Which, as far as may be told.
+        /// The owner's name, which is hidden if it is in another namespace.
         owner: String,
     },
-    /// The subject cannot be addressed.
+    /// The subject name is invalid.
     Subject(String),
-    /// `registryRef` names nothing.
+    /// The registry resource does not exist.
     RegistryNotFound,
-    /// The registry's trouble does not pass by itself.
+    /// The registry returned a permanent error.
     RegistryTrouble(Trouble),
-    /// The mode takes no writes.
+    /// The mode forbids writes.
     ReadOnly(String),
-    /// The registry does not take the level.
+    /// The registry rejects the level.
     Refused(String),
-    /// The registry keeps failing over the level.
+    /// The write fails repeatedly.
     RegistryFails {
-        /// What is known of that.
+        /// The error message.
         message: String,
     },
-    /// The registry took the level, and another is in force.
+    /// The registry accepted the level but enforces another.
     NotHeld {
-        /// The level in force.
+        /// The effective level.
         in_force: Level,
     },
-    /// Someone else changes the level again and again.
+    /// Another client keeps changing the level.
     FoughtOver {
-        /// The level in force.
+        /// The effective level.
         in_force: Level,
     },
 }
 
 impl Observed {
-    /// The level in force, where it was read.
+    /// The effective level, if it was read.
     pub fn level(&self) -> Option<&LevelInForce> {
         read(self).map(|(level, _, _)| level)
     }
 
-    /// Whether setting the level changes it back: it was in force at this generation already.
+    /// Whether a write would restore a level that was already in effect at this generation.
     pub fn is_put_back(&self) -> bool {
         self.was_in_sync || self.was_held || !self.put_backs.is_empty()
     }
 }
 
-/// What to do about the resource.
+/// Returns the next step or the final result for a SubjectConfig.
 pub fn plan(seen: &Observed) -> Plan {
     RULES.iter().find_map(|rule| rule(seen)).unwrap_or(Plan::Keep)
 }
@@ -214,7 +214,7 @@ fn subject_conflict(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// `registryRef` names something missing or not allowed: waited for, then a mistake.
+/// The registry resource is missing: wait, then stall.
 fn registry_missing(seen: &Observed) -> Option<Plan> {
     match seen.registry {
         RegistrySeen::NotFound { missed_for } if missed_for < MISSING_PATIENCE => {
@@ -225,12 +225,12 @@ fn registry_missing(seen: &Observed) -> Option<Plan> {
     }
 }
 
-/// A subject that no registry can address.
+/// The subject name is invalid.
 fn invalid_subject(seen: &Observed) -> Option<Plan> {
     seen.subject.as_ref().err().map(|error| Plan::Blocked(Blocked::Subject(error.to_string())))
 }
 
-/// The registry is down: retried while there is something to do, else only the registry resource shows it.
+/// The registry is unavailable. A converged resource keeps its status.
 fn registry_away(seen: &Observed) -> Option<Plan> {
     match &seen.registry {
         RegistrySeen::NotLooked => Some(Plan::Keep),
@@ -249,7 +249,7 @@ fn away(trouble: &Trouble) -> Plan {
     }
 }
 
-/// No level in spec: what the registry has stays.
+/// The spec declares no level.
 fn not_managed(seen: &Observed) -> Option<Plan> {
     seen.wanted.is_none().then_some(Plan::InSync)
 }
@@ -260,7 +260,7 @@ fn awaiting_readback(seen: &Observed) -> Option<Plan> {
     seen.unread.is_some_and(|unread| unread < READBACK_PATIENCE).then_some(Plan::Wait(Wait::Readback))
 }
 
-/// The registry was written to: what it then showed counts, whatever it answered.
+/// After a write, the read-back decides.
 fn answered(seen: &Observed) -> Option<Plan> {
     let answer = seen.answer.as_ref()?;
     let (level, _, _) = read(seen)?;
@@ -274,14 +274,14 @@ fn answered(seen: &Observed) -> Option<Plan> {
     })
 }
 
-/// The subject has the level of its own.
+/// The subject's own level is the declared one.
 fn in_sync(seen: &Observed) -> Option<Plan> {
     let (level, _, _) = read(seen)?;
     let has_copies = seen.inheritance.as_ref().is_none_or(|inheritance| inheritance.changes.is_empty());
     (level.own == seen.wanted && has_copies).then_some(Plan::InSync)
 }
 
-/// READONLY takes no level. (IMPORT and FORWARD do.)
+/// The read-only modes forbid config writes. IMPORT and FORWARD allow them.
 fn read_only(seen: &Observed) -> Option<Plan> {
     use crate::api::Mode::{Readonly, ReadonlyOverride};
     let (_, mode, _) = read(seen)?;
@@ -295,16 +295,15 @@ fn observed_only(seen: &Observed) -> Option<Plan> {
     seen.wanted.filter(|_| management == Management::Observe).map(Plan::Planned)
 }
 
-/// Someone else sets another level whenever it is put back, such as the operator itself by another resource, where the
-/// registry has two names.
+/// Another client keeps changing the level. It may be this operator, reaching the registry under another identity.
 fn fought_over(seen: &Observed) -> Option<Plan> {
     let (level, _, _) = read(seen)?;
-    // One of our own that does not show is nobody's change.
+    // An unconfirmed write of ours is not an external change.
     let too_often = seen.put_backs.len() >= PUT_BACKS_AN_HOUR && seen.unread.is_none() && level.own != seen.wanted;
     too_often.then_some(Plan::Blocked(Blocked::FoughtOver { in_force: level.level }))
 }
 
-/// The registry did not say whether it took the level, and does not show it: left alone for a while.
+/// The last write failed, and the backoff has not expired.
 fn failing(seen: &Observed) -> Option<Plan> {
     let failed = seen.failed.as_ref().filter(|failed| failed.rest.is_some())?;
     let message = failed.message.clone();
@@ -315,7 +314,7 @@ fn failing(seen: &Observed) -> Option<Plan> {
     })
 }
 
-/// The level differs: set, or put back where someone else changed it.
+/// The level differs: write it.
 fn change(seen: &Observed) -> Option<Plan> {
     read(seen)?;
     seen.wanted.map(Plan::Set)

@@ -1,7 +1,5 @@
-//! The decision table of SubjectConfigs, one row a line.
-//!
-//! A row says what differs from "all is well": FULL is asked for, the registry answers, may be written to, and the subject
-//! has no level of its own under a global BACKWARD.
+//! The decision table of SubjectConfigs. Each row states its differences from the default: FULL is declared, the
+//! registry is writable, and the subject inherits a global BACKWARD.
 
 use std::time::Duration;
 

@@ -6,13 +6,13 @@ use kube::ResourceExt;
 use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
 use crate::reconcile::env::Env;
 
-/// Whether nothing is left to do or to tell about it.
+/// Whether the SubjectConfig is Ready at its current generation.
 pub fn is_converged(config: &SubjectConfig) -> bool {
     config.status.as_ref().is_some_and(|status| is_in_sync(config, status))
 }
 
-/// Whether a Schema of the subject has to wait for it: not looked at yet as things now are, or being worked on. It does
-/// not wait for a level that in turn waits for the first version, nor for one that is paused or on its way out.
+/// Whether the subject's Schema must wait for this SubjectConfig. Never true if it is paused, being deleted, or itself
+/// waits for the first version.
 pub fn is_unsettled(config: &SubjectConfig, env: &Env) -> bool {
     let reference = &config.spec.registry_ref;
     let registry = env.registry(&config.namespace().unwrap_or_default(), reference);
@@ -27,7 +27,7 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     let Some(status) = &config.status else { return true };
     let ready = find_condition(&status.conditions, condition::READY);
     let says = |reason: Reason| ready.is_some_and(|ready| ready.reason == reason.as_str());
-    // What was paused, or only planned, is about to be looked at again.
+    // It was just resumed or switched to Full, so a reconcile is queued.
     if says(Reason::Paused) || (says(Reason::Planned) && management == Some(Management::Full)) {
         return true;
     }
@@ -36,14 +36,14 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     status.observed_generation != config.metadata.generation || (reconciling.is_some() && !waits_for_schema)
 }
 
-/// The level that it demands; none where the level is not managed, or nobody minds it: paused, or on its way out.
+/// The declared level, unless the SubjectConfig is paused or being deleted.
 pub fn demanded_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
     let is_minded =
         config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
     config.spec.compatibility.filter(|_| is_minded)
 }
 
-/// Whether its next look sets its level where another one is in force: nobody has found yet that this is no use.
+/// Whether its next reconcile would restore its level.
 pub fn sets_its_level(config: &SubjectConfig) -> bool {
     is_converged(config) || waits_for_schema(config)
 }
@@ -54,13 +54,13 @@ pub fn waits_for_schema(config: &SubjectConfig) -> bool {
     is_missing_subject(conditions)
 }
 
-/// Whether its level was set when there was no version to hold it to.
+/// Whether its level is set, but there was no version to audit.
 pub fn waits_for_history(config: &SubjectConfig) -> bool {
     let status = config.status.as_ref().filter(|status| is_in_sync(config, status));
     config.spec.compatibility.is_some() && status.is_some_and(|status| status.history.is_none())
 }
 
-/// Whether it says that versions of the subject are in the way: one of them may be deleted.
+/// Whether its status reports problems in the history, which deleting a version could fix.
 pub fn tells_what_to_do(config: &SubjectConfig) -> bool {
     let history = config.status.as_ref().and_then(|status| status.history.as_ref());
     history.is_some_and(|history| !(history.advice.is_empty() && history.violations.is_empty()))
@@ -101,7 +101,7 @@ mod tests {
         assert_eq!(memory.unread_for(Some(Level::Full), Level::Backward, later(6)), None, "changed by someone else");
     }
 
-    /// Schema and SubjectConfig are woken together: the level goes first.
+    /// Both kinds are enqueued together, and the level must be applied first.
     #[test]
     fn a_config_that_was_paused_or_only_planned_is_waited_for_until_it_was_looked_at_again() {
         let with_reason = |reason: &str| -> SubjectConfig {
@@ -130,7 +130,7 @@ mod tests {
         let spec: SubjectConfigSpec = serde_json::from_str("{}").unwrap();
         let mut config = SubjectConfig::new("orders-value", spec);
         assert!(is_unsettled_where(&config, false, None), "not looked at yet");
-        // Deleting counts the generation up, and nothing looks at it any more; a finalizer may keep it for long.
+        // Deletion increments the generation, and a finalizer may keep the object for a long time.
         config.metadata.deletion_timestamp = Some(Time(Timestamp::UNIX_EPOCH));
         assert!(!is_unsettled_where(&config, false, None));
     }

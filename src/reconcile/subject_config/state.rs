@@ -9,26 +9,26 @@ use crate::api::{Level, SubjectConfigStatus};
 use crate::reconcile::retry::Failures;
 use crate::reconcile::written::Written;
 
-/// What this process remembers of one SubjectConfig.
+/// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]
 pub struct ConfigMemory {
     pub(crate) written: Option<Written<SubjectConfigStatus>>,
-    /// A level that the registry took and that no reading showed yet, and since when.
+    /// An accepted write that has not been read back, and its time.
     pub(crate) unread: Option<(Set, Instant)>,
-    /// Such a level, when it first shows.
+    /// A write that has just been read back.
     pub(crate) shown: Option<Set>,
-    /// The generation at which the level was last seen in force.
+    /// The generation at which the level was last seen in effect.
     pub(crate) held_at: Option<i64>,
-    /// When someone else's level was changed back, which a status may not tell yet.
+    /// Restores that may not be in status yet.
     pub(crate) put_backs: Vec<Time>,
-    /// How the registry failed over a level.
+    /// Failed attempts to write the level.
     pub(crate) failures: Failures<Level>,
     /// The inherited settings of the last write, until they are read back.
     pub(crate) sent_settings: crate::registry::settings::Settings,
 }
 
 impl ConfigMemory {
-    /// How long a level that the registry took has not shown; none where it shows, or where another one is asked for.
+    /// The age of the pending write. None once it is read back, or if another level is declared.
     pub(crate) fn unread_for(&mut self, wanted: Option<Level>, in_force: Level, now: Instant) -> Option<Duration> {
         if let Some((set, _)) = self.unread.take_if(|(set, _)| wanted != Some(set.level) || in_force == set.level) {
             self.shown = Some(set).filter(|_| wanted == Some(in_force));
@@ -36,17 +36,17 @@ impl ConfigMemory {
         self.unread.map(|(_, since)| now.duration_since(since))
     }
 
-    /// The registry took a level.
+    /// Records an accepted write.
     pub(crate) fn took(&mut self, set: Set, now: Instant) {
         self.unread = self.unread.filter(|(known, _)| known.level == set.level).or(Some((set, now)));
     }
 }
 
-/// A level that was sent to the registry, and the one that was in force before.
+/// A written level, and the one that it replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Set {
     pub(crate) level: Level,
     pub(crate) found: Level,
-    /// Whether that was the subject's own.
+    /// Whether the replaced level was the subject's own.
     pub(crate) own: bool,
 }

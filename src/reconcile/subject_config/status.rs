@@ -1,4 +1,4 @@
-//! The status of a `SubjectConfig`, from what was seen and what is to be done. Pure.
+//! Builds the status of a `SubjectConfig` from the observation and the plan. Pure.
 
 use super::plan::{Blocked, Observed, PUT_BACKS_AN_HOUR, Plan, RegistrySeen, Wait};
 use crate::api::{LevelStatus, RECONCILE_ANNOTATION, Reason, SubjectConfigStatus};
@@ -6,10 +6,10 @@ use crate::compat::advice::Code;
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::timeouts::MISSING_UNTOLD;
 
-/// The longest plan that the definition takes: a subject alone may be as long.
+/// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
 
-/// The status to write; none where what is reported stays as it is.
+/// The status to write, or None to keep the current one.
 pub fn status(seen: &Observed, plan: &Plan, before: &SubjectConfigStatus) -> Option<SubjectConfigStatus> {
     let verdict = verdict(seen, plan);
     match plan {
@@ -42,7 +42,7 @@ pub fn status(seen: &Observed, plan: &Plan, before: &SubjectConfigStatus) -> Opt
     }
 }
 
-/// Whether the registry resource has not been missed for long: it may have gone with the namespace, or be on its way.
+/// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
 fn is_untold(seen: &Observed) -> bool {
     matches!(seen.registry, RegistrySeen::NotFound { missed_for } if missed_for < MISSING_UNTOLD)
 }
@@ -97,18 +97,20 @@ fn message(seen: &Observed, plan: &Plan) -> String {
         Plan::Paused | Plan::Keep => {
             let by = seen.paused_by.as_deref().unwrap_or("this resource");
             format!(
-                "paused: nothing is looked at or written until the annotation schemaregistrar.dev/paused is removed from {by}"
+                "paused: nothing is reconciled until the annotation schemaregistrar.dev/paused is removed from \
+                 {by}"
             )
         }
         Plan::InSync => match (level(seen), seen.wanted) {
             (Some(level), None) => format!(
-                "the level of subject {subject} is not managed (spec.compatibility is unset); {} is in force, from {}",
+                "the level of subject {subject} is not managed (spec.compatibility is unset); the effective level \
+                 is {} (source: {})",
                 level.level, level.level_source
             ),
             (Some(level), Some(_)) => format!("the level of subject {subject} is {}{}", level.level, broken(seen)),
-            (None, _) => format!("the level of subject {subject} is as spec says"),
+            (None, _) => format!("the level of subject {subject} matches the spec"),
         },
-        Plan::Set(level) => format!("setting the level of subject {subject} to {level} is under way"),
+        Plan::Set(level) => format!("setting the level of subject {subject} to {level}"),
         Plan::Planned(level) => {
             format!("management is Observe, nothing was written: {}", would_set(seen, &level.to_string()))
         }
@@ -117,7 +119,7 @@ fn message(seen: &Observed, plan: &Plan) -> String {
     }
 }
 
-/// Said only where something is amiss: versions that break the level already, or nothing that could pass it.
+/// A suffix for Ready if the history is empty, violates the level or is frozen.
 fn broken(seen: &Observed) -> String {
     if seen.is_empty {
         return "; the subject has no versions yet, so check its name if that is unexpected".to_owned();
@@ -133,20 +135,21 @@ fn broken(seen: &Observed) -> String {
 
 fn waiting(seen: &Observed, wait: &Wait) -> String {
     match wait {
-        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {}, which is not there", seen.registry_name),
+        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {:?} to be created", seen.registry_name),
         Wait::RegistryAway(trouble) => format!("{}; retrying", trouble.message),
         Wait::Readback => format!(
-            "registry {} took the level for subject {} and does not show it yet; looking again",
+            "registry {:?} accepted the level for subject {} but does not return it yet; retrying",
             seen.registry_name,
             subject(seen)
         ),
         Wait::RegistryFailed { message } => format!(
-            "registry {} did not say whether it set the level of subject {} ({message}); trying again",
+            "registry {:?} did not confirm the level of subject {} ({message}); retrying",
             seen.registry_name,
             subject(seen)
         ),
         Wait::SubjectMissing => format!(
-            "registry {} takes no level before the first version of subject {}; it is set as soon as there is one",
+            "registry {:?} accepts no level before the first version of subject {}; it is set as soon as there is \
+             one",
             seen.registry_name,
             subject(seen)
         ),
@@ -163,21 +166,26 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
         }
         Blocked::Subject(why) => why.clone(),
         Blocked::RegistryNotFound => format!(
-            "there is no SchemaRegistry {registry} in this namespace; create it, or create this resource anew with the right registryRef"
+            "SchemaRegistry {registry:?} does not exist in this namespace; create it, or recreate this resource \
+             with the correct registryRef"
         ),
         Blocked::RegistryTrouble(trouble) => trouble.message.clone(),
         Blocked::ReadOnly(why) => format!(
-            "registry {registry} takes no writes for subject {subject} ({}); the level is set once the mode is READWRITE",
+            "registry {registry:?} is read-only for subject {subject} ({}); the level is set once the mode is \
+             READWRITE",
             one_line(why, 300)
         ),
         Blocked::Refused(why) => {
-            format!("registry {registry} does not take this level for subject {subject}: {}", one_line(why, 300))
+            format!("registry {registry:?} rejected this level for subject {subject}: {}", one_line(why, 300))
         }
         Blocked::RegistryFails { message } => format!(
-            "registry {registry} keeps failing over the level of subject {subject} ({message}), which is not set; see the registry's log"
+            "registry {registry:?} repeatedly fails to set the level of subject {subject} ({message}); see the \
+             registry's log"
         ),
         Blocked::FoughtOver { in_force } => format!(
-            "someone else {} the level of subject {subject}{}, again, after {} was put back {PUT_BACKS_AN_HOUR} times within an hour; find out who does, such as a SubjectConfig that reaches registry {registry} by another name, and then ask for it once more by the annotation {RECONCILE_ANNOTATION}, or {}",
+            "another client {} the level of subject {subject}{} after {} was restored {PUT_BACKS_AN_HOUR} times \
+             within an hour; stop it (it may be a SubjectConfig that reaches registry {registry:?} by another \
+             URL) and set the annotation {RECONCILE_ANNOTATION}, or {}",
             if is_own(seen) { "changed" } else { "removed" },
             if is_own(seen) { format!(" to {in_force}") } else { String::new() },
             seen.wanted.map(|level| level.to_string()).unwrap_or_default(),
@@ -188,7 +196,8 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
             }
         ),
         Blocked::NotHeld { in_force } => format!(
-            "registry {registry} took the level for subject {subject}, but {in_force} is still in force; this registry cannot override it for one subject: change the registry-wide level, or this spec"
+            "registry {registry:?} accepted the level for subject {subject} but still enforces {in_force}; change \
+             the global level or this spec"
         ),
     }
 }
@@ -201,7 +210,7 @@ fn would_set(seen: &Observed, level: &str) -> String {
     format!("would set the level of subject {} to {level}", subject(seen))
 }
 
-/// The subject in a sentence.
+/// The quoted subject.
 pub fn subject(seen: &Observed) -> String {
-    seen.subject.as_ref().map(|subject| subject.shown().into_owned()).unwrap_or_default()
+    seen.subject.as_ref().map(|subject| format!("{:?}", subject.as_str())).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Apicurio's words: `reason at /path, reason at /path]`, where reasons, and names in paths, may hold commas too.
+//! Parses Apicurio's rejections: `reason at /path, reason at /path]`. Reasons and paths may contain commas.
 
 use super::{MAX_VIOLATIONS, Violation, avro};
 use crate::registry::text::one_line;
@@ -8,7 +8,7 @@ pub(crate) fn violations(diffs: &str) -> Vec<Violation> {
     let diffs = diffs.strip_suffix(']').unwrap_or(diffs);
     let mut violations = Vec::new();
     let (mut start, mut piece) = (0, 0);
-    // A comma ends a difference once its path was there; one before that is part of the reason.
+    // Only a comma after a path ends an entry.
     for (end, separator) in diffs.match_indices(", ").chain([(diffs.len(), "")]) {
         let has_path = diffs[piece..end].contains(" at /");
         piece = end + separator.len();

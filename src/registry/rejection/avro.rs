@@ -1,5 +1,4 @@
-//! The Avro library's words. Apicurio and Karapace pass them on without the rule's name, and some are a bare name:
-//! the rule is told by their form, of which there are six.
+//! Parses the Avro library's messages. Apicurio and Karapace omit the rule name, so it is inferred from six patterns.
 
 use super::Violation;
 use crate::registry::text::one_line;
@@ -34,18 +33,18 @@ fn read(path: Option<&str>, message: &str) -> Option<(&'static str, String)> {
         return Some(("NAME_MISMATCH", format!("the names differ: {message}")));
     }
     if let Some(symbols) = in_brackets(message).filter(|_| at("/symbols")) {
-        let sentence = format!("the enum that the data is read with lacks the symbols {symbols}");
+        let sentence = format!("the reader's enum lacks the symbols {symbols}");
         return Some(("MISSING_ENUM_SYMBOLS", sentence));
     }
     if is_name(message) && path.is_none_or(is_field) {
         let sentence =
-            format!("field {message} has no default, and is missing in the schema that the data is written with");
+            format!("field \"{message}\" has no default and is missing from the writer's schema");
         return Some(("READER_FIELD_MISSING_DEFAULT_VALUE", sentence));
     }
     None
 }
 
-/// `[B, C]` as the library in Java writes a set, `{'B', 'C'}` as that in Python does.
+/// The content of a Java set, `[B, C]`, or a Python set, `{'B', 'C'}`.
 fn in_brackets(message: &str) -> Option<&str> {
     let java = message.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
     java.or_else(|| message.strip_prefix("{'").and_then(|_| message[1..].strip_suffix('}')))

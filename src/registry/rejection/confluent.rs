@@ -1,16 +1,15 @@
-//! Confluent's words, and Redpanda's after them: a list of items in braces, with single or double quotes or, in JSON
-//! Schema's, a double one that a single one closes.
+//! Parses Confluent's and Redpanda's rejections: a list of items in braces, with inconsistent quotes.
 
 use super::{MAX_VIOLATIONS, Violation, avro, karapace};
 use crate::registry::text::one_line;
 use crate::schema::Version;
 
-/// What an item in braces can start with.
+/// The prefixes of list items.
 const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", "{oldSchema:", "{validateFields:"];
 
-/// The items of a list as it stands in a refused register: `item, item, …]`.
+/// Splits the details of a rejected register call: `item, item, …]`.
 pub(crate) fn items(details: &str) -> Vec<&str> {
-    // The old schema comes last but for the settings, and may hold anything.
+    // The old schema comes near the end and may contain anything.
     let details = match details.find("{oldSchema:") {
         Some(at) => details[..at].trim_end_matches(", "),
         None => details.strip_suffix(']').unwrap_or(details),
@@ -70,7 +69,7 @@ fn described(fields: &str) -> Violation {
     let (description, additional) = (unquoted(description), unquoted(additional));
     let message = match additional {
         "" => description.to_owned(),
-        // A field's name that the description says already.
+        // The description already names the field.
         name if description.contains(&format!("'{name}'")) => description.to_owned(),
         more => format!("{description} ({more})"),
     };
@@ -91,7 +90,7 @@ fn of_difference(fields: &str) -> Violation {
     let path = path.split_once('=').map(|(_, path)| one_line(unquoted(path)));
     let rule = name(rule.trim_end_matches('}'));
     let message =
-        format!("{} at {}", rule.as_deref().unwrap_or("a difference"), path.as_deref().unwrap_or("an unknown place"));
+        format!("{} at {}", rule.as_deref().unwrap_or("a difference"), path.as_deref().unwrap_or("an unknown path"));
     Violation { rule, path, version: None, message: one_line(&message) }
 }
 

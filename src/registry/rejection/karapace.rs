@@ -1,4 +1,4 @@
-//! Karapace's words: the Avro library's for Avro, sentences with names from its code for JSON Schema and Protobuf.
+//! Parses Karapace's rejections: Avro library messages, or sentences with its own rule names.
 
 use super::{Violation, avro};
 

@@ -1,5 +1,5 @@
-//! Why a registry refuses a schema, as far as its text tells. The texts are not JSON, whatever they look like, and
-//! hold pieces of schemas: read leniently, bounded in time and count, never a panic.
+//! Parses a registry's reasons for a rejection. They only resemble JSON and embed schema text, so parsing is lenient
+//! and bounded.
 
 mod apicurio;
 mod avro;
@@ -9,26 +9,26 @@ mod karapace;
 use super::text::{one_line, without_class_name};
 use crate::schema::Version;
 
-/// The most violations that are taken from one refusal.
+/// The limit on violations parsed from one rejection.
 const MAX_VIOLATIONS: usize = 100;
-/// The most bytes of a refusal that are looked at. Confluent repeats up to 10 KiB of an old schema.
+/// The limit on text parsed from one rejection. Confluent includes up to 10 KiB of the old schema.
 const MAX_BYTES: usize = 256 << 10;
 
-/// A refusal, in the registry's words.
+/// A registry's rejection of a schema.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Refusal {
-    /// The registry's sentence, or its reasons where it has none: one line, at most 300 characters; may be empty.
+    /// A summary of at most 300 characters; may be empty.
     pub message: String,
-    /// Each reason; empty if the registry gives none, or none that can be told apart.
+    /// The individual reasons, if they could be parsed.
     pub violations: Vec<Violation>,
 }
 
-/// One reason of a refusal.
+/// One reason for a rejection.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Violation {
     /// The name of the rule, in the registry's or the Avro library's spelling: `READER_FIELD_MISSING_DEFAULT_VALUE`.
     pub rule: Option<String>,
-    /// Where in the schema: `/fields/2`, `#/properties/a`.
+    /// The location in the schema, such as `/fields/2` or `#/properties/a`.
     pub path: Option<String>,
     /// The version that the candidate was compared with.
     pub version: Option<Version>,
@@ -37,7 +37,7 @@ pub struct Violation {
 }
 
 impl Refusal {
-    /// From the message of a refused register.
+    /// Parses the error of a register call.
     pub(super) fn of_register(message: &str) -> Refusal {
         let message = bounded(message);
         let (sentence, violations) = if let Some((sentence, details)) = message.split_once(", details: [") {
@@ -63,7 +63,7 @@ impl Refusal {
     }
 }
 
-/// The beginning of a text that is short enough to look at.
+/// Truncates to the parsing limit.
 fn bounded(text: &str) -> &str {
     let end = (0..=MAX_BYTES.min(text.len())).rev().find(|end| text.is_char_boundary(*end));
     &text[..end.unwrap_or(0)]

@@ -1,5 +1,5 @@
-//! What the verdict does not say about a change, and somebody has to know: compat.md §7, A1 to A8 and A11. Nothing here
-//! changes a verdict. Plain facts; [`super`] makes sentences of them.
+//! Detects risky Avro changes that the verdict does not cover. The results never affect a verdict; [`super`] renders
+//! them as advice.
 
 use std::collections::{HashMap, HashSet};
 
@@ -19,43 +19,43 @@ use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::{DefaultFit, Enum, Field, Kind, Name, Primitive, Record, Schema, TypeId};
 use crate::schema::json_text::equal_value;
 
-/// One thing to know, before it is put in words.
+/// A risky change, before rendering.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Noted {
-    /// What it is.
+    /// The advice code.
     pub(super) code: Code,
-    /// Where in the new schema, as the library writes paths.
+    /// Path in the new schema, in the Avro library's notation.
     pub(super) path: String,
-    /// What it is about, what the new schema has (`reader`), and what the old one has (`writer`): the name of the field
-    /// that went, the symbols that came or went, defaults, types.
+    /// The affected element, its new value (`reader`) and its old value (`writer`). Values are field names, symbols,
+    /// defaults or types.
     pub(super) facts: Operands,
-    /// What its words depend on besides.
+    /// Additional data for the message.
     pub(super) detail: Detail,
 }
 
-/// What the facts of a note leave open.
+/// Data about a risk that its operands cannot express.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Detail {
-    /// Nothing.
+    /// No additional data.
     Plain,
-    /// So many other types moved to the same namespace, from the same one.
+    /// The number of other types that moved between the same two namespaces.
     Moved(usize),
-    /// A field was renamed with an alias, and readers of the old schema have none for the new name: they see their
-    /// default, the `reader` of the facts.
+    /// A field was renamed with an alias. Old readers do not know the new name and use their default, which is the
+    /// `reader` operand.
     NameUnknown,
-    /// What became of a logical type.
+    /// A logical type changed.
     LogicalType(Relabelled),
-    /// A primitive is read as another one, and who reads it that way may lose something.
+    /// Promoting a primitive may lose data in this direction.
     Loss(Direction),
-    /// One side lacks a field, and who reads its data has a default for it that is no value of its type.
+    /// In this direction the writer lacks a field, and the reader's default for it is invalid.
     DefaultFails(Direction),
-    /// Whether a field was renamed.
+    /// A suspected field rename.
     Rename {
-        /// By its name, that is so.
+        /// Whether the similarity of the names indicates a rename.
         by_name: bool,
-        /// An alias is all that it lacks.
+        /// Whether an alias alone would make the old field readable.
         is_readable: bool,
-        /// For whom the registry misses the field under its own name.
+        /// Directions in which the registry rejects the change because the field is missing.
         refused: Breaks,
     },
 }
@@ -66,17 +66,17 @@ impl Told for Noted {
     }
 }
 
-/// How many pairs are looked at.
+/// Maximum number of type pairs to visit.
 const MAX_PAIRS: usize = 100_000;
-/// How many branches of unions are held against each other.
+/// Maximum number of union branch pairs to compare.
 const MAX_BRANCH_PAIRS: usize = 1_000_000;
-/// In unions of so many branches one is looked for under another name.
+/// Size of the largest union that is searched for a renamed branch.
 const MAX_RENAMED: usize = 8;
 
-/// What is to know about a change from the old schema to the new one, in the order of the new one.
+/// Returns the risks of a change, in the order of the new schema.
 pub(super) fn noted(new: &Schema, old: &Schema) -> Vec<Noted> {
     let (places, seen, given) = (Findings::default(), HashSet::new(), Given::new());
-    // Where that fails nothing is read, which is told elsewhere.
+    // `missed_breaks` reports alias conflicts.
     let renamed = old.seen_by(new, true).ok().flatten();
     let (old_as_read, names, old_names) = (renamed.as_ref().unwrap_or(old), new.full_names(), old.full_names());
     let (branch_pairs, effort, steps_left) = (0, Effort::default(), MAX_STEPS);
@@ -96,7 +96,7 @@ pub(super) fn noted(new: &Schema, old: &Schema) -> Vec<Noted> {
     moved_together(adviser.given.into_vec())
 }
 
-/// Types that went from one namespace to another are told by the first of them.
+/// Merges the risks of types that moved between the same namespaces into the first one.
 fn moved_together(all: Vec<Noted>) -> Vec<Noted> {
     let mut first = HashMap::new();
     let mut told: Vec<Noted> = Vec::new();
@@ -113,7 +113,7 @@ fn moved_together(all: Vec<Noted>) -> Vec<Noted> {
     told
 }
 
-/// The namespaces of a type now and before, where that is all that changed of its name.
+/// Returns a type's new and old namespace, if its short name is unchanged.
 fn namespaces(Operands { reader, writer, .. }: &Operands) -> Option<(String, String)> {
     let (now, before) = (Name::resolve(reader.literal(), ""), Name::resolve(writer.literal(), ""));
     (now.short() == before.short()).then(|| (now.namespace().to_owned(), before.namespace().to_owned()))
@@ -122,22 +122,22 @@ fn namespaces(Operands { reader, writer, .. }: &Operands) -> Option<(String, Str
 struct Adviser<'s> {
     new: &'s Schema,
     old: &'s Schema,
-    /// The old schema under the names that the new one has for them.
+    /// The old schema with the new schema's aliases applied.
     old_as_read: &'s Schema,
-    /// Of the types of the new schema, and of the old one.
+    /// Full names of the types in the new schema.
     names: HashSet<&'s str>,
     old_names: HashSet<&'s str>,
     places: Findings,
     seen: HashSet<(TypeId, TypeId)>,
     branch_pairs: usize,
-    /// For what fields were called before.
+    /// Work budget for rename detection and readability checks.
     effort: Effort,
-    /// For defaults that are held against their types.
+    /// Remaining budget for validating defaults.
     steps_left: u32,
     given: Given<Noted>,
 }
 
-/// Two types, where they are, and whose readers read the one as the other.
+/// Pairs to visit: new type, old type, path, and the directions in which one is read as the other.
 type Next = Vec<(TypeId, TypeId, Place, Breaks)>;
 
 impl<'s> Adviser<'s> {
@@ -185,7 +185,7 @@ impl<'s> Adviser<'s> {
                     if is_renamed {
                         self.name_unknown((new, at), (old, found), here);
                     }
-                    // Old readers know no alias of the new schema.
+                    // The new schema's aliases do not apply to old readers.
                     let mut is_read_by_old = || {
                         let (one, other) = ((self.old, old_field.kind), (self.new, field.kind));
                         !is_renamed && !self.effort.is_spent() && fast_path::reads_type(one, other, &mut self.effort)
@@ -223,20 +223,21 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// What a record needs for the aliases of its fields to count: `record b.P the alias a.P`. Empty where they do.
+    /// Describes the record alias that field aliases need to take effect: `alias "a.P" to record "b.P"`. Empty if none
+    /// is needed.
     fn alias_of_record(&self, new: TypeId, old: TypeId) -> String {
         let (kind, was) = (self.new.kind(new), self.old.kind(old));
         match (kind.names(), was.names()) {
             (Some((name, aliases)), Some((was, _)))
                 if name != was && !aliases.hold(was.full()) && !self.names.contains(was.full()) =>
             {
-                format!("{} {name} the alias {was}", kind.word())
+                format!("alias \"{was}\" to {} \"{name}\"", kind.word())
             }
             _ => String::new(),
         }
     }
 
-    /// Whether a field reads the one at a place of an old record, and no other field takes that by an alias.
+    /// Whether `field` receives the old record's field at `at` once all aliases are applied.
     fn is_read(&self, field: &Field, old: TypeId, at: usize) -> bool {
         match self.old_as_read.kind(old) {
             Kind::Record(record) => record.fields[at].name == field.name,
@@ -254,7 +255,7 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// The registry takes some defaults that no reader can use.
+    /// Detects a default that the registry accepts but readers cannot use.
     fn default_fails(&mut self, to: Direction, (schema, record, field): (&Schema, &Record, &Field), here: PlaceId) {
         let fit = schema.default_fit(field, &mut self.steps_left);
         if let Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) = fit {
@@ -266,7 +267,7 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// A5.
+    /// Detects `Code::DefaultChanged` and `Code::DefaultRemoved`.
     fn default(&mut self, field: &Field, old: &Field, record: &Record, here: PlaceId, at: usize) {
         match (field.default.as_deref(), old.default.as_deref()) {
             (Some(new), Some(old)) if !equal_value(new, old) => {
@@ -277,7 +278,7 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// A2 and A3.
+    /// Detects `Code::NeedsAlias` and `Code::FullNameChanged` for a named type.
     fn names(&mut self, new: &Kind, old: &Kind, here: PlaceId) {
         let (Some((new_name, aliases)), Some((old_name, _))) = (new.names(), old.names()) else { return };
         if new_name.full() == old_name.full() {
@@ -287,14 +288,14 @@ impl<'s> Adviser<'s> {
         if new_name.short() != old_name.short() && rules::names_match(new, old) {
             self.give_at(Code::NeedsAlias, here, facts.clone());
         }
-        // Otherwise one type took the place of another.
+        // If either name exists in both schemas, the type was replaced rather than renamed.
         let was_there = self.old_names.contains(new_name.full()) && !aliases.hold(old_name.full());
         if !was_there && !self.names.contains(old_name.full()) {
             self.give_at(Code::FullNameChanged, here, facts);
         }
     }
 
-    /// A4.
+    /// Detects `Code::EnumGrew` and `Code::EnumDefaultHides`.
     fn symbols(&mut self, kind: &Kind, new: &Enum, old: &Enum, here: PlaceId) {
         let grown = describe::listed_symbols(rules::missing_symbols(old, new));
         if !grown.is_none() {
@@ -308,7 +309,7 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// A6.
+    /// Detects `Code::LogicalTypeChanged`.
     fn logical_type(&mut self, new: TypeId, old: TypeId, here: PlaceId) {
         if let Some(relabelled) = relabelled((self.new, new), (self.old, old)) {
             let (reader, writer) = (logical_words(self.new, new), logical_words(self.old, old));
@@ -319,7 +320,7 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// A8, and A11: bytes that are no UTF-8 are no text.
+    /// Detects `Code::PrecisionLost`, and `Code::ValuesMayNotFit` for bytes that are read as a string.
     fn promotion(&mut self, new: Primitive, old: Primitive, readers: Breaks, here: PlaceId) {
         let (code, direction) = match (lost(new, old), lost(old, new)) {
             (Some(code), _) if readers.backward => (code, Direction::Backward),
@@ -332,7 +333,7 @@ impl<'s> Adviser<'s> {
         self.given.push(Noted { code, path, facts, detail: Detail::Loss(direction) });
     }
 
-    /// Compares the branches that are meant for each other, and A7.
+    /// Queues corresponding branches for comparison and detects `Code::AmbiguousUnion`.
     fn union(&mut self, new: TypeId, old: TypeId, here: PlaceId, next: &mut Next) {
         let (new_branches, old_branches) = (branches(self.new, &new), branches(self.old, &old));
         self.branch_pairs += new_branches.len() * old_branches.len();
@@ -341,13 +342,13 @@ impl<'s> Adviser<'s> {
         }
         let known: HashSet<&str> = old_branches.iter().map(|&old| self.old.kind(old).branch_name()).collect();
         let names: HashSet<&str> = new_branches.iter().map(|&new| self.new.kind(new).branch_name()).collect();
-        // Who has a branch for the very type reads it as nothing else.
+        // A reader with an exact branch for a type never uses another branch.
         let (new_schema, old_schema) = (self.new, self.old);
         let readers = |new: TypeId, old: TypeId| Breaks {
             backward: !names.contains(old_schema.kind(old).branch_name()),
             forward: !known.contains(new_schema.kind(new).branch_name()),
         };
-        // How many old branches each new one is meant by, and how many it is without its aliases.
+        // For each new branch, the number of old branches that match it with and without aliases.
         let mut meant: HashMap<TypeId, (usize, usize)> = HashMap::new();
         for (index, &old) in (0..).zip(old_branches) {
             if self.given.is_full() {
@@ -366,7 +367,7 @@ impl<'s> Adviser<'s> {
                 self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, Operand::None, writer));
             }
             let promoted = |&&new: &&TypeId| promoted(self.new.kind(new), kind);
-            // A namesake that was there before is no new name of this one.
+            // An existing type with the same short name is not a rename of this one.
             let is_another = |new: &Kind| {
                 let is_namesake = new.names().is_some_and(|(name, _)| is_called(kind, name));
                 is_namesake && !new.is_same_branch(kind) && known.contains(new.branch_name())
@@ -383,14 +384,14 @@ impl<'s> Adviser<'s> {
             }
             let (kind, (all, by_name)) = (self.new.kind(new), meant.get(&new).copied().unwrap_or_default());
             if all == 0 {
-                // Old readers have another branch for it.
+                // Old readers may promote the new branch to one of theirs.
                 let promoting = (0..).zip(old_branches).find(|(_, old)| promoted(self.old.kind(**old), kind));
                 next.extend(
                     promoting.map(|(index, old)| (new, *old, here.then(Step::Branch(index)), readers(new, *old))),
                 );
                 self.taken_for_another(new, old_branches, here);
             }
-            // Java reads nothing at all where they are one by an alias, and that is told elsewhere.
+            // Branches merged by an alias make every read fail in Java; `missed_breaks` reports that.
             if by_name > 1 {
                 let subject = element::at(self.new, &self.places.steps(here));
                 let reader = describe::words(self.new, new);
@@ -399,7 +400,8 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    /// Whether an old branch is a new one by its name. A namesake whose data nobody reads any more is gone instead.
+    /// Whether an old branch maps to a new one by name. If only the short name matches, it must also be readable;
+    /// otherwise it counts as removed.
     fn is_now(&mut self, new: TypeId, old: TypeId) -> bool {
         let (kind, was) = (self.new.kind(new), self.old.kind(old));
         kind.is_same_branch(was)
@@ -410,21 +412,21 @@ impl<'s> Adviser<'s> {
         !self.effort.is_spent() && fast_path::reads_type(reader, writer, &mut self.effort)
     }
 
-    /// Old readers take a new record for one of the same short name, where that can read it.
+    /// Detects a new record that old readers decode as another record with the same short name.
     fn taken_for_another(&mut self, new: TypeId, old_branches: &[TypeId], here: PlaceId) {
         let Kind::Record(record) = self.new.kind(new) else { return };
         let (new_schema, old_schema) = (self.new, self.old);
         let mut namesakes = old_branches.iter().filter(|old| is_called(old_schema.kind(**old), &record.name));
         if let Some(&old) = namesakes.find(|old| self.reads((old_schema, **old), (new_schema, new))) {
             let subject = element::at(self.new, &self.places.steps(here));
-            let full = |kind: &Kind| format!("{} {}", kind.word(), kind.branch_name());
+            let full = |kind: &Kind| format!("{} \"{}\"", kind.word(), kind.branch_name());
             let (reader, writer) = (full(self.new.kind(new)), full(self.old.kind(old)));
             self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, reader, writer));
         }
     }
 
-    /// The new branches that an old one may have become: that of its full name, or else those of its short name or with
-    /// an alias for it, best such as are new.
+    /// Returns the new branches that match an old one: by full name, or else by short name or alias, preferring
+    /// branches that were just added.
     fn meant(&self, new: &[TypeId], known: &HashSet<&str>, old: &Kind) -> Vec<TypeId> {
         let kind = |id: &TypeId| self.new.kind(*id);
         if let Some(same) = new.iter().find(|new| kind(new).is_same_branch(old)) {
@@ -435,7 +437,7 @@ impl<'s> Adviser<'s> {
         if fresh.is_empty() { alike } else { fresh }
     }
 
-    /// The one branch that a type seems to be under another name: made of the same, and new.
+    /// Finds the only added branch with the same members as `was`, which suggests a rename.
     fn renamed_branch(&mut self, new: &[TypeId], old: &[TypeId], was: TypeId) -> Option<TypeId> {
         let was = self.old.kind(was);
         self.effort.spend(new.iter().map(|&new| parts(self.new.kind(new)) + parts(was)).sum());
@@ -470,7 +472,7 @@ impl<'s> Adviser<'s> {
     }
 }
 
-/// The branches of a union, or the one type.
+/// Returns the branches of a union, or the type itself if it is not a union.
 fn branches<'s>(schema: &'s Schema, id: &'s TypeId) -> &'s [TypeId] {
     match schema.kind(*id) {
         Kind::Union(branches) => branches,
@@ -478,7 +480,7 @@ fn branches<'s>(schema: &'s Schema, id: &'s TypeId) -> &'s [TypeId] {
     }
 }
 
-/// Whether two branches are meant for each other.
+/// Whether two branches have the same kind and matching names.
 fn alike(new: &Kind, old: &Kind) -> bool {
     match (new, old) {
         (Kind::Primitive(new), Kind::Primitive(old)) => new == old,
@@ -486,12 +488,12 @@ fn alike(new: &Kind, old: &Kind) -> bool {
     }
 }
 
-/// Whether a type has this name, whatever its namespace.
+/// Whether a type has this name, ignoring namespaces.
 fn is_called(kind: &Kind, name: &Name) -> bool {
     kind.names().is_some_and(|(other, _)| other.short() == name.short())
 }
 
-/// How many fields or symbols a type has.
+/// Counts the fields or symbols of a type.
 fn parts(kind: &Kind) -> usize {
     match kind {
         Kind::Record(record) => record.fields.len(),
@@ -500,7 +502,7 @@ fn parts(kind: &Kind) -> usize {
     }
 }
 
-/// Whether all that one of two types consists of is in the other one.
+/// Whether one type's fields or symbols are a subset of the other's. Fixed types must have the same size.
 fn made_of_the_same(new: &Kind, old: &Kind) -> bool {
     match (new, old) {
         (Kind::Record(new), Kind::Record(old)) => {
@@ -515,7 +517,7 @@ fn made_of_the_same(new: &Kind, old: &Kind) -> bool {
     }
 }
 
-/// What may be lost of a writer's primitive.
+/// Returns the advice code if reading `writer` as `reader` can lose data.
 fn lost(reader: Primitive, writer: Primitive) -> Option<Code> {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     match (writer, reader) {
@@ -525,7 +527,7 @@ fn lost(reader: Primitive, writer: Primitive) -> Option<Code> {
     }
 }
 
-/// Whether a branch reads a primitive that is not its own.
+/// Whether both are primitives and `old` can be promoted to `new`.
 fn promoted(new: &Kind, old: &Kind) -> bool {
     matches!((new, old), (Kind::Primitive(new), Kind::Primitive(old)) if rules::reads_primitive(*new, *old))
 }

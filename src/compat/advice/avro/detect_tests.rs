@@ -1,4 +1,4 @@
-//! What is to know about a change that no verdict speaks of: one row a change.
+//! Tests the detection of risky Avro changes.
 
 use rstest::rstest;
 
@@ -10,7 +10,7 @@ use crate::compat::model::budget::Effort;
 use crate::compat::model::operands::Operands;
 use crate::schema::avro::Kind;
 
-/// Code, path, subject, what is new, what was old.
+/// Formats each risk as `code path element: new ← old`.
 fn given(old: &str, new: &str) -> Vec<String> {
     let line = |advice: Noted| {
         let facts = advice.facts;
@@ -107,11 +107,11 @@ fn order(fields: &[&str]) -> String {
     "DefaultChanged /fields/0 field a: 2 ← 1")]
 fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     let expected: Vec<&str> = expected.split(", ").filter(|line| !line.is_empty()).collect();
-    // A precision has a comma, too.
+    // Compare the joined lines, because `decimal(10, 2)` also contains a comma.
     assert_eq!(given(&old, &new).join(", "), expected.join(", "));
 }
 
-/// The fields that are taken for others under a new name: `orderId ← order_id, …`.
+/// Lists the suspected field renames: `orderId ← order_id, …`.
 fn renames(old: &[&str], new: &[&str]) -> String {
     let all = noted(&schema(&order(new)), &schema(&order(old))).into_iter();
     let renames = all.filter(|advice| advice.code == Code::RenameWithoutAlias);
@@ -164,7 +164,7 @@ fn advice_on_many_changes_is_bounded() {
     assert_eq!(given(&whole(1), &whole(2)).len(), 1000);
 }
 
-/// What is held against each other is counted: each field against all others would be a hundred million.
+/// Comparing all pairs of fields would take 100 million steps.
 #[test]
 fn ten_thousand_fields_under_new_names_are_little_work() {
     let whole = |prefix: &str| {

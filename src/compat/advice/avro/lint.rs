@@ -1,4 +1,4 @@
-//! What the library takes in a schema and other clients do not: compat.md §7, A24.
+//! Finds constructs that the registry's Avro library accepts but other clients reject (`Code::InvalidElsewhere`).
 
 use std::collections::HashSet;
 
@@ -12,23 +12,23 @@ use crate::compat::model::element::{Element, Segment};
 use crate::schema::avro::{DefaultFit, Kind, Name, Record, Schema, TypeId, is_plain};
 use crate::schema::json_text::same_value;
 
-/// What is wrong with a part of a schema.
+/// A portability problem in a schema element.
 #[derive(Clone, Copy)]
 enum Fault {
-    /// A name that others refuse.
+    /// A name that other clients reject.
     Name,
-    /// A type is written out again.
+    /// A type is defined more than once.
     Repeated,
-    /// A default that does not fit.
+    /// A default that may be invalid for its type.
     Default(DefaultFit),
     /// An empty array as the default of a union.
     EmptyArray,
 }
 
-/// How many values are held against types for all defaults.
+/// Maximum number of values to validate, across all defaults.
 pub(super) const MAX_STEPS: u32 = 1_000_000;
 
-/// What other clients refuse.
+/// Reports constructs that other clients reject.
 pub(super) fn lint(schema: &Schema) -> Vec<Advice> {
     let (places, given, defined) = (Findings::default(), Given::new(), HashSet::new());
     let mut linter = Linter { schema, places, given, defined, steps_left: MAX_STEPS };
@@ -49,7 +49,7 @@ pub(super) fn lint(schema: &Schema) -> Vec<Advice> {
 
 struct Linter<'s> {
     schema: &'s Schema,
-    /// The full names of the types so far.
+    /// Full names of the types visited so far.
     defined: HashSet<&'s str>,
     places: Findings,
     given: Given<Advice>,
@@ -122,51 +122,50 @@ impl<'s> Linter<'s> {
     }
 }
 
-/// What is the case with a name or a default, and what to do.
+/// Returns the message and remedy for a problem. `what` is the offending name or default.
 fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, String)> {
     Some(match fault {
         Fault::Name => (
-            format!("{subject} is named {what}, which other clients of Avro refuse as a name"),
-            "use letters, digits and underscores, and begin with none of the digits".to_owned(),
+            format!("{subject} has the name \"{what}\", which other Avro clients reject"),
+            "use only letters, digits and underscores, and do not start with a digit".to_owned(),
         ),
         Fault::Repeated => (
-            format!("{subject} is written out more than once, which clients and registries before Avro 1.12 refuse"),
-            format!("write it out once, and \"{what}\" in the other places"),
+            format!("{subject} is defined more than once, which clients and registries before Avro 1.12 reject"),
+            format!("define it once and refer to it as \"{what}\" elsewhere"),
         ),
         Fault::EmptyArray => (
             format!(
-                "{subject} is a union with the default {what}, over which Java's Avro 1.12.1 fails when it reads data \
-                 without the field"
+                "{subject} is a union with the default {what}; Java Avro 1.12.1 fails on data without the field"
             ),
-            format!("let {} be null by default, or an array without a union", subject),
+            format!("make {} default to null, or use an array without a union", subject),
         ),
         Fault::Default(DefaultFit::Fits) => return None,
         Fault::Default(DefaultFit::OtherBranch) => (
             format!(
-                "{subject} has the default {what}, which is not of the first branch of its union: clients before \
-                 Avro 1.12 refuse the schema or misread old data"
+                "the default {what} of {subject} does not match the first union branch; clients before Avro 1.12 \
+                 reject the schema or misread old data"
             ),
-            format!("put the branch of {what} first"),
+            format!("put the branch that matches {what} first"),
         ),
         Fault::Default(DefaultFit::Quoted) => {
             let value = what.trim_matches('"');
             (
                 format!(
-                    "{subject} has the text {what} as its default, and not {value}: data without the field reads as \
-                     that text, or not at all"
+                    "the default of {subject} is the string {what} instead of {value}; reading data without the \
+                     field returns that string or fails"
                 ),
                 format!("write {value} without quotes"),
             )
         }
         Fault::Default(DefaultFit::NoSymbol) => (
-            format!("{subject} has the default {what}, which its enum lacks: reading data without the field fails"),
-            format!("give {} a default that is a symbol, or add {what} to the enum", subject),
+            format!("the default {what} of {subject} is not a symbol of its enum; data without the field cannot be read"),
+            format!("set the default of {} to an existing symbol, or add {what} to the enum", subject),
         ),
         Fault::Default(DefaultFit::Misfit) => (
             format!(
-                "{subject} has the default {what}, which is no value of its type: reading data without the field fails"
+                "the default {what} of {subject} is invalid for its type; data without the field cannot be read"
             ),
-            format!("give {} a default of its own type", subject),
+            format!("set the default of {} to a value of its type", subject),
         ),
     })
 }

@@ -1,5 +1,4 @@
-//! What a changed logical type makes of values: compat.md §7, A6. The registry compares what they are stored as, and
-//! nothing else.
+//! Classifies logical type changes for `Code::LogicalTypeChanged`. The registry compares only the underlying types.
 
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::check::avro::rules;
@@ -7,32 +6,32 @@ use crate::compat::model::direction::Direction;
 use crate::schema::avro::{Kind, Primitive, Schema, TypeId};
 use crate::schema::json_text::{Json, same_value};
 
-/// What became of a type's logical type, where one side at least reads what the other one stores.
+/// A logical type change whose underlying types are compatible in at least one direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Relabelled {
-    /// What that makes of values.
+    /// The effect on values.
     pub(super) meaning: Meaning,
-    /// Whom the registry refuses this very change for: what is stored cannot be read either.
+    /// Directions in which the registry already rejects the change, because the underlying types are incompatible.
     pub(super) refused: Breaks,
 }
 
-/// What a changed logical type makes of values.
+/// The effect of a logical type change on values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Meaning {
-    /// The same bytes stand for something else.
+    /// The same bytes have a different meaning.
     Another,
-    /// What plain values stand for is said for the first time.
+    /// A plain type gained a logical type.
     Told,
-    /// It is no longer said.
+    /// The logical type was removed.
     Untold,
-    /// Numbers with more digits are allowed.
+    /// Decimal precision increased.
     MoreDigits,
-    /// Only numbers with fewer digits are.
+    /// Decimal precision decreased.
     FewerDigits,
 }
 
 impl Meaning {
-    /// Who reads something else than was written, or may meet what is not expected.
+    /// Returns the directions in which readers misread values or receive unexpected ones.
     pub(super) fn breaks(self) -> Breaks {
         match self {
             Meaning::Another => Breaks::BOTH,
@@ -43,7 +42,7 @@ impl Meaning {
     }
 }
 
-/// How the logical type of one type of the new schema differs from that of its old one.
+/// Compares the logical types of a new type and its old counterpart.
 pub(super) fn relabelled((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<Relabelled> {
     let (now, before) = (new.property(one, "logicalType"), old.property(other, "logicalType"));
     if now.is_none() && before.is_none() {
@@ -55,7 +54,7 @@ pub(super) fn relabelled((new, one): (&Schema, TypeId), (old, other): (&Schema, 
         _ if refused == Breaks::BOTH => return None,
         (Some(now), Some(before)) if same_value(now, before) => digits((new, one), (old, other))?,
         (Some(_), Some(_)) => Meaning::Another,
-        // Text that was a number, a number of another unit: that is no coincidence.
+        // The underlying type changed too, so assume that the encoding or the unit did.
         (Some(now), None) if kind.word() != old_kind.word() && !is_text(now) => Meaning::Another,
         (None, Some(before)) if is_text_and_bytes(kind, old_kind) && !is_text(before) => Meaning::Another,
         (Some(_), None) => Meaning::Told,
@@ -64,7 +63,7 @@ pub(super) fn relabelled((new, one): (&Schema, TypeId), (old, other): (&Schema, 
     Some(Relabelled { meaning, refused })
 }
 
-/// Whether what a writer stores is read at all, whatever it stands for.
+/// Whether the reader can read the writer's underlying type.
 fn stores_alike(reader: &Kind, writer: &Kind) -> bool {
     match (reader, writer) {
         (Kind::Primitive(reader), Kind::Primitive(writer)) => rules::reads_primitive(*reader, *writer),
@@ -73,7 +72,7 @@ fn stores_alike(reader: &Kind, writer: &Kind) -> bool {
     }
 }
 
-/// A UUID is stored as the text that it is.
+/// Whether a logical type is stored as plain text, which holds only for UUIDs.
 fn is_text(logical: &str) -> bool {
     logical == "\"uuid\""
 }
@@ -86,7 +85,7 @@ fn is_text_and_bytes(one: &Kind, other: &Kind) -> bool {
     )
 }
 
-/// A decimal's scale moves its point; its precision moves nothing.
+/// Compares two decimals. A new scale changes every value; a new precision changes only the range.
 fn digits((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<Meaning> {
     let scale = |schema: &Schema, id| schema.property(id, "scale").unwrap_or("0").to_owned();
     if !same_value(&scale(new, one), &scale(old, other)) {
@@ -100,7 +99,7 @@ fn digits((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Opt
     }
 }
 
-/// `bytes decimal(10, 2)`, `long timestamp-millis`, `int`.
+/// Describes a type with its logical type: `bytes decimal(10, 2)`, `long timestamp-millis`, `int`.
 pub(super) fn logical_words(schema: &Schema, id: TypeId) -> String {
     let value = |key| schema.property(id, key).map(|value| value.trim_matches('"'));
     let mut words = schema.kind(id).word().to_owned();

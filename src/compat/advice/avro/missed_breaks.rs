@@ -1,5 +1,6 @@
-//! Where the registry takes a change though data is not read as it was written: its checker looks at names without their
-//! namespaces and at each alias alone, and remembers what it only assumed. Java's library reads otherwise.
+//! Reports Avro changes that the registry accepts but that break reads in Java.
+//!
+//! The registry's checker ignores namespaces, considers each alias in isolation and caches assumed results.
 
 use std::collections::HashSet;
 
@@ -16,7 +17,7 @@ use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
 use crate::schema::avro::{Clash, Kind, Library, Name, Record, Schema, TypeId};
 
-/// The first `most` things that a reader does not get from what a writer wrote.
+/// Returns advice for the first `most` problems in reading `writer` data with `reader`.
 pub(in crate::compat::advice) fn unreadable(
     change: &Change<'_>,
     direction: Direction,
@@ -37,17 +38,17 @@ pub(in crate::compat::advice) fn unreadable(
     all.filter(|advice| told.insert(advice.message.clone())).take(most).collect()
 }
 
-/// Puts in words what is not read, and by whom.
+/// Renders the read problems of one direction as advice.
 struct Teller<'c> {
     direction: Direction,
-    /// What the older schema is called.
+    /// Display name of the old schema.
     old: &'c str,
     reader: &'c Schema,
     writer: &'c Schema,
     effort: Effort,
 }
 
-/// What is the case, and what would mend it in the new schema if that is the reader.
+/// A message, and the remedy that applies when the new schema is the reader.
 type Told = (String, String);
 
 impl Teller<'_> {
@@ -74,47 +75,48 @@ impl Teller<'_> {
 
     fn difference(&self, found: Finding) -> Advice {
         let what = formats::sentence_about(&found, self.direction, self.old);
-        let keep = || format!("keep {} as it is in {}", &found.facts.subject, self.old);
+        let keep = || format!("revert {} to its definition in {}", &found.facts.subject, self.old);
         let remedy = crate::compat::hint::avro::messages::remedy(&found, self.direction).unwrap_or_else(keep);
         advised(found.path, &what, remedy)
     }
 
-    /// What is mended by the reader's aliases: nobody changes those of an old schema.
+    /// Builds advice for a problem caused by the reader's aliases. An old schema cannot be edited, so the forward
+    /// remedy is to upgrade.
     fn advised(&self, path: String, (what, remedy): Told) -> Advice {
         let remedy = match self.direction {
             Direction::Backward => remedy,
-            Direction::Forward => "upgrade every reader before anything is written with this schema".to_owned(),
+            Direction::Forward => "upgrade all readers before writing with this schema".to_owned(),
         };
         advised(path, &what, remedy)
     }
 
-    /// Another field has the name of what it should read as an alias.
+    /// Describes a field whose data another field captures through an alias.
     fn field_taken(&self, record: &Record, at: usize, was: &str, by: &str) -> Option<Told> {
         let field = &record.fields[at];
         let subject = element::of_field(self.reader, field, record);
         let taker = record.field(by)?;
         let alias = taker.aliases.iter().find(|alias| ***alias == *was).map_or(&*field.name, |alias| alias);
         let what = format!(
-            "what {} wrote as {was} is read as field {by}, which has the alias {alias}, and {}",
+            "field \"{was}\" of {} is read as field \"{by}\" because of alias \"{alias}\", and {}",
             self.writer_name(),
             self.left(&subject, field.default.as_deref())
         );
         let and = if taker.default.is_none() { " and give it a default" } else { "" };
-        Some((what, format!("take the alias {alias} off field {by}{and}")))
+        Some((what, format!("remove alias \"{alias}\" from field \"{by}\"{and}")))
     }
 
-    /// Aliases of fields count where the record has its old name, or an alias for it.
+    /// Describes an ignored field alias. Field aliases apply only if the record keeps its name or has an alias for it.
     fn alias_unseen(&self, record: &Record, at: usize, was: &str, written: &Name) -> Told {
         let field = &record.fields[at];
         let subject = element::of_field(self.reader, field, record);
         let what = format!(
-            "the alias {was} of {subject} does not count while record {} has no alias {written}, and {}",
+            "alias \"{was}\" of {subject} is ignored because record \"{}\" has no alias \"{written}\", and {}",
             record.name,
             self.left(&subject, field.default.as_deref())
         );
         let remedy = match self.reader.named(written.full()) {
-            Some(_) => format!("keep the name {was} of {subject}"),
-            None => format!("give record {} the alias {written}", record.name),
+            Some(_) => format!("rename {subject} back to \"{was}\""),
+            None => format!("add alias \"{written}\" to record \"{}\"", record.name),
         };
         (what, remedy)
     }
@@ -123,31 +125,31 @@ impl Teller<'_> {
         let (was, _) = self.writer.kind(written).names()?;
         let word = self.writer.kind(written).word();
         let what = format!(
-            "{word} {was} of {} is read as {word} {by}, which has the alias {was}, and not as {word} {was}",
+            "{word} \"{was}\" of {} is read as {word} \"{by}\" because of alias \"{was}\"",
             self.writer_name()
         );
-        Some((what, format!("take the alias {was} off {word} {by}")))
+        Some((what, format!("remove alias \"{was}\" from {word} \"{by}\"")))
     }
 
-    /// Before anything is read.
+    /// Reports an alias conflict, which fails before any data is read.
     fn clash(&self, clash: Clash) -> Option<Advice> {
-        let (writer, aliases) = (self.writer_name(), format!("aliases of {}", self.reader_name()));
+        let (writer, aliases) = (self.writer_name(), format!("aliases in {}", self.reader_name()));
         let (what, remedy) = match clash {
             Clash::Fields(id, at) => {
                 let Kind::Record(record) = self.writer.kind(id) else { return None };
                 let subject = element::of_field(self.writer, &record.fields[at], record);
                 (
-                    format!("{aliases} give {subject} of {writer} the name of another field"),
-                    format!("keep the names of the fields of record {} as in {}", record.name, self.old),
+                    format!("{aliases} make {subject} of {writer} collide with another field"),
+                    format!("keep the field names that record \"{}\" has in {}", record.name, self.old),
                 )
             }
             Clash::Branches(id, at) => {
                 let Kind::Union(branches) = self.writer.kind(id) else { return None };
                 let kind = self.writer.kind(*branches.get(at)?);
-                let subject = format!("{} {}", kind.word(), kind.names()?.0);
+                let subject = format!("{} \"{}\"", kind.word(), kind.names()?.0);
                 (
-                    format!("{aliases} give {subject} of {writer} the name of another branch of its union"),
-                    format!("keep {subject} beside the other one, without the alias"),
+                    format!("{aliases} make {subject} of {writer} collide with another union branch"),
+                    format!("remove the alias and keep {subject} as a separate branch"),
                 )
             }
             Clash::Default(id, at) => {
@@ -156,8 +158,8 @@ impl Teller<'_> {
                 let subject = element::of_field(self.writer, field, record);
                 let default = field.default.as_deref().unwrap_or_default();
                 (
-                    format!("with {aliases} the default {default} of {subject} in {writer} is no value of its type"),
-                    format!("keep {subject} as it is in {}, and all names in it", self.old),
+                    format!("{aliases} invalidate the default {default} of {subject} in {writer}"),
+                    format!("revert {subject} to its definition in {}, including nested names", self.old),
                 )
             }
         };
@@ -171,10 +173,10 @@ impl Teller<'_> {
         }
     }
 
-    /// What becomes of a field that finds no data.
+    /// Describes the consequence for a field that receives no data.
     fn left(&self, subject: &Element, default: Option<&str>) -> String {
         match default {
-            Some(default) => format!("{subject} has only its default {default}"),
+            Some(default) => format!("{subject} falls back to its default {default}"),
             None => format!("{subject} has no default, {}", self.nothing_is_read()),
         }
     }
@@ -182,7 +184,7 @@ impl Teller<'_> {
     fn nothing_is_read(&self) -> String {
         match self.direction {
             Direction::Backward => format!("so data written with {} cannot be read", self.old),
-            Direction::Forward => format!("so readers with {} cannot read new data", self.old),
+            Direction::Forward => format!("so readers using {} cannot read new data", self.old),
         }
     }
 

@@ -1,5 +1,5 @@
-//! What Java's library does not read, though its checker says that it does: one row a kind of it, in the words of who is
-//! told. What data became was seen with the library itself (tests/soundness/java.jsonl).
+//! Tests the messages for changes that Java's checker accepts but its decoder cannot read. The outcomes were observed
+//! with the library itself (tests/soundness/java.jsonl).
 
 use rstest::rstest;
 
@@ -9,7 +9,7 @@ use crate::compat::advice::notation::Case;
 use crate::compat::advice::of_change;
 use crate::compat::model::direction::UpgradeOrder;
 
-/// What is told after "the registry takes this schema, because its checker does not look here, but", and what to do.
+/// Returns each `AcceptedThoughUnreadable` advice as `message: remedy`, without the common prefix.
 fn told(old: &str, new: &str, level: Level) -> Vec<String> {
     let case = Case::of(SchemaType::Avro, old, new).at(level);
     let given = case.given().into_iter().filter(|advice| advice.code == Code::AcceptedThoughUnreadable);
@@ -97,7 +97,7 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
 )]
 fn what_java_does_not_read(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     assert_eq!(told(&old, &new, Level::Backward), [expected]);
-    // Whoever reads first has to know as well.
+    // The upgrade order must reflect the break too.
     let order = of_change(&Case::of(SchemaType::Avro, &old, &new).change()).order;
     assert!(matches!(order, Some(UpgradeOrder::ProducersFirst | UpgradeOrder::Coordinated)), "{order:?}");
 }
@@ -106,7 +106,7 @@ fn what_java_does_not_read(#[case] old: String, #[case] new: String, #[case] exp
 fn aliases_of_the_old_schema_are_those_of_its_readers() {
     let old = user(r#"{"name":"mail","type":"string","default":"","aliases":["email"]}"#);
     let new = user(&format!(r#"{{"name":"mail","type":"string"}},{EMAIL}"#));
-    assert_eq!(told(&old, &new, Level::Forward), [""; 0], "the registry refuses that");
+    assert_eq!(told(&old, &new, Level::Forward), [""; 0], "the registry rejects this change");
     let old = user(&format!(r#"{EMAIL},{{"name":"mail","type":"string","default":"","aliases":["email"]}}"#));
     let found = told(&old, &user(EMAIL), Level::Forward);
     assert_eq!(
@@ -128,7 +128,7 @@ fn a_new_name_is_unknown_to_old_readers() {
         let mut all = advised.advice.into_iter().filter(|advice| advice.code == Code::RenameWithoutAlias);
         all.next().map(|advice| advice.message)
     };
-    assert_eq!(of_rename(Level::Backward), None, "nobody promised it");
+    assert_eq!(of_rename(Level::Backward), None, "BACKWARD guarantees nothing to old readers");
     let expected =
         "field currency is cur in version 3, whose readers do not know the new name and see its default \"EUR\"";
     assert_eq!(of_rename(Level::Full).as_deref(), Some(expected));

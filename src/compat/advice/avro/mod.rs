@@ -1,4 +1,4 @@
-//! Avro: A1 to A8, A11 and A24.
+//! Advice for Avro: renames, enums, defaults, logical types, unions, lossy promotions and portability.
 
 mod detect;
 mod lint;
@@ -21,7 +21,7 @@ use logical::Meaning;
 
 pub(super) use missed_breaks::unreadable;
 
-/// What a change caused, and what stands; and for whom that breaks something.
+/// Returns the advice for a change, including standing advice, and the directions that it breaks.
 pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
     let noted = noted(new, old);
     let mut breaks = Breaks::NOBODY;
@@ -34,36 +34,36 @@ pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec
     (given, breaks)
 }
 
-/// What is wrong with a schema by itself.
+/// Lints a single schema.
 pub(super) fn of_schema(schema: &Schema) -> Vec<Advice> {
     lint(schema)
 }
 
-/// Whether a note says anything that the verdict does not, to the sides that the level promises something to.
+/// Whether a risk adds to the verdict, in a direction that the level guarantees.
 fn matters(change: &Change<'_>, noted: &Noted) -> bool {
     let is_refused = |breaks: Breaks| directions(change.level).iter().any(|one| breaks.has(*one));
     match noted.detail {
         Detail::LogicalType(relabelled) => !is_refused(relabelled.refused),
-        // The hint there names the alias, or the name to keep.
+        // If the rename is rejected, the hint already suggests the alias or the old name.
         Detail::Rename { by_name, is_readable, refused } => !(by_name && is_readable && is_refused(refused)),
         Detail::NameUnknown => change.promises(Direction::Forward),
         Detail::Loss(direction) => change.promises(direction),
-        // Of a new field that is told with the schema itself.
+        // The linter reports invalid defaults in the new schema.
         Detail::DefaultFails(direction) => direction == Direction::Forward && change.promises(direction),
-        // The level has looked at the versions before, too.
+        // A transitive level already checks a removed default against earlier versions.
         Detail::Moved(_) => true,
         Detail::Plain => noted.code != Code::DefaultRemoved || !change.level.is_transitive(),
     }
 }
 
-/// Who reads something else than was written, or fails.
+/// Returns the directions in which a risk makes readers fail or misread data.
 fn breaks_for(noted: &Noted) -> Breaks {
     match (noted.code, noted.detail) {
         (_, Detail::LogicalType(relabelled)) => relabelled.meaning.breaks(),
         (Code::EnumDefaultHides, _) => Direction::Backward.into(),
         (Code::EnumGrew, _) | (_, Detail::NameUnknown) => Direction::Forward.into(),
         (Code::ValuesMayNotFit, Detail::Loss(direction)) | (_, Detail::DefaultFails(direction)) => direction.into(),
-        // Of two records that are one now, and of a new one that old readers take for another.
+        // Merged records break backward; a new record that old readers mistake for another breaks forward.
         (Code::AmbiguousUnion, _) if noted.facts.writer.is_none() => Direction::Backward.into(),
         (Code::AmbiguousUnion, _) if !noted.facts.reader.is_none() => Direction::Forward.into(),
         _ => Breaks::NOBODY,
@@ -83,7 +83,7 @@ fn told(change: &Change<'_>, noted: Noted) -> Option<Advice> {
     Some(advice(code, path, message, remedy))
 }
 
-/// What is the case, and what to do. Every code that Avro notes has its words.
+/// Returns the message and remedy for a risk that its code and operands fully describe.
 fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String, String)> {
     let Operands { subject, reader, writer } = facts;
     let old = change.old_name;
@@ -91,202 +91,191 @@ fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String
     Some(match code {
         Code::NeedsAlias => (
             format!(
-                "{subject} is found in data of {old} as {writer} by its alias alone, which readers in C++, Rust and \
-                 some in Go do not know"
+                "{subject} matches \"{writer}\" in {old} only by alias; C++, Rust and some Go libraries ignore \
+                 aliases"
             ),
-            format!("keep the name {writer}, or try the library of every reader first"),
+            format!("keep the name \"{writer}\", or test every reader's library first"),
         ),
         Code::FullNameChanged => (
             format!(
-                "{} {writer} of {old} is called {reader} now: generated classes and subjects named after records \
-                 follow the full name",
+                "{} \"{writer}\" of {old} was renamed to \"{reader}\"; generated classes and record-named \
+                 subjects depend on the full name",
                 subject.keyword()
             ),
-            format!("keep the name {writer}, or move those classes and subjects together with this schema"),
+            format!("keep the name \"{writer}\", or migrate those classes and subjects with this schema"),
         ),
         Code::EnumGrew if writer.is_none() => (
             format!(
-                "{subject} has the new {reader}, which readers with {old} cannot read: they have no default for it"
+                "{subject} gained {reader}, which readers using {old} cannot read because their enum has no \
+                 default"
             ),
             format!(
-                "upgrade every reader before {reader} {} written: a default of {subject} helps from the next new symbol on",
+                "upgrade all readers before {reader} {} written; a default on {subject} only covers later \
+                 additions",
                 are(reader)
             ),
         ),
         Code::EnumGrew => (
-            format!("{subject} has the new {reader}, which readers with {old} take for its default {writer}"),
-            format!("upgrade every reader before {reader} {} written", are(reader)),
+            format!("{subject} gained {reader}, which readers using {old} read as the default \"{writer}\""),
+            format!("upgrade all readers before {reader} {} written", are(reader)),
         ),
         Code::EnumDefaultHides => (
             format!(
-                "{subject} no longer has {writer}: where {old} wrote it, readers of this schema see the default \
-                 {reader}, without an error"
+                "{subject} no longer has {writer}; such values written with {old} are silently read as the \
+                 default \"{reader}\""
             ),
-            format!("keep {writer} in {subject} for as long as there is data with it"),
+            format!("keep {writer} in {subject} while such data exists"),
         ),
         Code::DefaultChanged => (
             format!(
-                "{subject} has the default {reader}, and {writer} in {old}: data without the field reads as another \
-                 value than before"
+                "the default of {subject} changed from {writer} to {reader} since {old}; data without the field \
+                 is now read differently"
             ),
-            format!("keep the default {writer}, unless data that lacks {name} is meant to change"),
+            format!("keep the default {writer}, unless data without {name} should change"),
         ),
         Code::DefaultRemoved => (
             format!(
-                "{subject} has lost the default {writer} of {old}: data of versions before the field came cannot be \
-                 read any more, and level {} does not look at that",
+                "the default {writer} of {subject} was removed since {old}; data that predates the field cannot \
+                 be read, which {} does not check",
                 change.level
             ),
-            // The old one may be no value of a new type.
-            format!("give {name} a default again"),
+            // Do not suggest the old default: it may be invalid if the type changed.
+            format!("add a default to {name}"),
         ),
         Code::AmbiguousUnion if reader.is_none() => (
             format!(
-                "{writer} of {old} is meant by more than one branch of {subject}, and decoders choose by what fits: data \
-                 may land in the other one"
+                "{writer} of {old} matches several branches of {subject}; decoders may select the wrong one"
             ),
-            format!("keep one branch with the name of {writer}"),
+            format!("keep only one branch that matches {writer}"),
         ),
         Code::AmbiguousUnion if !writer.is_none() => (
-            format!("{subject} may also be {reader} now, which readers with {old} take for {writer}"),
-            format!("upgrade every reader before {reader} is written"),
+            format!("{subject} now also allows {reader}, which readers using {old} read as {writer}"),
+            format!("upgrade all readers before {reader} is written"),
         ),
         Code::AmbiguousUnion => (
             format!(
-                "several branches of {subject} in {old} are {reader} now, and some decoders cannot tell them apart"
+                "several branches of {subject} in {old} were merged into {reader}; some decoders cannot \
+                 distinguish them"
             ),
-            "keep a branch for each".to_owned(),
+            "keep the branches separate".to_owned(),
         ),
         Code::PrecisionLost if matches!(writer.literal(), "float" | "double") => (
-            format!(
-                "{subject} {} {reader}, and {writer} in {old}: readers with {old} lose digits of large whole numbers",
-                subject.verb()
-            ),
-            format!("upgrade every reader before {name} holds such numbers"),
+            format!("{subject} changed from {writer} to {reader}; readers using {old} lose precision on large integers"),
+            format!("upgrade all readers before writing large integers to {name}"),
         ),
         Code::PrecisionLost => (
-            format!(
-                "{subject} {} {reader}, and {writer} in {old}: large whole numbers of old data lose digits",
-                subject.verb()
-            ),
-            format!("keep {writer}, where {name} holds such numbers"),
+            format!("{subject} changed from {writer} to {reader}; large integers written with {old} lose precision"),
+            format!("keep type {writer} if {name} contains large integers"),
         ),
         Code::ValuesMayNotFit if reader.literal() == "string" => (
-            format!(
-                "{subject} {} string, and bytes in {old}: bytes that are no UTF-8 cannot be read by this schema",
-                subject.verb()
-            ),
-            format!("keep bytes of {subject}, unless all of its data is UTF-8"),
+            format!("{subject} changed from bytes to string; non-UTF-8 data written with {old} cannot be read"),
+            format!("keep type bytes for {subject}, unless all its data is UTF-8"),
         ),
         Code::ValuesMayNotFit => (
-            format!(
-                "{subject} {} bytes, and string in {old}: readers with {old} cannot read bytes that are no UTF-8",
-                subject.verb()
-            ),
-            format!("write nothing but UTF-8 to {name} until readers with {old} are gone"),
+            format!("{subject} changed from string to bytes; readers using {old} cannot read non-UTF-8 data"),
+            format!("write only UTF-8 to {name} until no reader uses {old}"),
         ),
         _ => return None,
     })
 }
 
-/// The verb of `A` and of `A, B`.
+/// Returns "is" for one symbol and "are" for several.
 fn are(symbols: &Operand) -> &'static str {
     if symbols.names().len() > 1 { "are" } else { "is" }
 }
 
-/// A1.
+/// Returns the message and remedy for `Code::RenameWithoutAlias`.
 fn renamed(by_name: bool, is_readable: bool, facts: &Operands, change: &Change<'_>) -> (String, String) {
     let (Operands { subject, reader, writer }, old) = (facts, change.old_name);
     let gone = match writer.names().len() > 1 {
-        true => format!("fields {writer} of {old} are gone"),
-        false => format!("field {writer} of {old} is gone"),
+        true => format!("fields {writer} were removed"),
+        false => format!("field {writer} was removed"),
     };
-    let writer = writer.names().join(" or ");
+    let writer = writer.names().join("\" or \"");
     let message = format!(
-        "{subject} is new and {gone}: if that is a rename, readers of this schema do not find \
-         what {old} wrote as {writer}"
+        "{subject} was added and {gone}; if this is a rename, values of \"{writer}\" written with {old} are lost"
     );
     let remedy = match change.promises(Direction::Forward) {
-        // Readers of the old schema know no alias of this one.
-        true => format!("keep the name {writer}"),
-        false if reader.is_none() => format!("give {} the alias {writer}", subject),
-        false => format!("give {} the alias {writer} and {reader}", subject),
+        // An alias in the new schema does not help old readers.
+        true => format!("keep the name \"{writer}\""),
+        false if reader.is_none() => format!("add alias \"{writer}\" to {}", subject),
+        false => format!("add alias \"{writer}\" to {} and {reader}", subject),
     };
-    // Where the type changed as well, an alias alone makes the registry refuse it.
-    let remedy = if is_readable { remedy } else { format!("{remedy} and the type that it had") };
+    // If the type changed too, adding only the alias would make the registry reject the schema.
+    let remedy = if is_readable { remedy } else { format!("{remedy} and restore the field's type") };
     let remedy = match by_name {
-        true => format!("{remedy}, or acknowledge this if they are two things"),
-        false => format!("if it was renamed, {remedy}; if they are two things, acknowledge this"),
+        true => format!("{remedy}, or acknowledge this advice if the fields are unrelated"),
+        false => format!("if it was renamed, {remedy}; otherwise acknowledge this advice"),
     };
     (message, remedy)
 }
 
-/// A3, of a type and others that moved with it.
+/// Describes `Code::FullNameChanged` for several types that changed namespace together.
 fn moved(Operands { subject, reader, writer }: &Operands, others: usize, old: &str) -> (String, String) {
     let others = if others == 1 { "1 more type".to_owned() } else { format!("{others} more types") };
     (
         format!(
-            "{} {writer} of {old} is called {reader} now, and {others} moved with it: generated classes and subjects \
-             named after records follow the full name",
+            "{} \"{writer}\" of {old} was renamed to \"{reader}\", and {others} moved with it; generated classes \
+             and record-named subjects depend on the full name",
             subject.keyword()
         ),
-        "keep the namespace, or move those classes and subjects together with this schema".to_owned(),
+        "keep the namespace, or migrate those classes and subjects with this schema".to_owned(),
     )
 }
 
-/// The same where an alias says so: that helps readers of the new schema alone.
+/// Describes the effect of an aliased rename on old readers, which do not have the alias.
 fn name_unknown(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
     (
-        format!("{subject} is {writer} in {old}, whose readers do not know the new name and see its default {reader}"),
-        format!("upgrade every reader before anything is written with this schema, or keep the name {writer}"),
+        format!("field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and use the \
+         default {reader}"),
+        format!("upgrade all readers before writing with this schema, or keep the name \"{writer}\""),
     )
 }
 
-/// To readers of the old schema, where the new one lacks a field.
+/// Describes a removed field whose default in the old schema is invalid.
 fn default_fails(Operands { subject, writer, .. }: &Operands, old: &str) -> (String, String) {
     (
         format!(
-            "{subject} is gone and has the default {writer} in {old}, which does not fit its type: readers with {old} \
-             may fail on data without the field"
+            "{subject} was removed and its default {writer} is invalid for its type; readers using {old} may fail \
+             on new data"
         ),
-        format!("keep {}, or upgrade every reader before anything is written with this schema", subject),
+        format!("keep {}, or upgrade all readers before writing with this schema", subject),
     )
 }
 
-/// A6. What is stored is read; what it stands for is another matter.
+/// Returns the message and remedy for `Code::LogicalTypeChanged`.
 fn relabelled_type(meaning: Meaning, facts: &Operands, old: &str) -> (String, String) {
     let Operands { subject, reader, writer } = facts;
-    let what = format!("{} {} {reader}, and {writer} in {old}", subject, subject.verb());
+    let what = format!("{subject} changed from {writer} to {reader}");
 
     match meaning {
         Meaning::Another => (
             format!(
-                "{what}: the registry compares only the bytes, and readers of this schema give those of {old} another \
-                 meaning"
+                "{what}; the registry ignores logical types, but values written with {old} change meaning"
             ),
             match subject.is_root() {
                 true => format!("keep {writer}"),
-                _ => format!("keep {writer} of {subject}, and give what is {reader} a field of its own"),
+                _ => format!("keep type {writer} for {subject} and add a new field for {reader}"),
             },
         ),
         Meaning::Told => {
             let logical = reader;
             (
-                format!("{what}: readers of this schema take every value that {old} wrote for a {logical}"),
-                format!("check that each of them is a {logical}"),
+                format!("{what}; all values written with {old} are now read as {logical}"),
+                format!("check that all existing values are valid as {logical}"),
             )
         }
         Meaning::Untold => (
-            format!("{what}: the values are the same, and this schema no longer says what they stand for"),
-            format!("keep {writer}, unless every reader knows"),
+            format!("{what}; the values are unchanged, but the schema no longer states their meaning"),
+            format!("keep {writer}, unless all readers know how to interpret the values"),
         ),
         Meaning::MoreDigits => (
-            format!("{what}: readers with {old} may meet numbers with more digits than they expect"),
-            "upgrade every reader before longer numbers are written".to_owned(),
+            format!("{what}; readers using {old} may receive more digits than they expect"),
+            "upgrade all readers before writing values with more digits".to_owned(),
         ),
         Meaning::FewerDigits => (
-            format!("{what}: readers of this schema may meet numbers with more digits than they expect"),
-            format!("keep {writer}, unless {old} wrote no longer numbers"),
+            format!("{what}; readers using this schema may receive more digits than they expect"),
+            format!("keep {writer}, unless all values written with {old} fit"),
         ),
     }
 }

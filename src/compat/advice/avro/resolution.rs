@@ -1,6 +1,7 @@
-//! What Java's library does with data that one schema wrote when it reads it with another, which is not what its
-//! checker says: names count in full, aliases rename what the writer has ([`Schema::seen_by`]), and nothing is
-//! remembered that was only assumed. After its `Resolver`, with its ways of choosing a union's branch.
+//! Models read-time schema resolution in Java's Avro library (`Resolver`), including union branch selection.
+//!
+//! Unlike the library's compatibility checker, it compares full names, applies aliases by renaming the writer schema
+//! ([`Schema::seen_by`]), and does not cache assumed results.
 
 use std::collections::{HashMap, HashSet};
 
@@ -9,20 +10,20 @@ use crate::compat::check::avro::rules::{self, Source};
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Clash, Kind, Name, Primitive, Record, Schema, TypeId};
 
-/// How many branches are looked at, some hundred thousand pairs.
+/// Work limit, in branches examined. Allows a few hundred thousand type pairs.
 const MAX_STEPS: usize = 4_000_000;
-/// A pair is kept.
+/// Cost of storing a type pair.
 const STEPS_OF_PAIR: usize = 20;
-/// So is what is not read in it, also of a branch that is only tried.
+/// Cost of storing a problem, even for a branch that is not selected.
 const STEPS_OF_TROUBLE: usize = 8;
 
-/// All that is not read as it was written, in the order of the writer.
+/// All read problems, in writer schema order.
 pub(crate) struct Resolved {
     pub(crate) troubles: Vec<Found>,
     pub(crate) places: Findings,
 }
 
-/// A pair of types that is not read as it was written.
+/// A read problem, with its path and type pair.
 pub(crate) struct Found {
     pub(crate) place: PlaceId,
     pub(crate) reader: TypeId,
@@ -30,22 +31,23 @@ pub(crate) struct Found {
     pub(crate) trouble: Trouble,
 }
 
-/// Why it is not.
+/// The reason that data is unreadable or misread.
 #[derive(Clone, Debug)]
 pub(crate) enum Trouble {
-    /// What the checker looks for, too.
+    /// A violation of a rule that the compatibility checker also has.
     Breach(Breach),
-    /// What the reader's field at `at` should read, `was` to the writer, goes to another one that has its name as an
-    /// alias.
+    /// Writer field `was` should go to the reader field at `at`, but field `by` captures it through an alias.
     FieldTaken { at: usize, was: Box<str>, by: Box<str> },
-    /// The alias of the field at `at` does not count, since its record has no alias itself for its name in the writer.
+    /// The alias of the field at `at` is ignored, because its record has no alias for the writer's record name.
     AliasUnseen { at: usize, was: Box<str> },
-    /// The writer's type is taken for another one than that of its name, which has that name as an alias.
+    /// Type `by` captures the writer's type through an alias, although the reader has a type of the original name.
     TypeTaken { by: Name },
 }
 
-/// Finds what is not read. A clash, where nothing is; and none where it takes too long to tell. `any_branch`: as for
-/// [`Schema::seen_by`].
+/// Finds data that `reader` misreads or cannot read.
+///
+/// Returns `None` if a limit is exceeded, and an error if an alias conflict prevents all reads. `any_branch` is passed
+/// to [`Schema::seen_by`].
 pub(crate) fn resolve(reader: &Schema, writer: &Schema, any_branch: bool) -> Result<Option<Resolved>, Clash> {
     let seen = writer.seen_by(reader, any_branch)?;
     let seen = seen.as_ref().unwrap_or(writer);
@@ -55,31 +57,31 @@ pub(crate) fn resolve(reader: &Schema, writer: &Schema, any_branch: bool) -> Res
     Ok(root.ok().map(|root| resolver.troubles(root)))
 }
 
-/// It takes too long, or the types nest too deep.
+/// The work or depth limit was exceeded.
 struct TooMuch;
 
 type ActionId = usize;
 
-/// How a pair is read.
+/// The result of resolving one type pair.
 struct Action {
     reader: TypeId,
     writer: TypeId,
-    /// No data of the pair is read. Of a record that is known last.
+    /// Whether every read of this pair fails. For a record, this is set after its fields are resolved.
     fails: bool,
-    /// What becomes of the pair itself.
+    /// Problems of the pair itself, excluding its children.
     troubles: Vec<Trouble>,
-    /// What is read within, and where.
+    /// Nested pairs and the path step to each.
     parts: Vec<(Step, ActionId)>,
 }
 
 struct Resolver<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
-    /// The writer under the reader's names.
+    /// The writer schema with the reader's aliases applied.
     seen: &'s Schema,
-    /// Pairs that are the same in all that counts, see [`Resolver::is_equivalent`].
+    /// Pairs for which [`Resolver::is_equivalent`] returned true.
     equal: HashSet<(TypeId, TypeId)>,
-    /// Pairs of records, also those that are being looked at.
+    /// Memoized record pairs, including those in progress.
     known: HashMap<(TypeId, TypeId), ActionId>,
     actions: Vec<Action>,
     depth: usize,
@@ -141,7 +143,7 @@ impl<'s> Resolver<'s> {
         Ok(self.add(whole, parts))
     }
 
-    /// Reads a record field by field, whatever it is called.
+    /// Resolves two records field by field, ignoring the record names.
     fn record(&mut self, pair: Pair) -> Result<ActionId, TooMuch> {
         if let Some(&known) = self.known.get(&pair) {
             return Ok(known);
@@ -171,14 +173,14 @@ impl<'s> Resolver<'s> {
         Ok(action)
     }
 
-    /// Why a field does not read what the checker thinks that it reads.
+    /// Detects a reader field that does not receive the writer field that the checker matched it with.
     fn lost(&self, pair: Pair, (record, at): (&Record, usize), found: Option<usize>) -> Option<Trouble> {
         let (Kind::Record(written), Kind::Record(seen)) = (self.writer.kind(pair.1), self.seen.kind(pair.1)) else {
             return None;
         };
         let field = &record.fields[at];
         let Source::At(was) = rules::source(field, written, at) else { return None };
-        // Null is null by default, too.
+        // A field of type null loses nothing by falling back to its default.
         let is_null = matches!(self.reader.kind(field.kind), Kind::Primitive(Primitive::Null));
         if found == Some(was) || is_null && rules::can_be_missing(field) {
             return None;
@@ -191,7 +193,7 @@ impl<'s> Resolver<'s> {
         }
     }
 
-    /// Reads what is no union with one branch of the reader's.
+    /// Resolves a non-union writer type against a reader union.
     fn choose(&mut self, pair: Pair, branches: &'s [TypeId]) -> Result<ActionId, TooMuch> {
         self.spend(branches.len())?;
         let chosen = self.branch(pair.1, branches)?;
@@ -207,8 +209,8 @@ impl<'s> Resolver<'s> {
         }
     }
 
-    /// The branch of a type's own full name, or of its own kind; of a record also one that has what it needs, best one of
-    /// its short name; then one that a number or text is promoted to.
+    /// Selects a reader branch. Prefers the same full name or kind, then a structurally matching record (ideally with
+    /// the same short name) or a promotion of a primitive.
     fn branch(&mut self, writer: TypeId, branches: &[TypeId]) -> Result<Option<TypeId>, TooMuch> {
         let seen = self.seen.kind(writer);
         if let Some(&same) = branches.iter().find(|&&branch| self.reader.kind(branch).is_same_branch(seen)) {
@@ -233,15 +235,15 @@ impl<'s> Resolver<'s> {
         Ok(found)
     }
 
-    /// What keeps a record from being chosen: itself or one of its fields, looked at no deeper.
+    /// Finds the failure that disqualifies a record as a branch. Checks only the record and its direct fields.
     fn failing(&self, record: ActionId) -> Option<(Step, &Action)> {
         let itself = (Step::Start, record);
         let mut all = [itself].into_iter().chain(self.actions[record].parts.iter().copied());
         all.find(|(_, action)| self.actions[*action].fails).map(|(step, action)| (step, &self.actions[action]))
     }
 
-    /// Whether two types are the same, but for namespaces, defaults, aliases and what else does not count: then a union's
-    /// branches are read by their places.
+    /// Whether two types are structurally equal, ignoring namespaces, defaults, aliases and other attributes. Branches
+    /// of equivalent unions are matched by position.
     fn is_equivalent(&mut self, pair: Pair) -> Result<bool, TooMuch> {
         let (mut next, mut met) = (vec![pair], HashSet::new());
         while let Some((reader, writer)) = next.pop() {
@@ -300,7 +302,7 @@ impl<'s> Resolver<'s> {
         if self.steps > MAX_STEPS { Err(TooMuch) } else { Ok(()) }
     }
 
-    /// What is met on the way that data takes: other branches were only tried.
+    /// Collects the problems reachable from `root`, which excludes branches that were not selected.
     fn troubles(&self, root: ActionId) -> Resolved {
         let mut found = Resolved { troubles: Vec::new(), places: Findings::default() };
         let (mut next, mut met) = (vec![(Place::START, root)], HashSet::new());
@@ -324,7 +326,7 @@ impl<'s> Resolver<'s> {
         found
     }
 
-    /// Why the branch that is meant does not read a type.
+    /// Explains why the branch with a matching name cannot read the writer's type.
     fn reason(&self, (union, writer): Pair, places: &mut Findings) -> Outcome {
         let (Kind::Union(branches), written) = (self.reader.kind(union), self.writer.kind(writer)) else {
             return Outcome::COMPATIBLE;
@@ -349,5 +351,5 @@ impl<'s> Resolver<'s> {
     }
 }
 
-/// A reader's type and a writer's.
+/// `(reader type, writer type)`.
 type Pair = (TypeId, TypeId);

@@ -1,4 +1,4 @@
-//! What is read where a field is unset, which proto2 lets a schema say: A5.
+//! Detects changes to proto2 field defaults (`Code::DefaultChanged`).
 
 use super::Adviser;
 use super::fields::Pair;
@@ -6,16 +6,16 @@ use super::types::Held;
 use crate::compat::advice::code::Code;
 use crate::schema::protobuf::{Field, Label, Scalar, Schema};
 
-/// What is read where a field is unset.
+/// The value that readers use for an unset field.
 struct Unset<'a> {
-    /// As written. A field of an enum that says nothing has the first constant.
+    /// The default as spelled in the schema. An enum field without one uses the first value.
     written: Option<&'a str>,
-    /// The same however it is written; none for zero, false and empty.
+    /// The normalized value, or `None` for zero, false and empty.
     value: Option<String>,
 }
 
 impl Adviser<'_> {
-    /// A5: what is unset is not in the data.
+    /// Reports a changed default. Defaults are not serialized, so the change affects existing data.
     pub(super) fn default(&mut self, pair: &Pair<'_>) {
         let Pair { path, subject, new, old, .. } = pair;
         let is_ever_unset = |field: &Field| !matches!(field.label, Some(Label::Repeated | Label::Required));
@@ -23,7 +23,7 @@ impl Adviser<'_> {
             return;
         }
         let (is, was) = (Unset::of(new, self.new), Unset::of(old, self.old));
-        // Of a constant that has another name or another number, that is told by itself.
+        // Renamed and renumbered enum values are reported separately.
         if is.value == was.value || is.written == was.written {
             return;
         }
@@ -31,17 +31,15 @@ impl Adviser<'_> {
             default.map_or_else(|| "no default".to_owned(), |default| format!("the default {default}"))
         };
         let message = format!(
-            "{subject} has {}, and {} in {}: data without the field reads as another value than before",
-            shown(is.written),
-            shown(was.written),
-            self.version
+            "{subject} had {} in {} and now has {}; data without the field is read differently",
+            shown(was.written), self.version, shown(is.written)
         );
         let keep = match was.written {
-            Some(_) if self.new.main().proto3 => "stay with proto2, which has defaults".to_owned(),
+            Some(_) if self.new.main().proto3 => "stay on proto2, which supports defaults".to_owned(),
             Some(_) => format!("keep {}", shown(was.written)),
-            None => "leave the default out".to_owned(),
+            None => "remove the default".to_owned(),
         };
-        let remedy = format!("{keep}, unless data that lacks the field is meant to change");
+        let remedy = format!("{keep}, unless data without the field should change");
         self.give(Code::DefaultChanged, path.clone(), message, remedy);
     }
 }
@@ -68,7 +66,7 @@ impl<'a> Unset<'a> {
     }
 }
 
-/// One spelling of each number: protoc reads `0x10` and `020` as 16, and `1.0` as 1. None for zero and false.
+/// Normalizes a number: protoc reads `0x10` and `020` as 16, and `1.0` as 1. Returns `None` for zero and false.
 fn number(written: &str) -> Option<String> {
     let (sign, digits) = written.strip_prefix('-').map_or(("", written), |digits| ("-", digits.trim_start()));
     let whole = if let Some(digits) = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X")) {

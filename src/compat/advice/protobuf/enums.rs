@@ -1,4 +1,4 @@
-//! Two enums of one name: A4, A9 and A12.
+//! Advice on added, removed, renumbered and renamed enum values.
 
 use std::collections::BTreeMap;
 
@@ -7,12 +7,12 @@ use super::fields::letters;
 use super::numbers::{Names, Owner};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
-use crate::compat::advice::messages::listed;
 use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Constant, Enum};
 
 impl Adviser<'_> {
-    /// `closed` says whose enum is closed: its readers take a number that it lacks for no value at all.
+    /// Compares two versions of an enum. `closed` has the directions in which the reader's enum is closed, so that it
+    /// treats unknown numbers as unset.
     pub(super) fn constants(&mut self, path: &str, name: &str, new: &Enum, old: &Enum, closed: Breaks) {
         let of = Owner { path, name, is_enum: true };
         let (after, before) = (names(new), names(old));
@@ -25,7 +25,7 @@ impl Adviser<'_> {
         }
     }
 
-    /// A4: constants that readers in a direction take for no value.
+    /// Reports values that readers of a closed enum treat as unset.
     fn unseen(&mut self, of: &Owner<'_>, direction: Direction, names: &[&str]) {
         if names.is_empty() {
             return;
@@ -34,30 +34,29 @@ impl Adviser<'_> {
         if !self.change.promises(direction) {
             return;
         }
-        let (name, names, version) = (of.name, listed(names), &self.version);
+        let (name, names, version) = (of.name, super::quoted_list(names), &self.version);
         let (code, message, remedy) = match direction {
             Direction::Backward => (
                 Code::EnumDefaultHides,
                 format!(
-                    "enum {name} no longer has {names}: where {version} wrote that, readers of this schema see no value, \
-                     without an error"
+                    "enum \"{name}\" no longer has {names}; such values written with {version} are silently read \
+                     as unset"
                 ),
-                format!("keep {names} in enum {name} for as long as there is such data"),
+                format!("keep {names} in enum \"{name}\" while such data exists"),
             ),
             Direction::Forward => (
                 Code::EnumGrew,
                 format!(
-                    "enum {name} has the new {names}: where that is written, readers with {version} see no value, without \
-                     an error"
+                    "enum \"{name}\" gained {names}, which readers using {version} silently read as unset"
                 ),
-                format!("upgrade every reader before {names} is written"),
+                format!("upgrade all readers before writing {names}"),
             ),
         };
         self.give(code, of.path.to_owned(), message, remedy);
     }
 
-    /// A number whose names are all others, none of which has another number on the other side: A12 where the words are
-    /// the same, and A9 otherwise.
+    /// Reports numbers whose names all changed, unless a name moved to another number. The code is `Code::Renamed` if
+    /// the names differ only in style or prefix, and `Code::NumberReused` otherwise.
     fn renamed(&mut self, of: &Owner<'_>, new: &Enum, old: &Enum, (after, before): (&Names<'_>, &Names<'_>)) {
         let now = by_number(new);
         for (number, was) in by_number(old) {
@@ -70,22 +69,24 @@ impl Adviser<'_> {
             }
             let path = format!("{}/{number}", of.path);
             if letters_in(of, is) != letters_in(of, was) {
-                self.reused(path, (number, &format!("enum {}", of.name)), [is, was], [is, was]);
+                self.reused(path, (number, &format!("enum \"{}\"", of.name)), [&format!("\"{is}\""), &format!("\"{was}\"")], [is, was]);
                 continue;
             }
             let message = format!(
-                "{} is named {was} in {}: the bytes are the same, but JSON and generated code follow the name",
+                "{} was renamed from \"{was}\" since {}; the wire format is unchanged, but JSON and generated \
+                 code depend on the name",
                 of.subject(is),
                 self.version
             );
             let remedy =
-                format!("keep {was} beside it with option allow_alias, or change code together with this schema");
+                format!("keep \"{was}\" as an alias with option allow_alias, or update the code with this schema");
             self.give(Code::Renamed, path, message, remedy);
         }
     }
 }
 
-/// Those of a constant without the name of its enum, which many put first: `ORDER_STATUS_PAID` of `OrderStatus`.
+/// Normalizes a value name and strips the conventional enum prefix: `ORDER_STATUS_PAID` in `OrderStatus` becomes
+/// `paid`.
 fn letters_in(of: &Owner<'_>, constant: &str) -> String {
     let (all, of_enum) = (letters(constant), letters(of.name.rsplit('.').next().unwrap_or_default()));
     all.strip_prefix(&of_enum).map(str::to_owned).unwrap_or(all)
@@ -96,8 +97,8 @@ fn names(of: &Enum) -> Names<'_> {
     Names::of(all, &of.reserved, &[])
 }
 
-/// The constants of one side that the other has neither by number nor by name. One that has another number is told by
-/// itself.
+/// Returns the writer's values that the reader has neither by number nor by name. Renumbered values are reported
+/// separately.
 fn lacking<'a>(reader: &Names<'_>, writer: &'a Enum) -> Vec<&'a str> {
     let is_lacking = |constant: &&Constant| !reader.has(constant.number) && reader.number(&constant.name).is_none();
     writer.constants.iter().filter(is_lacking).map(|constant| &*constant.name).collect()

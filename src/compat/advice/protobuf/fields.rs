@@ -1,4 +1,4 @@
-//! Two fields of one number: names, labels, presence and types. A10 to A12.
+//! Compares the names, labels, presence and types of fields with the same number.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,16 +10,16 @@ use crate::compat::advice::messages::listed;
 use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof};
 
-/// A field on both sides.
+/// The new and old field with one number.
 pub(super) struct Pair<'a> {
     pub path: String,
-    /// `field x of M`
+    /// The field's description, such as `field "M.x"`.
     pub subject: String,
     pub new: &'a Field,
     pub old: &'a Field,
     new_oneof: Option<&'a Oneof>,
     old_oneof: Option<&'a Oneof>,
-    /// It is told already that the number may stand for two things.
+    /// Whether `Code::NumberReused` was already reported for the number.
     is_reused: bool,
 }
 
@@ -36,11 +36,11 @@ impl<'a> Adviser<'a> {
             let path = format!("{path}/{number}");
             match (&new[&number], &old[&number]) {
                 (Slot::Field { field, oneof }, Slot::Field { field: before, oneof: old_oneof }) => {
-                    let subject = format!("field {} of {message}", field.name);
+                    let subject = format!("field \"{message}.{}\"", field.name);
                     let (new_oneof, old_oneof) = (*oneof, *old_oneof);
                     let is_reused = false;
                     let mut pair = Pair { path, subject, new: field, old: before, new_oneof, old_oneof, is_reused };
-                    // A name that is on both sides has another number now, which is told by itself.
+                    // A name that both schemas have is either unchanged or renumbered, which is reported separately.
                     if !names.contains(&*before.name) && !old_names.contains(&*field.name) {
                         pair.is_reused = !self.is_renamed(message, &pair);
                     }
@@ -54,7 +54,7 @@ impl<'a> Adviser<'a> {
 
     fn pair(&mut self, pair: &Pair<'_>) {
         let (is, was) = (Held::of(&pair.new.field_type, self.new), Held::of(&pair.old.field_type, self.old));
-        // How many values readers see, and what they see in place of none, matters where they can read any.
+        // Cardinality, presence and defaults matter only between wire-compatible types.
         if is.shares_bytes(&was) {
             self.cardinality(pair);
             self.presence(pair);
@@ -65,25 +65,26 @@ impl<'a> Adviser<'a> {
         self.namesake(&pair.path, &pair.subject, &pair.new.field_type, &pair.old.field_type);
     }
 
-    /// A12 where both names have the same words, or the field kept its name in JSON. All else may be another thing: A9.
+    /// Reports a changed field name. Returns true for `Code::Renamed`: the types are compatible, and the names are
+    /// similar or the JSON name is unchanged. Anything else is `Code::NumberReused`.
     fn is_renamed(&mut self, message: &str, pair: &Pair<'_>) -> bool {
         let Pair { path, subject, new, old, .. } = pair;
         let version = &self.version;
         let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
         let keeps_json = json_name(new) == json_name(old);
         if !is.is_alike(&was) || !keeps_json && !is_same_name(&new.name, &old.name) {
-            let (now, before) = (format!("{} {}", is.words(), new.name), format!("{} {}", was.words(), old.name));
+            let (now, before) = (format!("{} \"{}\"", is.words(), new.name), format!("{} \"{}\"", was.words(), old.name));
             if is.shares_bytes(&was) {
-                self.reused(path.clone(), (new.number, message), [&now, &before], [&new.name, &old.name]);
+                self.reused(path.clone(), (new.number, &format!("message \"{message}\"")), [&now, &before], [&new.name, &old.name]);
                 return false;
             }
             let told = format!(
-                "number {} of {message} is {now} now, and {before} in {version}: what is written as one cannot be read as \
-                 the other",
+                "number {} of message \"{message}\" changed from {before} to {now} since {version}; the wire \
+                 formats differ",
                 new.number
             );
             let remedy = format!(
-                "give {} a number that was never used, and reserve {} and \"{}\"",
+                "give \"{}\" an unused number, and reserve {} and \"{}\"",
                 new.name, new.number, old.name
             );
             self.give(Code::NumberReused, path.clone(), told, remedy);
@@ -94,16 +95,16 @@ impl<'a> Adviser<'a> {
             false => ("JSON, ", format!("set json_name = \"{}\" and ", json_name(old))),
         };
         let message = format!(
-            "{subject} is named {} in {version}: the bytes are the same, but {json}field masks and generated code follow \
-             the name",
+            "{subject} was renamed from \"{}\" since {version}; the wire format is unchanged, but {json}field \
+             masks and generated code depend on the name",
             old.name
         );
-        let remedy = format!("keep the name {}, or {set}change code together with this schema", old.name);
+        let remedy = format!("keep the name \"{}\", or {set}update the code with this schema", old.name);
         self.give(Code::Renamed, path.clone(), message, remedy);
         true
     }
 
-    /// A9: a number that has another name, which may be that of another thing.
+    /// Reports `Code::NumberReused` for a number whose new name may have a different meaning.
     pub(super) fn reused(
         &mut self,
         path: String,
@@ -112,21 +113,21 @@ impl<'a> Adviser<'a> {
         [name, old_name]: [&str; 2],
     ) {
         let message = format!(
-            "number {number} of {inside} is {is} now, and {was} in {}: if they are two things, what is written as one is \
-             read as the other, whoever is upgraded first",
+            "number {number} of {inside} changed from {was} to {is} since {}; if they are unrelated, data is \
+             misread in either upgrade order",
             self.version
         );
-        // Enums begin with 0.
+        // An enum needs a zero value, so 0 cannot be reserved.
         let rest =
-            if number == 0 { format!("keep {old_name} for 0") } else { format!("reserve {number} and \"{old_name}\"") };
+            if number == 0 { format!("keep \"{old_name}\" as 0") } else { format!("reserve {number} and \"{old_name}\"") };
         let remedy = format!(
-            "if they are two things, give {name} a number that was never used and {rest}; if they are one, keep \
-             the name {old_name} or change code together with this schema"
+            "if they are unrelated, give \"{name}\" an unused number and {rest}; otherwise keep the name \
+             \"{old_name}\" or update the code with this schema"
         );
         self.give(Code::NumberReused, path, message, remedy);
     }
 
-    /// A12: of fields whose name stayed. Parsers of JSON take that as well as the name in JSON.
+    /// Reports a changed JSON name on a field that was not renamed. JSON parsers also accept the field name.
     fn json_name(&mut self, pair: &Pair<'_>) {
         let Pair { path, subject, new, old, .. } = pair;
         let (is, was, version) = (json_name(new), json_name(old), &self.version);
@@ -134,25 +135,26 @@ impl<'a> Adviser<'a> {
             return;
         }
         let who = match (*was == *new.name, *is == *old.name) {
-            (true, _) => format!("readers with {version} do not find it in new JSON"),
-            (_, true) => format!("readers of this schema do not find it in JSON of {version}"),
-            _ => "neither side finds it in the other's JSON".to_owned(),
+            (true, _) => format!("readers using {version} do not find it in new JSON data"),
+            (_, true) => format!("new readers do not find it in JSON written with {version}"),
+            _ => "neither version finds it in the other's JSON".to_owned(),
         };
-        let message = format!("{subject} is {is} in JSON, and {was} in that of {version}: {who}");
+        let message = format!("the JSON name of {subject} changed from \"{was}\" to \"{is}\"; {who}");
         let remedy = match old.json_name() {
             Some(written) => format!("keep json_name = \"{written}\""),
-            None => "leave json_name out".to_owned(),
+            None => "remove json_name".to_owned(),
         };
         self.give(Code::Renamed, path.clone(), message, remedy);
     }
 
-    /// Whether the registry compares the labels itself: of numbers, where both sides write one.
+    /// Whether the registry compares the labels. It does only for numeric fields with explicit labels on both sides.
     fn labels_are_seen(&self, pair: &Pair<'_>) -> bool {
         let held = Held::of(&pair.new.field_type, self.new);
         pair.new.label.is_some() && pair.old.label.is_some() && held.is_number()
     }
 
-    /// A10: a label that only one side writes is invisible to the registry, and so are all labels of messages.
+    /// Reports `Code::CardinalityChanged`. The registry ignores labels on message fields and labels that only one side
+    /// has.
     fn cardinality(&mut self, pair: &Pair<'_>) {
         let Pair { path, subject, new, old, .. } = pair;
         let is_map = |field: &Field| matches!(field.field_type, FieldType::Map(_));
@@ -164,14 +166,13 @@ impl<'a> Adviser<'a> {
         self.give(Code::CardinalityChanged, path.clone(), message, remedy);
     }
 
-    /// What readers of a single value see where several are written, and what to do about it. One of the two fields is
-    /// repeated.
+    /// Returns the message and remedy for a change between singular and repeated, and records the broken direction.
     pub(super) fn one_of_many(&mut self, subject: &str, new: &Field, old: &Field) -> (String, String) {
         let version = &self.version;
         let seen = |many: &Field, held: &Held<'_>, values: &str| match held {
-            // Parsers of a single number skip a packed value, or refuse the message.
+            // Parsers of a singular number skip a packed value or reject the message.
             _ if held.is_number() && many.is_packed => {
-                format!("see none of {values}, not even a single one, since they are packed")
+                format!("see none of {values}, because they are packed")
             }
             Held::Message(_) => format!("see {values} merged into one"),
             _ => format!("see only the last of {values}"),
@@ -179,22 +180,22 @@ impl<'a> Adviser<'a> {
         if new.label == Some(Label::Repeated) {
             let held = Held::of(&new.field_type, self.new);
             let message = format!(
-                "{subject} is repeated, and single in {version}: readers with {version} {}",
+                "{subject} changed from singular to repeated; readers using {version} {}",
                 seen(new, &held, "its values")
             );
             let first = if held.is_number() && new.is_packed { "any" } else { "more than one" };
             self.breaks.add(Direction::Forward.into());
-            return (message, format!("upgrade every reader before {first} value is written"));
+            return (message, format!("upgrade all readers before writing {first} value"));
         }
         let message = format!(
-            "{subject} is single, and repeated in {version}: readers of this schema {}",
-            seen(old, &Held::of(&old.field_type, self.old), &format!("the values that {version} wrote"))
+            "{subject} changed from repeated to singular; new readers {}",
+            seen(old, &Held::of(&old.field_type, self.old), &format!("the values written with {version}"))
         );
         self.breaks.add(Direction::Backward.into());
-        (message, "keep it repeated, and give the single value a number of its own".to_owned())
+        (message, "keep it repeated and add a new field for the single value".to_owned())
     }
 
-    /// A10: the registry sees this for numbers only, and only where both sides write a label.
+    /// Reports `Code::RequiredChanged`, unless the registry compares the labels itself.
     fn required(&mut self, pair: &Pair<'_>) {
         let Pair { path, subject, new, old, .. } = pair;
         let (is, was) = (new.label == Some(Label::Required), old.label == Some(Label::Required));
@@ -207,21 +208,20 @@ impl<'a> Adviser<'a> {
         let (message, remedy) = if is {
             (
                 format!(
-                    "{subject} is required, and not in {version}: readers of this schema refuse data of {version} that \
-                     lacks it"
+                    "{subject} became required; new readers reject data written with {version} that omits it"
                 ),
-                "do not make it required: that can never be taken back",
+                "do not make it required; that cannot be undone safely",
             )
         } else {
             (
-                format!("{subject} is no longer required: readers with {version} refuse new data that lacks it"),
-                "go on writing it until every reader is upgraded",
+                format!("{subject} is no longer required; readers using {version} reject new data that omits it"),
+                "keep writing it until all readers are upgraded",
             )
         };
         self.give(Code::RequiredChanged, path.clone(), message, remedy.to_owned());
     }
 
-    /// A10: whether unset can be told from zero.
+    /// Records a field that no longer distinguishes unset from zero.
     fn presence(&mut self, pair: &Pair<'_>) {
         let is_plain = |field: &Field, of| {
             let held = Held::of(&field.field_type, of);
@@ -236,7 +236,7 @@ impl<'a> Adviser<'a> {
         }
     }
 
-    /// Where the whole file changed to proto3, once for all fields.
+    /// Reports `Code::PresenceDropped` for each recorded field, or once if the whole file moved to proto3.
     pub(super) fn presence_dropped(&mut self) {
         let fields = std::mem::take(&mut self.presence);
         let is_of_file = self.new.main().proto3 != self.old.main().proto3 && fields.len() > 1;
@@ -246,25 +246,25 @@ impl<'a> Adviser<'a> {
         };
         if is_of_file {
             let subjects: Vec<&str> = fields.iter().map(|(_, subject)| &**subject).collect();
-            let message = lost(&listed(&subjects), "tell", "they do");
-            let remedy = "write optional before the fields whose absence means something".to_owned();
+            let message = lost(&listed(&subjects), "distinguish", "they did");
+            let remedy = "mark fields optional if their absence is meaningful".to_owned();
             return self.give(Code::PresenceDropped, "#/".to_owned(), message, remedy);
         }
         for (path, subject) in fields {
-            let message = lost(&subject, "tells", "it does");
-            let remedy = "write optional before it, if its absence means something".to_owned();
+            let message = lost(&subject, "distinguishes", "it did");
+            let remedy = "mark it optional if its absence is meaningful".to_owned();
             self.give(Code::PresenceDropped, path, message, remedy);
         }
     }
 
-    /// What is lost where one is read as the other: of two enums the same for each field that has them.
+    /// Describes the data loss when `from` is read as `to`. Cached for enums, which many fields may share.
     fn lost(&mut self, from: &Held<'_>, to: &Held<'_>) -> Option<String> {
         let (Held::Enum(_, one), Held::Enum(_, other)) = (from, to) else { return lost(from, to) };
         let pair = [*one, *other].map(|it| std::ptr::from_ref(it) as usize);
         self.lost.entry(pair).or_insert_with(|| lost(from, to)).clone()
     }
 
-    /// A11; of maps, the key and the value.
+    /// Reports `Code::ValuesMayNotFit` and `Code::WireTypeChanged`. Compares map keys and values separately.
     fn types(&mut self, pair: &Pair<'_>, subject: &str, new: &FieldType, old: &FieldType) {
         let (is, was) = (Held::of(new, self.new), Held::of(old, self.old));
         if let (Held::Map(key, value), Held::Map(old_key, old_value)) = (&is, &was) {
@@ -282,27 +282,27 @@ impl<'a> Adviser<'a> {
         let backward = backward.filter(|_| self.change.promises(Direction::Backward));
         let forward = forward.filter(|_| self.change.promises(Direction::Forward));
         let told = match (backward, forward) {
-            (Some(why), _) => Some(format!("when this schema reads data of {version}, {why}")),
-            (None, Some(why)) => Some(format!("when readers with {version} read new data, {why}")),
+            (Some(why), _) => Some(format!("when reading data written with {version}, {why}")),
+            (None, Some(why)) => Some(format!("when readers using {version} read new data, {why}")),
             (None, None) => None,
         };
         if let Some(told) = told {
-            let message = format!("{subject} is {is_words}, and {was_words} in {version}: {told}");
-            let remedy = format!("keep {was_words}, and give {is_words} a number of its own");
+            let message = format!("{subject} changed from {was_words} to {is_words}; {told}");
+            let remedy = format!("keep type {was_words} and add a new field for {is_words}");
             self.give(Code::ValuesMayNotFit, path.clone(), message, remedy);
         }
         if pair.is_reused {
             return;
         }
         let message = format!(
-            "{subject} is {is_words}, and {was_words} in {version}: the bytes are the same, but generated code is not, and \
-             JSON may not be"
+            "{subject} changed from {was_words} to {is_words} since {version}; the wire format is the same, but \
+             generated code and possibly JSON differ"
         );
-        let remedy = "change code together with this schema".to_owned();
+        let remedy = "update the code with this schema".to_owned();
         self.give(Code::WireTypeChanged, path.clone(), message, remedy);
     }
 
-    /// A12: a oneof that keeps its members under another name.
+    /// Reports `Code::Renamed` for oneofs that kept their fields under a new name.
     pub(super) fn oneofs(&mut self, path: &str, message: &str, new: &'a Message, old: &'a Message) {
         let names = |message: &'a Message| message.oneofs.iter().map(|oneof| &*oneof.name).collect::<HashSet<&str>>();
         let (names, old_names) = (names(new), names(old));
@@ -315,16 +315,16 @@ impl<'a> Adviser<'a> {
                 return;
             }
             let told = format!(
-                "oneof {} of {message} is named {} in {}: generated code follows the name",
-                after.name, before.name, self.version
+                "oneof \"{message}.{}\" was renamed to \"{}\" since {}; generated code depends on the name",
+                before.name, after.name, self.version
             );
-            let remedy = format!("keep the name {}, or change code together with this schema", before.name);
+            let remedy = format!("keep the name \"{}\", or update the code with this schema", before.name);
             self.give(Code::Renamed, format!("{path}/{}", after.name), told, remedy);
         }
     }
 }
 
-/// The old oneof whose members a new one has, all of them and none of another.
+/// Finds the old oneof whose fields are all in `after`, provided that `after` has none from another oneof.
 fn had_its_members<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Option<&'a Oneof> {
     let owner = |number: i32| owners.get(&number).copied();
     let mut of_old = after.fields.iter().filter_map(|field| owner(field.number));
@@ -335,17 +335,17 @@ fn had_its_members<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Optio
     (is_only_it && is_all_of_it).then_some(before)
 }
 
-/// Names of the same words have the same letters: `order_id`, `orderId` and `ORDER_ID`.
+/// Normalizes a name so that `order_id`, `orderId` and `ORDER_ID` are equal.
 pub(super) fn letters(name: &str) -> String {
     name.replace('_', "").to_lowercase()
 }
 
-/// What a field is called in JSON.
+/// Returns a field's explicit or default JSON name.
 pub(super) fn json_name(field: &Field) -> String {
     field.json_name().map_or_else(|| json_name_of(&field.name), str::to_owned)
 }
 
-/// The name that protoc gives a field in JSON: `user_id` is `userId`.
+/// Derives the default JSON name as protoc does: `user_id` becomes `userId`.
 fn json_name_of(name: &str) -> String {
     let mut json = String::with_capacity(name.len());
     let mut starts_word = false;

@@ -1,4 +1,4 @@
-//! What the registry takes in a text and protoc refuses: A24.
+//! Finds constructs that the registry accepts but protoc rejects (`Code::InvalidElsewhere`).
 
 use std::collections::{HashMap, HashSet};
 
@@ -11,10 +11,10 @@ use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
 use crate::schema::protobuf::{Body, Definition, Enum, Field, FieldType, Message, Oneof, Schema, TypeId};
 
-/// The largest number that a field can have.
+/// The largest valid field number.
 const MAX_NUMBER: i32 = (1 << 29) - 1;
 
-/// What other clients refuse.
+/// Reports constructs that protoc rejects.
 pub(in crate::compat::advice) fn of_schema(schema: &Schema) -> Vec<Advice> {
     let mut lint = Lint { schema, imported: schema.imported(), told: Given::new() };
     let mut next: Vec<(String, TypeId)> = schema.main().types.iter().rev().map(|id| ("#".to_owned(), *id)).collect();
@@ -39,25 +39,25 @@ pub(in crate::compat::advice) fn of_schema(schema: &Schema) -> Vec<Advice> {
 
 struct Lint<'a> {
     schema: &'a Schema,
-    /// What the schema imports, and what was told to be missing there.
+    /// Paths of the files that the schema imports.
     imported: HashSet<&'a str>,
     told: Given<Advice>,
 }
 
 impl<'a> Lint<'a> {
     fn tell(&mut self, path: String, what: &str, why: &str, remedy: String) {
-        let message = format!("{what} is refused by protoc: {why}");
+        let message = format!("{what} is rejected by protoc: {why}");
         self.told.push(advice(Code::InvalidElsewhere, path, message, remedy));
     }
 
-    /// No two things of a scope share a name.
+    /// Reports duplicate names within a scope.
     fn scope(&mut self, path: &str, around: Option<(&'a Definition, &'a Message)>, types: &[TypeId]) {
         for (name, first, second) in Scope::of(self.schema, around, types).twice() {
             if self.told.is_full() {
                 return;
             }
-            let why = format!("{first} has its name, and both stand in one scope");
-            self.tell(format!("{path}/{name}"), &second, &why, "give one of them another name".to_owned());
+            let why = format!("{first} has the same name in the same scope");
+            self.tell(format!("{path}/{name}"), &second, &why, "rename one of them".to_owned());
         }
     }
 
@@ -65,13 +65,13 @@ impl<'a> Lint<'a> {
         let inside = &definition.local_name;
         self.fields(path, inside, message);
         for oneof in message.oneofs.iter().filter(|oneof| oneof.fields.is_empty() && message.groups.is_empty()) {
-            let what = format!("oneof {} of {inside}", oneof.name);
-            self.tell(format!("{path}/{}", oneof.name), &what, "it has no fields", "leave it out".to_owned());
+            let what = format!("oneof \"{inside}.{}\"", oneof.name);
+            self.tell(format!("{path}/{}", oneof.name), &what, "it has no fields", "remove it".to_owned());
         }
         for group in message.groups.iter().filter(|_| self.schema.main().proto3) {
-            let what = format!("group {} of {inside}", group.name);
-            let remedy = "declare a message, and a field of it".to_owned();
-            self.tell(format!("{path}/{}", group.number), &what, "proto3 has no groups", remedy);
+            let what = format!("group \"{inside}.{}\"", group.name);
+            let remedy = "use a message field instead".to_owned();
+            self.tell(format!("{path}/{}", group.number), &what, "proto3 does not support groups", remedy);
         }
     }
 
@@ -84,44 +84,44 @@ impl<'a> Lint<'a> {
             }
             let name = &field.name;
             let is_second = !names.insert(&**name);
-            let twice = is_second.then(|| "another field has its name".to_owned());
+            let twice = is_second.then(|| "another field has the same name".to_owned());
             let first_in_json = json_names.insert(json_name(field), name).filter(|_| self.schema.main().proto3);
-            let in_json = first_in_json.map(|first| format!("field {first} has the same name in JSON"));
-            let (path, what) = (format!("{path}/{}", field.number), format!("field {name} of {inside}"));
+            let in_json = first_in_json.map(|first| format!("field \"{first}\" has the same JSON name"));
+            let (path, what) = (format!("{path}/{}", field.number), format!("field \"{inside}.{name}\""));
             if let Some(why) = refused_number(field, message, slots.get(&field.number)).or(twice).or(in_json) {
-                self.tell(path, &what, &why, format!("give {name} a number and a name of its own"));
+                self.tell(path, &what, &why, format!("give \"{name}\" a valid, unique number and name"));
             } else if let Some((why, remedy)) = self.refused_type(field, oneof) {
                 self.tell(path, &what, &why, remedy);
             }
         }
     }
 
-    /// Why a field cannot be what it is, and what to do.
+    /// Returns the reason and remedy if protoc rejects a field's type or default.
     fn refused_type(&mut self, field: &Field, oneof: Option<&Oneof>) -> Option<(String, String)> {
         let held = match &field.field_type {
             FieldType::Map(_) if oneof.is_some() => {
-                return Some(("no map can be in a oneof".to_owned(), "declare it outside of the oneof".to_owned()));
+                return Some(("a oneof cannot contain a map".to_owned(), "move it out of the oneof".to_owned()));
             }
             FieldType::Map(entry) => &entry.1,
             other => other,
         };
         if field.default().is_some() && self.schema.main().proto3 {
-            return Some(("proto3 has no defaults".to_owned(), "leave the default out".to_owned()));
+            return Some(("proto3 does not support defaults".to_owned(), "remove the default".to_owned()));
         }
         let FieldType::Named(named) = held else { return None };
         let path = self.schema.path_of(named.target?).filter(|path| !self.imported.contains(&**path))?;
-        Some((format!("{path} declares {}, and is not imported", named.written), format!("add import \"{path}\";")))
+        Some((format!("\"{}\" is declared in \"{path}\", which is not imported", named.written), format!("add import \"{path}\";")))
     }
 
     fn constants(&mut self, path: &str, definition: &Definition, constants: &Enum) {
-        let what = format!("enum {}", definition.local_name);
+        let what = format!("enum \"{}\"", definition.local_name);
         let Some(first) = constants.constants.first() else {
-            return self.tell(path.to_owned(), &what, "it has no constants", format!("give {what} a constant 0"));
+            return self.tell(path.to_owned(), &what, "it has no values", format!("add a value with number 0 to {what}"));
         };
-        // proto3 reads what is unset as 0.
+        // proto3 reads an unset enum field as 0.
         if self.schema.main().proto3 && first.number != 0 {
-            let why = format!("its first constant {} is {}, and proto3 wants 0", first.name, first.number);
-            self.tell(path.to_owned(), &what, &why, format!("put a constant with number 0 first in {what}"));
+            let why = format!("its first value \"{}\" is {}, but proto3 requires 0", first.name, first.number);
+            self.tell(path.to_owned(), &what, &why, format!("put a value with number 0 first in {what}"));
         }
         let mut numbers = HashMap::new();
         for constant in &constants.constants {
@@ -132,28 +132,28 @@ impl<'a> Lint<'a> {
             let before = numbers.insert(number, name).filter(|_| !constants.allow_alias);
             let (why, remedy) = match before {
                 Some(before) => (
-                    format!("number {number} is that of constant {before} as well"),
-                    format!("give {name} a number of its own, or set option allow_alias"),
+                    format!("number {number} is already used by \"{before}\""),
+                    format!("give \"{name}\" a unique number, or set option allow_alias"),
                 ),
                 None if constants.reserved.has_number(number) => {
-                    (format!("number {number} is reserved"), format!("give {name} a number that was never used"))
+                    (format!("number {number} is reserved"), format!("give \"{name}\" an unused number"))
                 }
                 None => continue,
             };
-            self.tell(format!("{path}/{number}"), &format!("constant {name} of {what}"), &why, remedy);
+            self.tell(format!("{path}/{number}"), &format!("value \"{name}\" of {what}"), &why, remedy);
         }
     }
 }
 
-/// Why a field cannot have its number or its name. The slot is that of the first field with the number.
+/// Returns the reason if protoc rejects a field's number or name. `first` is the first member with that number.
 fn refused_number(field: &Field, message: &Message, first: Option<&Slot<'_>>) -> Option<String> {
     let (name, number) = (&field.name, field.number);
     match first.map(Slot::name) {
-        Some(first) if *first != **name => Some(format!("number {number} is that of field {first} as well")),
-        _ if !(1..=MAX_NUMBER).contains(&number) => Some(format!("{number} is no number that a field can have")),
-        _ if (19_000..20_000).contains(&number) => Some(format!("{number} is kept for Protobuf itself")),
+        Some(first) if *first != **name => Some(format!("number {number} is already used by field \"{first}\"")),
+        _ if !(1..=MAX_NUMBER).contains(&number) => Some(format!("{number} is not a valid field number")),
+        _ if (19_000..20_000).contains(&number) => Some(format!("number {number} is reserved for the Protobuf implementation")),
         _ if message.reserved.has_number(number) => Some(format!("number {number} is reserved")),
-        _ if message.reserved.has_name(name) => Some(format!("the name {name} is reserved")),
+        _ if message.reserved.has_name(name) => Some(format!("the name \"{name}\" is reserved")),
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! What protoc refuses is told, and nothing else: protox says what protoc would.
+//! Checks that the linter reports exactly the schemas that protoc rejects, using protox in place of protoc.
 
 use std::path::Path;
 
@@ -33,15 +33,15 @@ fn is_refused(text: &str) -> bool {
     protox::Compiler::with_file_resolver(resolver).open_file(Path::new("main.proto")).is_err()
 }
 
-/// Without the words that all have in common.
+/// Returns the lint messages without their common phrase.
 fn told(text: &str) -> String {
     let references = [("other.proto", OTHER), ("public.proto", PUBLIC)].map(|(name, text)| Reference { name, text });
-    let schema = parse(text, &references, Reading::New).expect("the registry takes it");
+    let schema = parse(text, &references, Reading::New).expect("the registry accepts it");
     let told = of_schema(&Parsed::Protobuf(schema));
-    told.iter().map(|one| one.message.replace(" is refused by protoc", "")).collect::<Vec<_>>().join("; ")
+    told.iter().map(|one| one.message.replace(" is rejected by protoc", "")).collect::<Vec<_>>().join("; ")
 }
 
-/// Columns: a proto3 text, and what is told.
+/// Columns: proto3 source, expected message.
 #[rstest]
 #[case::no_import(
     "message M { google.protobuf.Timestamp a = 1; }",

@@ -1,7 +1,7 @@
-//! Protobuf: A5, A9 to A13 and A24, and what the registry does not compare (compat.md §2.3).
+//! Advice for Protobuf: numbers, names, labels, types, defaults and constructs that the registry does not compare.
 //!
-//! Messages and enums are taken in pairs by name, as the registry does; fields by number, in or out of oneofs. Each
-//! pair is looked at once, also of what is declared in references that changed.
+//! Messages and enums are paired by name, as in the registry. Fields are paired by number, regardless of oneofs. Each
+//! pair is visited once, including types from changed references.
 
 mod defaults;
 mod enums;
@@ -33,10 +33,10 @@ use types::Held;
 
 pub(super) use lint::of_schema;
 
-/// How many bytes of paths and of messages' names are put together, at most: for each field, changed or not.
+/// Limit on the total bytes of paths and message names, which are built for every field, changed or not.
 const MAX_NAMED: usize = 16 << 20;
 
-/// What a change caused.
+/// Returns the advice that a change causes.
 pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Schema, old: &Schema) -> Vec<Advice> {
     let adviser = Adviser::walked(change, new, old);
     compared.deny(adviser.breaks);
@@ -47,18 +47,18 @@ pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Sche
     given
 }
 
-/// What is true of the two, though no change is to blame.
+/// Returns the standing (informational) advice for two schemas.
 pub(super) fn standing(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
     Adviser::walked(change, new, old).standing.into_vec()
 }
 
-/// A13: read the other way round, what is new was removed.
+/// Reports `Code::LevelRefusesAdditions`: the forward check sees each addition as a removal.
 fn level_refuses_additions(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !change.promises(Direction::Forward) {
         return None;
     }
     let refused = compared.differences(Direction::Forward).iter();
-    // What old readers have by another name, or elsewhere, is no addition.
+    // Renamed and moved elements are not additions.
     let mut refused = refused.filter(|one| match one.rule.of_protobuf() {
         Some(Rule::MessageRemoved | Rule::OneofFieldRemoved) => one.facts.reader.is_none(),
         _ => false,
@@ -68,8 +68,7 @@ fn level_refuses_additions(change: &Change<'_>, compared: &Compared) -> Option<A
     subjects.extend(refused.map(|one| one.facts.subject.to_string()));
     let (level, old) = (change.level, change.old_name);
     let message = format!(
-        "level {level} refuses every new message and every new member of a oneof, here {}: readers with {old} do not \
-         know them",
+        "{level} rejects all new messages and oneof fields, here {}, because readers using {old} do not know them",
         listed(&subjects)
     );
     Some(advice(Code::LevelRefusesAdditions, first.path.clone(), message, "set BACKWARD_TRANSITIVE for Protobuf"))
@@ -79,21 +78,21 @@ struct Adviser<'a> {
     change: &'a Change<'a>,
     new: &'a Schema,
     old: &'a Schema,
-    /// `version 3`
+    /// Display name of the old schema, such as `version 3`.
     version: String,
     given: Given<Advice>,
     standing: Given<Advice>,
-    /// Who loses or misreads something that the registry lets pass.
+    /// Directions in which data is lost or misread although the registry accepts the change.
     breaks: Breaks,
-    /// Fields that no longer tell unset from zero: path and subject.
+    /// The path and description of each field that lost explicit presence.
     presence: Vec<(String, String)>,
-    /// What tells that two types of the same name are two things, where something does.
+    /// Cached evidence, if any, that two types of the same name are unrelated.
     namesakes: HashMap<Targets, Option<String>>,
-    /// What is lost between two enums, by where they are.
+    /// Cached data loss between two enums, keyed by their addresses.
     lost: HashMap<[usize; 2], Option<String>>,
-    /// Types that moved between the schema and what it imports, and are to be looked at, the new one first.
+    /// Queue of `(new, old)` types that moved between the schema and its imports.
     moved: Vec<(Declared<'a>, Declared<'a>)>,
-    /// How many bytes were put together, see [`MAX_NAMED`].
+    /// Bytes counted towards [`MAX_NAME_BYTES`].
     named: usize,
 }
 
@@ -125,7 +124,7 @@ impl<'a> Adviser<'a> {
         adviser
     }
 
-    /// Types that stand side by side, and what is nested in them.
+    /// Pairs the types of one scope by name and compares them, including nested types.
     fn siblings(&mut self, path: String, new: Vec<TypeId>, old: Vec<TypeId>) {
         let mut next = vec![(path, new, old)];
         while let Some((path, new, old)) = next.pop() {
@@ -144,7 +143,7 @@ impl<'a> Adviser<'a> {
         }
     }
 
-    /// Each with the schema that declares it.
+    /// Compares two definitions of the same name, each given with its declaring schema.
     fn types_of_one_name(
         &mut self,
         path: &str,
@@ -154,7 +153,7 @@ impl<'a> Adviser<'a> {
         match (&after.body, &before.body) {
             (Body::Message(is), Body::Message(was)) => self.messages(path, &after.local_name, is, was),
             (Body::Enum(is), Body::Enum(was)) => {
-                // Enums of proto3 take any number.
+                // proto3 enums are open: they accept any number.
                 let is_closed = |schema: &Schema, of: &Definition| !schema.file(of).proto3;
                 let closed = Breaks { backward: is_closed(new, after), forward: is_closed(old, before) };
                 self.constants(path, &after.local_name, is, was, closed);
@@ -188,7 +187,7 @@ impl<'a> Adviser<'a> {
         given.push(advice(code, path, message, remedy));
     }
 
-    /// Whether nothing more is told once one more thing of a message or enum was named.
+    /// Counts a path and a name towards the limit. Returns true if the traversal should stop.
     fn named_in(&mut self, path: &str, name: &str) -> bool {
         self.named += path.len() + name.len();
         self.is_done()
@@ -199,10 +198,15 @@ impl<'a> Adviser<'a> {
     }
 }
 
+/// Lists names in double quotes: `"a", "b" and "c"`.
+fn quoted_list(names: &[&str]) -> String {
+    listed(&names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>())
+}
+
 /// The top-level types of references that the schema's own messages use, directly or indirectly.
 fn used_imports(schema: &Schema) -> Vec<TypeId> {
     let mut next: Vec<TypeId> = schema.ids().filter(|id| schema.declares(schema.get(*id))).collect();
-    // A file without types stands for the files that it imports.
+    // A file without types re-exports its imports.
     let uses_all = next.is_empty();
     let (mut visited, mut used) = (HashSet::new(), HashSet::new());
     while let Some(id) = next.pop() {
@@ -220,12 +224,12 @@ fn used_imports(schema: &Schema) -> Vec<TypeId> {
     all.filter(|id| uses_all || used.contains(&(schema.get(*id).file, Some(&*schema.get(*id).name)))).collect()
 }
 
-/// The types with these numbers, by name; the last of several.
+/// Returns the name and definition of each type.
 fn named<'a>(schema: &'a Schema, types: &[TypeId]) -> impl Iterator<Item = (&'a str, &'a Definition)> {
     types.iter().map(|id| schema.get(*id)).map(|definition| (&*definition.name, definition))
 }
 
-/// What a number of a message stands for.
+/// The field or group that uses a number.
 #[derive(Clone, Copy)]
 enum Slot<'a> {
     Field { field: &'a Field, oneof: Option<&'a Oneof> },
@@ -250,7 +254,7 @@ impl<'a> Slot<'a> {
 
 type Slots<'a> = HashMap<i32, Slot<'a>>;
 
-/// What the numbers of a message stand for; the first of several.
+/// Indexes a message's fields and groups by number. The first duplicate wins.
 fn slots(message: &Message) -> Slots<'_> {
     let mut slots = HashMap::with_capacity(message.size());
     for (field, oneof) in message.placed_fields() {

@@ -1,5 +1,7 @@
-//! Fields whose type is declared elsewhere now, under the same name. The registry takes one for the other, since bytes name
-//! no types: one of another package may be another thing.
+//! Advice on fields whose type kept its name but is now declared elsewhere.
+//!
+//! The registry treats the two types as the same, because the wire format has no type names. A type from another
+//! package may be unrelated, though.
 
 use std::collections::{HashMap, HashSet};
 
@@ -14,7 +16,7 @@ use crate::schema::protobuf::{Body, Definition, Field, FieldType, Message, Schem
 pub(super) struct Declared<'a> {
     schema: &'a Schema,
     definition: &'a Definition,
-    /// In the text at hand, not in what it imports.
+    /// Whether the type is declared in the main file rather than an import.
     is_own: bool,
 }
 
@@ -42,10 +44,10 @@ impl<'a> Declared<'a> {
 }
 
 impl<'a> Adviser<'a> {
-    /// A9, of two fields of one number.
+    /// Reports `Code::NumberReused` if a field's type was replaced by an unrelated type of the same name.
     pub(super) fn namesake(&mut self, path: &str, subject: &str, new: &FieldType, old: &FieldType) {
         let (Some(is), Some(was)) = (Declared::of(new, self.new), Declared::of(old, self.old)) else { return };
-        let are_own = is.is_own && was.is_own; // those are looked at anyway
+        let are_own = is.is_own && was.is_own; // the main traversal compares these
         if are_own || is.definition.local_name != was.definition.local_name {
             return;
         }
@@ -54,7 +56,7 @@ impl<'a> Adviser<'a> {
             Some(known) => known.clone(),
             None => {
                 let found = self.misread(is, was);
-                // Where references changed, what they declare is looked at by name.
+                // If the references changed, their types are already compared by name.
                 let is_seen = !is.is_own && !was.is_own && !self.new.refers_to_the_same(self.old);
                 if found.is_none() && !is_seen {
                     self.moved.push((is, was));
@@ -67,14 +69,15 @@ impl<'a> Adviser<'a> {
         self.breaks = Breaks::BOTH;
         let (is, was) = (is.full_name(), was.full_name());
         let message = format!(
-            "{subject} is {is} now, and {was} in {}: {misread}, so what is written as one is misread as the other",
+            "{subject} changed from \"{was}\" to \"{is}\" since {}; {misread}, so data is misread in both \
+             directions",
             self.version
         );
-        let remedy = format!("keep {was}, and give a field of type {is} a number that was never used");
+        let remedy = format!("keep type \"{was}\" and add a field with an unused number for \"{is}\"");
         self.give(Code::NumberReused, path.to_owned(), message, remedy);
     }
 
-    /// Looks at the types that moved, and at those that these hold.
+    /// Compares the types that moved, and the types that they use.
     pub(super) fn moved_types(&mut self) {
         while let Some((is, was)) = self.moved.pop() {
             let path = format!("#/{}", is.definition.local_name);
@@ -82,7 +85,7 @@ impl<'a> Adviser<'a> {
         }
     }
 
-    /// What tells that two messages are two things, in them or in what they hold.
+    /// Searches two messages and their field types for evidence that they are unrelated, and describes it.
     fn misread(&mut self, new: Declared<'a>, old: Declared<'a>) -> Option<String> {
         let (mut next, mut met) = (vec![(new, old)], HashSet::new());
         while let Some((new, old)) = next.pop() {
@@ -101,10 +104,10 @@ impl<'a> Adviser<'a> {
             }
             both.sort_by_key(|(field, _)| field.number);
             if let Some((is, was)) = both.iter().find(|(is, was)| letters(&is.name) != letters(&was.name)) {
-                return Some(format!("number {} is {} in one and {} in the other", is.number, is.name, was.name));
+                return Some(format!("number {} changed from \"{}\" to \"{}\"", is.number, was.name, is.name));
             }
             if both.is_empty() && !before.is_empty() && is.size() > 0 {
-                return Some("they have no number in common".to_owned());
+                return Some("they share no field numbers".to_owned());
             }
             let held = |(is, was): &(&Field, &Field)| {
                 Declared::of(&is.field_type, new.schema).zip(Declared::of(&was.field_type, old.schema))
@@ -115,5 +118,5 @@ impl<'a> Adviser<'a> {
     }
 }
 
-/// Two types that fields hold.
+/// The resolved types of a new and an old field.
 pub(super) type Targets = (Option<Target>, Option<Target>);

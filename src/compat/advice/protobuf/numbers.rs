@@ -1,4 +1,4 @@
-//! A9: numbers and names of fields and constants, and what is reserved of them.
+//! Advice on the numbers, names and reservations of fields and enum values.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,22 +8,22 @@ use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::listed;
 use crate::schema::protobuf::Reserved;
 
-/// The numbers of a message or an enum.
+/// The used and reserved numbers and names of a message or enum.
 pub(super) struct Names<'a> {
-    /// Number and name, by number.
+    /// The number and name of each member.
     all: Vec<(i32, &'a str)>,
     by_number: HashMap<i32, &'a str>,
     by_name: HashMap<&'a str, i32>,
     reserved: Ranges,
     reserved_names: HashSet<&'a str>,
-    /// What others may give to fields of theirs.
+    /// Ranges declared for extensions.
     extensions: Ranges,
 }
 
-/// Whose numbers they are.
+/// The message or enum being compared.
 pub(super) struct Owner<'a> {
     pub path: &'a str,
-    /// Without the package.
+    /// The name without the package.
     pub name: &'a str,
     pub is_enum: bool,
 }
@@ -37,12 +37,12 @@ impl<'a> Names<'a> {
         Names { all, by_number, by_name, reserved, reserved_names, extensions }
     }
 
-    /// The number of a name.
+    /// Looks up a member's number by name.
     pub(super) fn number(&self, name: &str) -> Option<i32> {
         self.by_name.get(name).copied()
     }
 
-    /// The only one whose number and name the other does not have.
+    /// Returns the member whose number and name are both absent from `other`, if there is exactly one.
     fn only_one_that_is_not_in(&self, other: &Names<'_>) -> Option<(i32, &'a str)> {
         let mut new = self.all.iter().filter(|(number, name)| !other.has(*number) && other.number(name).is_none());
         new.next().copied().filter(|_| new.next().is_none())
@@ -54,16 +54,16 @@ impl<'a> Names<'a> {
 }
 
 impl Owner<'_> {
-    /// `field x of M`, `constant X of enum E`
+    /// Describes a member: `field "M.x"`, `value "X" of enum "E"`.
     pub(super) fn subject(&self, name: &str) -> String {
         match self.is_enum {
-            true => format!("constant {name} of enum {}", self.name),
-            false => format!("field {name} of {}", self.name),
+            true => format!("value \"{name}\" of enum \"{}\"", self.name),
+            false => format!("field \"{}.{name}\"", self.name),
         }
     }
 
     fn words(&self) -> String {
-        if self.is_enum { format!("enum {}", self.name) } else { self.name.to_owned() }
+        if self.is_enum { format!("enum \"{}\"", self.name) } else { format!("message \"{}\"", self.name) }
     }
 
     fn at(&self, number: i32) -> String {
@@ -71,7 +71,7 @@ impl Owner<'_> {
     }
 }
 
-/// Whether what has the first number now is read from what had the second one.
+/// Given `(new number, old number)`, returns whether the new member can read the old member's data.
 type IsRead<'a> = &'a dyn Fn(i32, i32) -> bool;
 
 impl Adviser<'_> {
@@ -91,7 +91,7 @@ impl Adviser<'_> {
                 None => self.not_reserved(of, name, number, new_one.filter(|(is, _)| is_read(*is, number))),
             }
         }
-        // What has another type as well cannot get its number back.
+        // A field whose type also changed cannot return to its old number.
         let (moved, retyped): (Vec<_>, Vec<_>) = changed.into_iter().partition(|(_, (was, is))| is_read(*is, *was));
         for (name, numbers) in retyped {
             self.number_changed(of, name, numbers, (new, old), is_read);
@@ -123,49 +123,47 @@ impl Adviser<'_> {
         let successor = new.by_number.get(&was);
         let misread = successor.filter(|_| is_read(was, was));
         let found = match misread {
-            Some(other) => format!("take what {version} wrote as {name} for {other}"),
-            None => format!("do not find what {version} wrote as {name}"),
+            Some(other) => format!("are read as \"{other}\""),
+            None => format!("are lost"),
         };
         let gone = old.by_number.get(&is).filter(|gone| new.number(gone).is_none() && is_read(is, is));
-        let taken = gone.map(|gone| format!(", and take what it wrote as {gone} for {name}")).unwrap_or_default();
+        let taken = gone.map(|gone| format!(", and values of \"{gone}\" are read as \"{name}\"")).unwrap_or_default();
         let message =
-            format!("{subject} has number {is}, and {was} in {version}: readers of this schema {found}{taken}");
+            format!("{subject} changed from number {was} to {is}; its values written with {version} {found}{taken}");
         let remedy = match successor.filter(|other| old.number(other).is_none()) {
-            _ if !is_read(is, was) => format!("give the new field {name} another name, or acknowledge this"),
+            _ if !is_read(is, was) => format!("rename the new field \"{name}\", or acknowledge this advice"),
             Some(other) => format!(
-                "if {name} is that of {version}, keep number {was} for it and give {other} a number that was never used; \
-                 if it is new, give it another name"
+                "if \"{name}\" means the same as in {version}, keep number {was} for it and give \"{other}\" an \
+                 unused number; otherwise rename it"
             ),
-            None => format!("keep number {was} for {name}"),
+            None => format!("keep number {was} for \"{name}\""),
         };
-        // Else one field went, and a new one came.
+        // Otherwise the change amounts to removing one field and adding another.
         if misread.is_some() || gone.is_some() || is_read(is, was) {
             self.breaks = Breaks::BOTH;
         }
         self.give(Code::NumberChanged, of.at(is), message, remedy);
     }
 
-    /// Often all that comes after a new one.
+    /// Reports several renumbered members at once, typically all those after an inserted one.
     fn numbers_changed(&mut self, of: &Owner<'_>, names: &[&str]) {
-        let (names, owner, old) = (listed(names), of.words(), &self.version);
+        let (names, owner, old) = (super::quoted_list(names), of.words(), &self.version);
         let message = format!(
-            "{names} of {owner} have other numbers than in {old}: readers of this schema take what {old} wrote there for \
-             something else, or do not find it"
+            "{names} of {owner} were renumbered; their values written with {old} are misread or lost"
         );
-        let remedy = format!("keep the numbers of {old}, and give what is new numbers that were never used");
+        let remedy = format!("keep the numbers from {old} and give additions unused numbers");
         self.breaks = Breaks::BOTH;
         self.give(Code::NumberChanged, of.path.to_owned(), message, remedy);
     }
 
-    /// What came meanwhile may be the same under another name.
+    /// Reports a removed member whose number is not reserved. `new_one` is an added member that may be its rename.
     fn not_reserved(&mut self, of: &Owner<'_>, name: &str, number: i32, new_one: Option<(i32, &str)>) {
         let message = format!(
-            "{} is gone since {}, and number {number} is not reserved: whoever gives it to something else misreads data \
-             that still has {name}",
+            "{} was removed since {} without reserving number {number}; reusing the number would misread old data",
             of.subject(name),
             self.version
         );
-        let renamed = new_one.map(|(_, new)| format!(", or keep number {number} for {new} if that is its new name"));
+        let renamed = new_one.map(|(_, new)| format!(", or keep number {number} for \"{new}\" if this is a rename"));
         let remedy =
             format!("add reserved {number}; and reserved \"{name}\"; to {}{}", of.words(), renamed.unwrap_or_default());
         self.give(Code::NumberNotReserved, of.at(number), message, remedy);
@@ -175,26 +173,27 @@ impl Adviser<'_> {
         let (subject, version) = (of.subject(name), &self.version);
         let (message, remedy) = if old.reserved.has(number) {
             let message = format!(
-                "{subject} has number {number}, which {version} reserved: data of earlier versions may hold something else there"
+                "{subject} uses number {number}, which {version} reserved; older data may be misread"
             );
-            (message, format!("reserve number {number} again and give {name} one that was never used"))
+            (message, format!("reserve number {number} again and give \"{name}\" an unused number"))
         } else if old.extensions.has(number) {
             let message = format!(
-                "{subject} has number {number}, which {version} left to extensions: data of earlier versions may hold one there"
+                "{subject} uses number {number}, which is in an extension range of {version}; older data may be \
+                 misread"
             );
-            (message, format!("give {name} a number that was never used"))
+            (message, format!("give \"{name}\" an unused number"))
         } else if old.reserved_names.contains(name) {
             let message = format!(
-                "{subject} has a name that {version} reserved: JSON of earlier versions may hold something else there"
+                "{subject} uses a name that {version} reserved; older JSON data may be misread"
             );
-            (message, format!("reserve \"{name}\" again and choose a name that was never used"))
+            (message, format!("reserve \"{name}\" again and choose an unused name"))
         } else {
             return;
         };
         self.give(Code::ReservedReused, of.at(number), message, remedy);
     }
 
-    /// What is no longer reserved, and not in use either.
+    /// Reports numbers and names that are no longer reserved but still unused.
     fn reservation_dropped(&mut self, of: &Owner<'_>, new: &Names<'_>, old: &Names<'_>) {
         let free = old.reserved.0.iter().flat_map(|range| new.reserved.without(*range));
         let mut dropped: Vec<String> = free.filter(|free| !is_one_in_use(*free, new)).map(range_words).collect();
@@ -206,23 +205,22 @@ impl Adviser<'_> {
             return;
         }
         let message = format!(
-            "{} reserves {} of {}, and this schema does not: whoever uses that for something else misreads data of \
-             earlier versions",
+            "{} reserves {} in {}, but this schema does not; reuse would misread older data",
             self.version,
             listed(&dropped),
             of.words()
         );
-        let remedy = format!("keep that reserved, as in {}", self.version);
+        let remedy = format!("keep the reservations from {}", self.version);
         self.give(Code::ReservationDropped, of.path.to_owned(), message, remedy);
     }
 }
 
-/// A single number that is in use is told by itself.
+/// Whether the range is a single number that is now in use, which `Code::ReservedReused` covers.
 fn is_one_in_use((first, last): (i32, i32), new: &Names<'_>) -> bool {
     first == last && new.has(first)
 }
 
-/// Numbers as ranges that neither touch nor overlap, in order.
+/// Sorted inclusive ranges that neither overlap nor touch.
 struct Ranges(Vec<(i32, i32)>);
 
 impl Ranges {
@@ -239,7 +237,7 @@ impl Ranges {
         Ranges(ranges)
     }
 
-    /// Those from the first that does not end before a number.
+    /// Returns the ranges that end at or after `number`.
     fn from(&self, number: i32) -> &[(i32, i32)] {
         &self.0[self.0.partition_point(|(_, last)| *last < number)..]
     }
@@ -248,7 +246,7 @@ impl Ranges {
         self.from(number).first().is_some_and(|(first, _)| *first <= number)
     }
 
-    /// What is left of a range when these are taken out of it.
+    /// Subtracts these ranges from the given range.
     fn without(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
         let mut left = Vec::new();
         let mut start = Some(first);

@@ -1,5 +1,5 @@
-//! The names that stand in a message, or outside of all: those of fields, oneofs and types and, beside their enum instead
-//! of in it, those of constants.
+//! Finds name collisions among the fields, oneofs, types and enum values of a message or file. Enum values belong to
+//! the scope that encloses their enum.
 
 use std::collections::HashMap;
 
@@ -7,17 +7,18 @@ use crate::schema::protobuf::{Body, Definition, Message, Schema, TypeId};
 
 pub(super) struct Scope<'a>(Vec<Named<'a>>);
 
-/// What has a name.
+/// A named declaration.
 #[derive(Clone, Copy)]
 struct Named<'a> {
     name: &'a str,
     kind: &'static str,
-    /// What it is in, or its own full name for types.
+    /// The name of the parent or, for a type, its own qualified name.
     of: &'a str,
 }
 
 impl<'a> Scope<'a> {
-    /// `around` is the message, if it is one, and `types` are those declared there.
+    /// Collects a scope's names. `around` is the message (`None` at file level), and `types` are the types that it
+    /// declares.
     pub(super) fn of(schema: &'a Schema, around: Option<(&'a Definition, &'a Message)>, types: &[TypeId]) -> Scope<'a> {
         let mut all = Vec::new();
         if let Some((definition, message)) = around {
@@ -41,7 +42,7 @@ impl<'a> Scope<'a> {
         Scope(all)
     }
 
-    /// Each name that something had before, with what that is and what has it as well. Two fields are told by themselves.
+    /// Returns each duplicate name with descriptions of both declarations. Duplicate fields are reported separately.
     pub(super) fn twice(&self) -> impl Iterator<Item = (&'a str, String, String)> {
         let mut taken: HashMap<&str, Named<'_>> = HashMap::new();
         self.0.iter().filter_map(move |one| {
@@ -55,9 +56,9 @@ impl<'a> Scope<'a> {
 impl Named<'_> {
     fn words(&self) -> String {
         match self.kind {
-            "message" | "enum" => format!("{} {}", self.kind, self.of),
-            "constant" => format!("constant {} of enum {}", self.name, self.of),
-            kind => format!("{kind} {} of {}", self.name, self.of),
+            "message" | "enum" => format!("{} \"{}\"", self.kind, self.of),
+            "constant" => format!("value \"{}\" of enum \"{}\"", self.name, self.of),
+            kind => format!("{kind} \"{}.{}\"", self.of, self.name),
         }
     }
 }

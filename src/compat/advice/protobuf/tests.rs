@@ -1,4 +1,4 @@
-//! What is to know about changes of Protobuf: one row a change. proto3 unless the row says proto2.
+//! Tests advice for Protobuf changes. Schemas are proto3 unless stated otherwise.
 
 use rstest::rstest;
 
@@ -19,7 +19,7 @@ fn message(body: &str) -> String {
     format!("message M {{ {body} }}")
 }
 
-/// Without what is said of every change that holds in one direction only.
+/// Lists codes and paths, except `LatestClients`, which every one-way compatible change gets.
 fn told(case: &Case) -> String {
     let mut given = case.given();
     given.retain(|advice| advice.code != Code::LatestClients);
@@ -109,7 +109,7 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     assert_eq!(told(&case("proto3", &message(old), &message(new))), expected);
 }
 
-/// Parsers of JSON take a field's own name beside the one that it has in JSON.
+/// JSON parsers accept both the field name and its JSON name.
 #[rstest]
 #[case::set(
     "string note = 1;",
@@ -264,7 +264,7 @@ fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] ex
     assert_eq!(told(&case("proto3", &message(old), &message(new)).at(level)), expected);
 }
 
-/// Who was promised that old readers read new data is told of what those do not see.
+/// New values of a closed enum are reported only if the level guarantees forward compatibility.
 #[rstest]
 #[case(Level::Backward, "")]
 #[case(Level::Forward, "EnumGrew #/E")]
@@ -304,7 +304,7 @@ fn what_protoc_refuses(#[case] body: &str, #[case] expected: &str) {
     assert_eq!(places(&of_schema(&schema)), expected);
 }
 
-/// The reports of compat.md §6 that only newer releases see.
+/// Only newer registry releases detect these breaks.
 #[rstest]
 #[case::oneof_renamed_and_a_member_retyped(
     "oneof o { int32 a = 1; string b = 2; }",
@@ -320,7 +320,7 @@ fn what_a_renamed_oneof_hides(#[case] old: &str, #[case] new: &str, #[case] expe
     assert_eq!(told(&case("proto3", &message(old), &message(new))), expected);
 }
 
-/// Columns: what the schema declared, what it imports in its place, the advice.
+/// Columns: the old local declaration, the imported replacement, the expected advice.
 #[rstest]
 #[case::renumbered("message N { string a = 4; }", "message N { string a = 5; }", "NumberChanged #/N/5")]
 #[case::narrowed("message N { int64 a = 1; }", "message N { int32 a = 1; }", "ValuesMayNotFit #/N/1")]
@@ -344,7 +344,7 @@ fn a_type_that_moved_to_an_import_is_looked_at(#[case] old: &str, #[case] import
     assert_eq!(places(&given), expected);
 }
 
-/// The registry sees no difference between them: what follows is told of the field.
+/// The registry treats both types as the same, so the advice is reported on the field.
 #[rstest]
 #[case::of_its_own(
     "google.protobuf.Timestamp at = 1;",
@@ -368,11 +368,11 @@ fn a_message_of_the_same_name_may_be_another_one(#[case] old: &str, #[case] new:
 }
 
 #[rstest]
-#[case::the_only_new_field("string remark = 2;", ", or keep number 1 for remark if that is its new name")]
+#[case::the_only_new_field("string remark = 2;", ", or keep number 1 for \"remark\" if this is a rename")]
 #[case::of_another_type("int32 remark = 2;", "")]
 #[case::one_of_two("string remark = 2; string title = 3;", "")]
 fn a_new_field_may_be_the_one_that_is_gone(#[case] new: &str, #[case] expected: &str) {
     let given = case("proto3", &message("string note = 1;"), &message(new)).given();
     let remedy = given[0].remedy.as_deref().unwrap();
-    assert_eq!(remedy, format!("add reserved 1; and reserved \"note\"; to M{expected}"));
+    assert_eq!(remedy, format!("add reserved 1; and reserved \"note\"; to message \"M\"{expected}"));
 }

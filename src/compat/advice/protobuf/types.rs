@@ -1,11 +1,11 @@
-//! Which values get lost or mean something else when a type is read as another one with the same bytes: A11.
+//! Determines the values that are lost or altered between wire-compatible types (`Code::ValuesMayNotFit`).
 
 use std::collections::HashMap;
 
 use crate::compat::check::protobuf::node::{ScalarKind, scalar_kind};
 use crate::schema::protobuf::{Body, Enum, FieldType, Named, Scalar, Schema};
 
-/// What a field holds, seen from its bytes.
+/// A field type with its name resolved to an enum or message.
 #[derive(Clone, Copy)]
 pub(super) enum Held<'a> {
     Scalar(Scalar),
@@ -33,22 +33,22 @@ impl<'a> Held<'a> {
         }
     }
 
-    /// As a person would say it.
+    /// Describes the type for use in a message.
     pub(super) fn words(&self) -> String {
         match self {
             Held::Scalar(scalar) => scalar.keyword().to_owned(),
-            Held::Enum(name, _) => format!("enum {name}"),
+            Held::Enum(name, _) => format!("enum \"{name}\""),
             Held::Message(name) => (*name).to_owned(),
             Held::Map(key, value) => format!("map<{}, {}>", type_words(key), type_words(value)),
         }
     }
 
-    /// Whether both are written alike: the same keyword, or the same name.
+    /// Whether both types have the same keyword or name.
     pub(super) fn is_same(&self, other: &Held<'_>) -> bool {
         self.words() == other.words()
     }
 
-    /// Whether one's bytes are read as the other, as the registry has it.
+    /// Whether the registry considers the types wire-compatible.
     pub(super) fn shares_bytes(&self, other: &Held<'_>) -> bool {
         match (self.kind(), other.kind()) {
             (Some(one), Some(other)) => one == other,
@@ -57,7 +57,7 @@ impl<'a> Held<'a> {
         }
     }
 
-    /// Whether one is read as the other: messages and maps only where they are written alike.
+    /// Whether one type can be read as the other. Messages and maps must also have the same name.
     pub(super) fn is_alike(&self, other: &Held<'_>) -> bool {
         self.is_same(other) || self.shares_bytes(other) && !matches!(self, Held::Message(_) | Held::Map(..))
     }
@@ -70,7 +70,7 @@ impl<'a> Held<'a> {
         }
     }
 
-    /// Whether it is one to the bytes, as enums and bools are: repeated ones may be packed.
+    /// Whether the type is encoded as a number, and so can be packed. Includes enums and bools.
     pub(super) fn is_number(&self) -> bool {
         self.kind().is_some_and(|kind| kind != ScalarKind::Text)
     }
@@ -84,12 +84,12 @@ fn type_words(field_type: &FieldType) -> &str {
     }
 }
 
-/// What becomes of values that do not fit, when one type's bytes are read as the other.
+/// Describes the data loss, if any, when `from` is read as the wire-compatible type `to`.
 pub(super) fn lost(from: &Held<'_>, to: &Held<'_>) -> Option<String> {
     use Scalar::{Bool, Bytes, Fixed32, Fixed64, Int32, Int64, Sfixed32, Sfixed64, Sint32, Sint64, Uint32, Uint64};
-    const CUT: &str = "numbers beyond 32 bits are cut off";
-    const NEGATIVE: &str = "negative numbers turn into large ones";
-    let large = |bits: u32| format!("numbers from 2^{} on turn negative", bits - 1);
+    const CUT: &str = "values wider than 32 bits are truncated";
+    const NEGATIVE: &str = "negative values become large positive ones";
+    let large = |bits: u32| format!("values of 2^{} or more become negative", bits - 1);
     if !from.shares_bytes(to) {
         return None;
     }
@@ -113,21 +113,21 @@ pub(super) fn lost(from: &Held<'_>, to: &Held<'_>) -> Option<String> {
             (Uint32, Int32) | (Fixed32, Sfixed32) => large(32),
             (Uint64, Int64) | (Fixed64, Sfixed64) => large(64),
             (Sfixed32, Fixed32) | (Sfixed64, Fixed64) => NEGATIVE.to_owned(),
-            (Bytes, Scalar::String) => "bytes that are no UTF-8 are refused or garbled".to_owned(),
+            (Bytes, Scalar::String) => "non-UTF-8 bytes are rejected or corrupted".to_owned(),
             _ => return None,
         },
         _ => return None,
     })
 }
 
-const NOT_TRUE: &str = "everything but 0 turns into true";
-const NO_CONSTANT: &str = "numbers without a constant are unknown";
+const NOT_TRUE: &str = "all non-zero values become true";
+const NO_CONSTANT: &str = "numbers without an enum value are unrecognized";
 
 fn has_others(constants: &Enum, fits: impl Fn(i32) -> bool) -> bool {
     constants.constants.iter().any(|constant| !fits(constant.number))
 }
 
-/// Two enums: what one calls a number and the other does not know or calls otherwise.
+/// Describes the first value of `from` that `to` lacks or names differently.
 fn lost_between(from: &Enum, to: &Enum) -> Option<String> {
     let names: HashMap<i32, &str> = to.constants.iter().map(|constant| (constant.number, &*constant.name)).collect();
     let differs = |constant: &&crate::schema::protobuf::Constant| {
@@ -135,7 +135,7 @@ fn lost_between(from: &Enum, to: &Enum) -> Option<String> {
     };
     let first = from.constants.iter().find(differs)?;
     Some(match names.get(&first.number) {
-        Some(name) => format!("{} is read as {name}", first.name),
-        None => format!("{} is unknown", first.name),
+        Some(name) => format!("\"{}\" is read as \"{name}\"", first.name),
+        None => format!("\"{}\" is unrecognized", first.name),
     })
 }

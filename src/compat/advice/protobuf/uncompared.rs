@@ -1,4 +1,4 @@
-//! Groups and extensions, which the registry does not compare (compat.md §2.3).
+//! Advice on groups and extensions, which the registry does not compare.
 
 use std::collections::HashMap;
 
@@ -10,7 +10,7 @@ use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, Group, Label};
 
 impl Adviser<'_> {
-    /// Two slots of one number, at least one of which is a group.
+    /// Compares two members with the same number, at least one of which is a group.
     pub(super) fn groups(&mut self, path: &str, message: &str, new: &Slot<'_>, old: &Slot<'_>) {
         match (new, old) {
             (Slot::Group(after), Slot::Group(before)) => {
@@ -21,25 +21,22 @@ impl Adviser<'_> {
                     if self.named_in(path, message) {
                         return;
                     }
-                    let subject = format!("field {} of group {} of {message}", field.name, after.name);
+                    let subject = format!("field \"{}\" of group \"{message}.{}\"", field.name, after.name);
                     self.uncompared(format!("{path}/{}", field.number), &subject, field, before);
                 }
             }
             _ => {
                 let words = |slot: &Slot<'_>| match slot {
-                    Slot::Group(group) => format!("group {}", group.name),
-                    Slot::Field { field, .. } => format!("field {}", field.name),
+                    Slot::Group(group) => format!("group \"{}\"", group.name),
+                    Slot::Field { field, .. } => format!("field \"{}\"", field.name),
                 };
                 let message = format!(
-                    "number {} of {message} is {}, and {} in {}: the registry does not compare groups, and what {} \
-                     wrote there cannot be read",
+                    "number {} of message \"{message}\" changed from {} to {}; the registry does not compare \
+                     groups, but values written with {} cannot be read",
                     new.number(),
-                    words(new),
-                    words(old),
-                    self.version,
-                    self.version
+                    words(old), words(new), self.version
                 );
-                let remedy = format!("give {} a number that was never used", new.name());
+                let remedy = format!("give \"{}\" an unused number", new.name());
                 self.breaks = Breaks::BOTH;
                 self.give(Code::NotCompared, path.to_owned(), message, remedy);
             }
@@ -51,20 +48,19 @@ impl Adviser<'_> {
         if is_repeated(new) == is_repeated(old) {
             return;
         }
-        let word = |group: &Group| if is_repeated(group) { "repeated" } else { "single" };
+        let word = |group: &Group| if is_repeated(group) { "repeated" } else { "singular" };
         let direction = if is_repeated(new) { Direction::Forward } else { Direction::Backward };
         self.breaks.add(direction.into());
         let message = format!(
-            "group {} of {message} is {}, and {} in {}, which the registry does not compare",
+            "group \"{message}.{}\" changed from {} to {} since {}, which the registry does not check",
             new.name,
-            word(new),
-            word(old),
+            word(old), word(new),
             self.version
         );
         self.give(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)));
     }
 
-    /// Fields that both files add to the same message.
+    /// Compares extension fields with the same number and extended message.
     pub(super) fn extensions(&mut self) {
         let (new, old) = (self.new.main(), self.old.main());
         let before: HashMap<(&str, i32), &Field> =
@@ -74,16 +70,16 @@ impl Adviser<'_> {
             if self.named_in(&one.extended, &one.extended) {
                 return;
             }
-            let subject = format!("extension {} of {}", one.field.name, one.extended);
+            let subject = format!("extension \"{}\" of \"{}\"", one.field.name, one.extended);
             self.uncompared(format!("#/{}/{}", bare(&one.extended), one.field.number), &subject, &one.field, before);
         }
     }
 
-    /// A field that the registry does not look at, whose bytes are read otherwise.
+    /// Reports a change of type or cardinality in a field that the registry skips.
     fn uncompared(&mut self, path: String, subject: &str, new: &Field, old: &Field) {
         let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
         let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
-        // A message is told by its name, and a type that is not resolved here by its spelling.
+        // Messages are compared by name, and unresolved types by spelling.
         let same_type = is.shares_bytes(&was) && (!matches!(is, Held::Message(..)) || is.is_same(&was));
         if same_type {
             if is_repeated(new) != is_repeated(old) {
@@ -96,21 +92,19 @@ impl Adviser<'_> {
         let words = |field: &Field, held: &Held<'_>| {
             format!("{}{}", if is_repeated(field) { "repeated " } else { "" }, held.words())
         };
-        // Messages of other names may have the same fields.
+        // Differently named messages may still have the same fields.
         let is_it = if matches!((&is, &was), (Held::Message(_), Held::Message(_))) { "may be" } else { "is" };
         let message = format!(
-            "{subject} is {}, and {} in {}, which the registry does not compare: what {} wrote there {is_it} misread",
-            words(new, &is),
-            words(old, &was),
-            self.version,
-            self.version
+            "{subject} changed from {} to {}, which the registry does not check; data written with {} {is_it} \
+             misread",
+            words(old, &was), words(new, &is), self.version
         );
-        let remedy = format!("keep {}, and give what is new a number that was never used", words(old, &was));
+        let remedy = format!("keep type {} and add a field with an unused number for the new type", words(old, &was));
         self.give(Code::NotCompared, path, message, remedy);
     }
 }
 
-/// Without the dot that makes a name absolute.
+/// Strips the leading dot of a fully qualified name.
 fn bare(name: &str) -> &str {
     name.trim_start_matches('.')
 }

@@ -1,4 +1,4 @@
-//! Makes the change that a hint names, in the text of the new schema, and leaves the rest of the text as it is.
+//! Builds minimal fixes for Avro findings, preserving the rest of the schema text.
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -16,10 +16,9 @@ use crate::compat::source::avro::{Source, field_of};
 use crate::schema::avro::Primitive;
 use crate::schema::json_text::{Json, Value};
 
-/// The changes of the new schema that a difference from an old one asks for, the best one first, for whoever wants to
-/// try them before telling anyone. None where the texts do not hold the place.
+/// Returns unverified fixes for a finding, best first. Empty if the element cannot be located in the texts.
 pub fn mended(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
-    // Old readers that know one type only get that one back, and a default that fits it.
+    // If old readers expect a single type, first try restoring that type with a matching default.
     let is_one_type = difference.whole.is_some() && difference.rule == Rule::TypeMismatch.into();
     let part = (is_one_type && direction == Direction::Forward).then(|| Finding { whole: None, ..difference.clone() });
     part.iter().chain([difference]).flat_map(|one| mended_as_told(text, old, one, direction)).collect()
@@ -27,7 +26,7 @@ pub fn mended(text: &str, old: &str, difference: &Finding, direction: Direction)
 
 fn mended_as_told(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let difference = difference.as_told();
-    // A whole is mended by its part.
+    // Fix the underlying cause, if there is one.
     let difference = difference.because.as_deref().unwrap_or(difference);
     let (Some(source), Some(before)) = (Source::read(text), Source::read(old)) else { return Vec::new() };
     let mender = Mender { text, source: &source, old, before: &before };
@@ -53,7 +52,7 @@ fn mended_as_told(text: &str, old: &str, difference: &Finding, direction: Direct
     all.map(|(hint, text)| Mended { hint, text }).collect()
 }
 
-/// The difference with the logical types of the type that its hint names: the rules know of none.
+/// Adds logical types, which the checker ignores, to the operand that the hint names.
 fn in_full(difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Finding {
     let mut told = difference.clone();
     let (words, json) = match (difference.rule.of_avro(), direction) {
@@ -69,7 +68,7 @@ fn in_full(difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) 
     told
 }
 
-/// Edits the text of the new schema, with what stands in the old one at hand.
+/// Edits the new schema text, copying from the old text as needed.
 pub(crate) struct Mender<'s, 't> {
     pub(crate) text: &'t str,
     pub(crate) source: &'s Source<'t>,
@@ -77,15 +76,14 @@ pub(crate) struct Mender<'s, 't> {
     pub(crate) before: &'s Source<'t>,
 }
 
-/// What the new text and the old one have of that which a difference speaks of.
+/// The JSON nodes of a finding in the new and the old text.
 type Both<'s, 't> = (Option<&'s Json<'t>>, Option<&'s Json<'t>>);
 
 impl Mender<'_, '_> {
-    /// Makes the change that [`hint`] names.
+    /// Applies the edit that [`hint`] describes.
     fn mend(&self, difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Option<String> {
         let Finding { rule, facts, .. } = difference;
         let (subject, reader, writer) = (&facts.subject, facts.reader.literal(), facts.writer.literal());
-        // What the old schema has.
         let old = if direction == Direction::Backward { writer } else { reader };
         match (rule.of_avro()?, direction) {
             (Rule::MissingDefault, Direction::Backward) => self.give_default(subject),
@@ -103,7 +101,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    /// Makes the change that [`hint_at_name`] names.
+    /// Applies the edit that [`rename_hint`] describes.
     fn mend_name(&self, facts: &Operands, direction: Direction) -> Option<String> {
         let (subject, name) = (&facts.subject, former_name(facts)?);
         match direction {
@@ -126,7 +124,7 @@ impl Mender<'_, '_> {
         branches.iter().any(is_null)
     }
 
-    /// Puts null first among what a field may be, and makes it the default: for types that have no value that says nothing.
+    /// Makes null a field's first branch and its default. Used for types without a natural empty value.
     fn make_nullable(&self, subject: &Element) -> Option<String> {
         let field = self.source.field(subject)?;
         let kind = field.get("type")?;
@@ -142,7 +140,7 @@ impl Mender<'_, '_> {
         mender.replaced(kind.span(), &format!("[\"null\", {}]", branches.join(", ")))
     }
 
-    /// A value of a type that says nothing, valid for every release: of a union's first branch.
+    /// Returns an empty or zero value of a type. Uses a union's first branch, which every Avro release accepts.
     fn some_default(&self, json: &Json) -> Option<String> {
         match &json.value {
             Value::List(branches) => self.some_default(branches.first()?),
@@ -163,12 +161,12 @@ impl Mender<'_, '_> {
         self.add_item(self.source.record_of(subject)?.get("fields")?, &self.old[was.span()])
     }
 
-    /// Only what can be told by its words: all else is kept as it was by [`crate::compat::hint::avro::revert::restored()`].
+    /// Restores a type that the hint can describe in full. [`super::revert`] handles other types.
     fn put_type_back(&self, subject: &Element, was: &Json) -> Option<String> {
         let with_type = self
             .replaced(self.source.type_of(subject)?.span(), &self.old[was.span()])
             .filter(|_| plain_words(was).is_some())?;
-        // A default of the present type is none of the old one.
+        // The current default may be invalid for the restored type.
         let source = Source::read(&with_type)?;
         let mender = Mender { text: &with_type, source: &source, ..*self };
         match source.field(subject).and_then(|field| field.get("default")) {
@@ -228,13 +226,13 @@ impl Mender<'_, '_> {
     fn leave_branch_out(&self, subject: &Element, is: &Json) -> Option<String> {
         let union = self.source.type_of(subject)?;
         let is_branch = |item: &Json| item.span() == is.span();
-        // Of a field that can only be null nobody has anything.
+        // Do not leave a field that can only be null.
         let is_left = |item: &Json| !is_branch(item) && !is_null(item);
         union.as_list()?.iter().any(is_left).then(|| self.without_items(union, is_branch))?
     }
 
-    /// Of several old fields that a field matches, it keeps its namesake, or else the first one that is no field of its
-    /// own now. In words, and made.
+    /// Removes aliases from a field that matches several old fields. Keeps the match by name, or else the first alias
+    /// that is not a current field. Returns the hint and the edited text.
     fn keep_one_alias(&self, Operands { subject, writer, .. }: &Operands) -> Option<(String, String)> {
         let (record, aliases) = (self.source.record_of(subject)?, self.source.field(subject)?.get("aliases")?);
         let (matched, all): (Vec<&str>, _) = (writer.names().iter().map(String::as_str).collect(), aliases.as_list()?);
@@ -249,7 +247,7 @@ impl Mender<'_, '_> {
         let names: Vec<&str> = gone.into_iter().filter_map(Json::as_text).collect();
         let left: Vec<&str> = left.into_iter().map(|alias| &self.text[alias.span()]).collect();
         let word = if names.len() == 1 { "alias" } else { "aliases" };
-        let hint = format!("take the {word} {} off {subject}", names.join(", "));
+        let hint = format!("remove {word} \"{}\" from {subject}", names.join("\", \""));
         Some((hint, self.replaced(aliases.span(), &format!("[{}]", left.join(", ")))?))
     }
 
@@ -273,7 +271,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    /// The list without some of its items, but not without all.
+    /// Removes the matching items from a list. Returns `None` if all or none match.
     pub(crate) fn without_items(&self, list: &Json, leaves: impl Fn(&Json) -> bool) -> Option<String> {
         let items = list.as_list()?;
         let kept: Vec<&str> = items.iter().filter(|item| !leaves(item)).map(|item| &self.text[item.span()]).collect();
@@ -298,7 +296,7 @@ fn empty(primitive: Primitive) -> &'static str {
     }
 }
 
-/// A type of which words tell all: primitives with their logical types, and arrays, maps and unions of them.
+/// Describes a type made only of primitives, logical types, arrays, maps and unions. Returns `None` for others.
 fn plain_words(json: &Json) -> Option<String> {
     if let Value::List(branches) = &json.value {
         return Some(branches.iter().map(plain_words).collect::<Option<Vec<_>>>()?.join(" or "));
@@ -317,7 +315,7 @@ fn plain_words(json: &Json) -> Option<String> {
     Some(words + &logical_type(json).unwrap_or_default())
 }
 
-/// ` date` of an int that is one, to be told after its type.
+/// Formats a logical type as a suffix, such as ` date`.
 fn logical_type(was: &Json) -> Option<String> {
     let logical = was.get_text("logicalType")?;
     let digits = ["precision", "scale"].into_iter().filter_map(|key| was.get(key)?.as_whole_number());

@@ -1,7 +1,6 @@
-//! Makes a field or a type of the new schema what it is in the old one again: what mends a difference where no smaller
-//! change does.
+//! Reverts an Avro field or type to its old definition, for findings that have no smaller fix.
 //!
-//! Whoever asks compares the outcome before telling anyone, as with [`crate::compat::hint::avro::fix::mended()`].
+//! Callers must verify the result before suggesting it.
 
 use std::collections::HashSet;
 
@@ -12,12 +11,12 @@ use crate::compat::model::finding::Finding;
 use crate::compat::source::avro::Source;
 use crate::schema::json_text::Json;
 
-/// What comes into question. `old_name` is what the old schema is called.
+/// Returns candidate reverts. `old_name` is the display name of the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
     let (Some(source), Some(before)) = (Source::read(new), Source::read(old)) else { return Vec::new() };
     let mender = Mender { text: new, source: &source, old, before: &before };
     let difference = difference.as_told();
-    // A whole is mended by its part, or by the branch that it is of.
+    // Try the underlying cause first, then its branch, then the element itself.
     let branch = difference.because.as_ref().and(difference.facts.writer.element());
     let parts = difference.because.iter().map(|reason| &reason.facts.subject).chain(branch);
     let subjects = parts.chain([&difference.facts.subject]).map(Element::container);
@@ -35,30 +34,30 @@ impl Mender<'_, '_> {
         let former = is.filter(|_| self.before.field(subject).is_none()).and_then(|is| self.former(subject, is));
         if let (Some(is), Some(former)) = (is, former) {
             let text = self.put(is, self.before.field(&former)?)?;
-            return Some(Mended { hint: format!("keep {former} as in {old_name}"), text });
+            return Some(Mended { hint: format!("revert {former} to {old_name}"), text });
         }
         let (hint, text) = match (is, self.before.field(subject)) {
-            (Some(is), Some(was)) => (format!("keep {subject} as in {old_name}"), self.put(is, was)?),
+            (Some(is), Some(was)) => (format!("revert {subject} to {old_name}"), self.put(is, was)?),
             (None, Some(was)) => (format!("keep {subject}"), self.add_item(fields()?, &self.old[was.span()])?),
             (Some(is), None) => {
                 let text = self.without_items(fields()?, |field| field.span() == is.span())?;
-                (format!("leave {subject} out"), text)
+                (format!("remove {subject}"), text)
             }
             (None, None) => return None,
         };
         Some(Mended { hint, text })
     }
 
-    /// Where one field went and one came, which may be a rename and more: the old one in the place of the new one.
+    /// Replaces the only added field with the only removed one, which undoes a rename combined with other changes.
     fn field_in_place(&self, subject: &Element, old_name: &str) -> Option<Mended> {
         let new = self.source.record_of(subject)?.get("fields")?.as_list()?;
         let old = self.before.record_of(subject)?.get("fields")?.as_list()?;
         let (is, was) = (only_one_not_in(old, new)?, only_one_not_in(new, old)?);
-        let hint = format!("keep {} as in {old_name} in place of {}", was.get_text("name")?, is.get_text("name")?);
+        let hint = format!("replace field \"{}\" with field \"{}\" from {old_name}", is.get_text("name")?, was.get_text("name")?);
         Some(Mended { hint, text: self.put(is, was)? })
     }
 
-    /// What a field was called by one of its aliases.
+    /// Finds the old field that one of this field's aliases names.
     fn former(&self, subject: &Element, field: &Json<'_>) -> Option<Element> {
         let record = subject.parent();
         let mut aliases = field.get("aliases")?.as_list()?.iter().filter_map(Json::as_text);
@@ -66,11 +65,11 @@ impl Mender<'_, '_> {
             .find_map(|alias| Some(Element::field(alias, record)).filter(|former| self.before.field(former).is_some()))
     }
 
-    /// A type, unless it is all that there is.
+    /// Reverts a type definition, unless it is the root.
     fn definition_as_before(&self, subject: &Element, old_name: &str) -> Option<Mended> {
         let is = self.source.type_of(subject).filter(|is| is.span() != self.source.json.span())?;
         let text = self.put(is, self.before.type_of(subject)?)?;
-        Some(Mended { hint: format!("keep {subject} as in {old_name}"), text })
+        Some(Mended { hint: format!("revert {subject} to {old_name}"), text })
     }
 
     fn put(&self, is: &Json<'_>, was: &Json<'_>) -> Option<String> {
@@ -78,7 +77,7 @@ impl Mender<'_, '_> {
     }
 }
 
-/// The only one of `fields` whose name none of `others` has.
+/// Returns the field whose name is not in `others`, if there is exactly one.
 fn only_one_not_in<'f, 't>(others: &[Json<'_>], fields: &'f [Json<'t>]) -> Option<&'f Json<'t>> {
     let names: HashSet<Option<&str>> = others.iter().map(|other| other.get_text("name")).collect();
     let mut loose = fields.iter().filter(|field| !names.contains(&field.get_text("name")));

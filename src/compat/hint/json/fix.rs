@@ -1,7 +1,7 @@
-//! The changes of the new schema that differences ask for: each in words, and made in the text.
+//! Builds minimal fixes for JSON Schema findings.
 //!
-//! Whoever asks compares the outcome before telling anyone: a change may be refused for another reason. Keys come out
-//! in another order.
+//! Callers must verify a fix before suggesting it, because it may be rejected for another reason. Key order is not
+//! preserved.
 
 use std::collections::HashSet;
 
@@ -17,7 +17,7 @@ use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Bound, Change, Listing, Part, Rule};
 use crate::compat::source::json::{holder, part};
 
-/// The change that a difference asks for, where one is plain; none where it would need more than the facts say.
+/// Returns the fix for a finding, or `None` if its operands do not determine one.
 pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Mended> {
     use Direction::{Backward, Forward};
     let difference = difference.reason().unwrap_or(difference);
@@ -32,7 +32,7 @@ pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Po
     let root = serde_json::from_str(text).ok()?;
     let mut mender = Mender { root, path: path.strip_prefix("#/")?, subject, was_listed };
     let hint = match (difference.rule.of_json()?, direction) {
-        // The other keyword of the two says the same there: both are kept as they were.
+        // An inclusive bound and an equivalent exclusive one were swapped; `revert` restores both keywords.
         (Rule::Bound(bound, _), _) if bound.has_counterpart() && difference.harm == Harm::None => None,
         (Rule::Bound(bound, change), _) => mender.keep_limit(bound, change, direction, old.literal()),
         (Rule::MultipleOfChanged, _) => {
@@ -47,7 +47,7 @@ pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Po
         (Rule::RequiredAdded, Forward) => mender.keep_required(),
         (Rule::RequiredAdded, Backward) => mender.leave_optional("required"),
         (Rule::RequiredAddedToUnopen, Backward) => mender.leave_optional("properties"),
-        // Which takes it then.
+        // LENIENT accepts the property once it is optional.
         (rule, Backward) if rule.is_property_added_to_open() && policy == Policy::Lenient => {
             mender.leave_optional("properties")
         }
@@ -56,7 +56,7 @@ pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Po
         (Rule::EnumNarrowed | Rule::EnumChanged, Backward) => mender.keep_values(writer),
         (Rule::EnumNarrowed | Rule::EnumChanged, Forward) => mender.leave_values_out(writer),
         (Rule::TypeNarrowed | Rule::TypeChanged, _) => mender.keep_type(old.json_type()?),
-        // The part as it was may do.
+        // Fall back to reverting the subschema.
         _ => None,
     }?;
     Some(mender.mended(hint))
@@ -75,12 +75,12 @@ fn values(operand: &Operand) -> Vec<Value> {
     values.iter().filter_map(|json| json.parse().ok()).collect()
 }
 
-/// Makes one change.
+/// Applies one edit to the schema.
 struct Mender<'d> {
     root: Value,
     path: &'d str,
     subject: &'d Element,
-    /// There is something to keep.
+    /// Whether the old schema declared the element. Selects between "keep" and "set" in the hint.
     was_listed: bool,
 }
 
@@ -99,7 +99,7 @@ impl Mender<'_> {
 
     fn leave_out(&mut self, keyword: &str) -> Option<String> {
         part(&mut self.root, self.path.strip_suffix(keyword)?)?.remove(keyword)?;
-        Some(format!("leave {keyword} out of {}", self.subject))
+        Some(format!("remove {keyword} from {}", self.subject))
     }
 
     fn keep(&mut self, keyword: &str, value: Value, told: &str) -> Option<String> {
@@ -117,8 +117,8 @@ impl Mender<'_> {
 
     fn kept(&self, what: &str) -> String {
         match self.was_listed {
-            true => format!("keep {what} of {}", self.subject),
-            false => format!("give {} {what}", self.subject),
+            true => format!("keep {what} for {}", self.subject),
+            false => format!("set {what} on {}", self.subject),
         }
     }
 
@@ -128,11 +128,11 @@ impl Mender<'_> {
         Some(format!("keep {} required", self.subject))
     }
 
-    /// The path leads to the property by this keyword.
+    /// Removes the property from `required`. `keyword` precedes the property name in the path.
     fn leave_optional(&mut self, keyword: &str) -> Option<String> {
         let (outer, property) = holder(self.path, keyword)?;
         require(part(&mut self.root, outer)?, &property, false)?;
-        Some(format!("leave {} optional", self.subject))
+        Some(format!("make {} optional", self.subject))
     }
 
     fn free_property(&mut self) -> Option<String> {
@@ -140,7 +140,7 @@ impl Mender<'_> {
         let part = part(&mut self.root, outer)?;
         let properties = part.get_mut("properties")?.as_object_mut()?;
         properties.insert(property.to_string(), Value::Object(Map::new()));
-        let optional = if lists(part, &property) { ", and leave it optional" } else { "" };
+        let optional = if lists(part, &property) { ", and make it optional" } else { "" };
         require(part, &property, false);
         Some(format!("declare {} as {{}}, without a type{optional}", self.subject))
     }
@@ -150,7 +150,7 @@ impl Mender<'_> {
         let part = part(&mut self.root, outer)?;
         part.get_mut("properties")?.as_object_mut()?.remove(&*property)?;
         require(part, &property, false);
-        Some(format!("leave {} out", self.subject))
+        Some(format!("remove {}", self.subject))
     }
 
     fn keep_values(&mut self, told: &Operand) -> Option<String> {
@@ -161,7 +161,7 @@ impl Mender<'_> {
     fn leave_values_out(&mut self, told: &Operand) -> Option<String> {
         let left_out: HashSet<String> = values(told).iter().map(Value::to_string).collect();
         self.values()?.retain(|value| !left_out.contains(&value.to_string()));
-        Some(format!("leave {told} out of {}", self.subject))
+        Some(format!("remove {told} from {}", self.subject))
     }
 
     fn values(&mut self) -> Option<&mut Vec<Value>> {

@@ -1,7 +1,6 @@
-//! Makes a part of the new schema what it is in the old one again: what mends a difference where no smaller change
-//! does.
+//! Reverts a subschema to its old definition, for findings that have no smaller fix.
 //!
-//! Whoever asks compares the outcome before telling anyone, as with [`crate::compat::hint::json::fix()`].
+//! Callers must verify the result before suggesting it.
 
 use serde_json::{Map, Value};
 
@@ -15,7 +14,7 @@ use crate::compat::model::lists::listed;
 use crate::compat::model::rule::json::{Bound, Part, Rest, Rule};
 use crate::compat::source::json::{holder, part, reached, referred};
 
-/// What comes into question, the least first. `old_name` is what the old schema is called.
+/// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let read = |text| serde_json::from_str::<Value>(text).ok();
     let (Some(new), Some(old)) = (read(new), read(old)) else { return Vec::new() };
@@ -37,10 +36,10 @@ struct Restorer<'a> {
     new: &'a Value,
     old: &'a Value,
     old_name: &'a str,
-    /// Where the part stands in the new schema, and where in the old one.
+    /// Path of the subschema in the new schema.
     new_path: &'a str,
     old_path: &'a str,
-    /// What the sentence is about.
+    /// The element that the hint names.
     subject: &'a Element,
 }
 
@@ -64,9 +63,9 @@ impl Restorer<'_> {
         let part = part(&mut new, outer)?;
         let subject = subject(self.new_path);
         let hint = match &was {
-            None => format!("leave {subject} out"),
+            None => format!("remove {subject}"),
             Some(_) if part.get("properties").is_some_and(|properties| properties.get(name).is_some()) => {
-                format!("keep {subject} as in {}", self.old_name)
+                format!("revert {subject} to {}", self.old_name)
             }
             Some(_) => format!("keep {subject}"),
         };
@@ -81,7 +80,7 @@ impl Restorer<'_> {
         Some(self.mended(hint, new))
     }
 
-    /// The keywords that a rule is about.
+    /// Reverts the keywords that a rule checks.
     fn keywords(&self, rule: Rule) -> Option<Mended> {
         let (in_path, keywords) = keywords(rule)?;
         let outer = |path: &str| up_to(path, in_path, 0).unwrap_or_else(|| path.to_owned());
@@ -92,7 +91,7 @@ impl Restorer<'_> {
         }
     }
 
-    /// These keywords of a part.
+    /// Reverts the given keywords of a subschema.
     fn keep(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let (part, was_in) = (part(&mut new, new_path)?, part(&mut old, old_path)?);
@@ -103,14 +102,14 @@ impl Restorer<'_> {
         for keyword in keywords.iter().copied() {
             match (part.get(keyword), was_in.get(keyword)) {
                 (is, was) if is == was => {}
-                // It would refuse what only branches list.
+                // Restoring this keyword would reject properties or items that only the branches declare.
                 (_, Some(_)) if looks_at_no_branch(keyword) && has_new_parts => return None,
                 (_, Some(was)) => {
                     part.insert(keyword.to_owned(), was.clone());
                     kept.push(keyword);
                 }
                 (_, None) => {
-                    // What only its branches say would be lost with it.
+                    // Do not remove a combinator whose branches declare properties or items.
                     part.remove(keyword).filter(|removed| !lists_parts(removed))?;
                     left_out.push(keyword);
                 }
@@ -120,14 +119,14 @@ impl Restorer<'_> {
         let owner = &subject;
         let hint = match (kept.is_empty(), left_out.is_empty()) {
             (true, true) => return None,
-            (true, false) => format!("leave {left_out} out of {owner}"),
-            (false, true) => format!("keep {kept} of {owner} as in {}", self.old_name),
-            (false, false) => format!("keep {kept} of {owner} as in {}, without {left_out}", self.old_name),
+            (true, false) => format!("remove {left_out} from {owner}"),
+            (false, true) => format!("revert {kept} of {owner} to {}", self.old_name),
+            (false, false) => format!("revert {kept} of {owner} to {}, and remove {left_out}", self.old_name),
         };
         Some(self.mended(hint, new))
     }
 
-    /// What was said at once and is spread over an allOf now.
+    /// Merges a newly introduced `allOf` back into a single subschema.
     fn in_one_object(&self) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let was_in = part(&mut old, self.old_path)?;
@@ -148,26 +147,26 @@ impl Restorer<'_> {
         let owner = &subject;
         let mut hint = match was_in.contains_key("properties") {
             true => format!("keep the properties of {owner} in one object, without allOf"),
-            false => format!("keep {owner} in one piece, without allOf"),
+            false => format!("define {owner} without allOf"),
         };
-        // Where no branch lists properties, both say the same.
+        // The two keywords are equivalent when no branch declares properties.
         let has_branches = BRANCHES.iter().any(|keyword| one.contains_key(*keyword));
         let is_exchanged = was_in.contains_key("additionalProperties") && !one.contains_key("additionalProperties");
         if is_exchanged && !has_branches && one.contains_key("unevaluatedProperties") {
             let others = one.remove("unevaluatedProperties")?;
             one.insert("additionalProperties".to_owned(), others);
-            hint += ", and additionalProperties in place of unevaluatedProperties";
+            hint += ", and use additionalProperties instead of unevaluatedProperties";
         }
         Some(self.mended(hint, new))
     }
 
-    /// All of the part.
+    /// Reverts the whole subschema, unless it is the root.
     fn whole(&self) -> Option<Mended> {
         let subject = Some(subject(self.new_path)).filter(|subject| !subject.is_root())?;
         self.put_back(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject.to_string())
     }
 
-    /// The branch that it stands in, where that is a definition; all branches, where it is another one than before.
+    /// Reverts the definition that the enclosing branch refers to, or all branches if the `$ref` changed.
     fn branch(&self) -> Option<Mended> {
         let place = |root: &Value, path: &str| reached(root, &up_to(path, &COMBINATIONS, 2)?);
         let (new_place, old_place) = (place(self.new, self.new_path)?, place(self.old, self.old_path)?);
@@ -179,16 +178,16 @@ impl Restorer<'_> {
             return self.keep(KINDS, &new_path, &outer(self.old_path)?, &subject(&new_path));
         }
         let name = is.as_deref()?.rsplit('/').next()?;
-        self.put_back(referred(self.new, new_place)?, &referred(self.old, old_place)?, name)
+        self.put_back(referred(self.new, new_place)?, &referred(self.old, old_place)?, &format!("definition \"{name}\""))
     }
 
     fn put_back(&self, place: String, old_place: &str, what: &str) -> Option<Mended> {
         let mut new = self.new.clone();
         *new.pointer_mut(&place)? = self.old.pointer(old_place)?.clone();
-        Some(self.mended(format!("keep {what} as in {}", self.old_name), new))
+        Some(self.mended(format!("revert {what} to {}", self.old_name), new))
     }
 
-    /// What was put back may refer to definitions that are gone.
+    /// Builds the fix. Restores removed definitions too, because the reverted subschema may refer to them.
     fn mended(&self, hint: String, mut new: Value) -> Mended {
         for keyword in ["definitions", "$defs"] {
             let (Some(Value::Object(was)), Some(root)) = (self.old.get(keyword), new.as_object_mut()) else { continue };
@@ -203,7 +202,7 @@ impl Restorer<'_> {
     }
 }
 
-/// Whether a combination holds schemas of properties or items, or refers to them.
+/// Whether any branch of a combinator declares properties or items, or has a `$ref`.
 fn lists_parts(combination: &Value) -> bool {
     let says = |branch: &Value| {
         ["properties", "items", "prefixItems", "$ref"].into_iter().any(|keyword| branch.get(keyword).is_some())
@@ -211,12 +210,12 @@ fn lists_parts(combination: &Value) -> bool {
     combination.as_array().is_some_and(|branches| branches.iter().any(says))
 }
 
-/// Whether a keyword is about all that is not listed right beside it.
+/// Whether a keyword applies to everything that its siblings do not declare, regardless of branches.
 fn looks_at_no_branch(keyword: &str) -> bool {
     matches!(keyword, "additionalProperties" | "additionalItems" | "items")
 }
 
-/// Adds what another object demands; none where both say something else of the same.
+/// Merges the constraints of `other` into `object`. Returns `None` on a conflict.
 fn add_all(object: &mut Map<String, Value>, other: &Map<String, Value>) -> Option<()> {
     for (keyword, value) in other {
         match (object.get_mut(keyword), value) {
@@ -230,20 +229,20 @@ fn add_all(object: &mut Map<String, Value>, other: &Map<String, Value>) -> Optio
     Some(())
 }
 
-/// A path as far as the last of these keywords, and so many steps further.
+/// Truncates a path before the last of `keywords`, keeping `further` more segments.
 fn up_to(path: &str, keywords: &[&str], further: usize) -> Option<String> {
     let segments: Vec<&str> = path.split('/').collect();
     let at = segments.iter().rposition(|segment| keywords.contains(segment))?;
     Some(segments[..segments.len().min(at + further)].join("/"))
 }
 
-/// What makes a combination of a schema, or none.
+/// Keywords that determine whether a schema is a combination.
 const KINDS: &[&str] = &["allOf", "anyOf", "oneOf", "type", "enum", "const", "if", "then", "else"];
 
-/// What may list properties elsewhere.
+/// Keywords whose subschemas may declare more properties.
 const BRANCHES: [&str; 5] = ["$ref", "anyOf", "oneOf", "if", "dependentSchemas"];
 
-/// What a type is told by, and what bounds the values that an `enum` can list instead.
+/// Keywords that determine a type, and constraints that an `enum` can replace.
 const TYPES: &[&str] = &[
     "type",
     "minimum",
@@ -272,8 +271,8 @@ const LOWER: &[&str] = &["minimum", "exclusiveMinimum"];
 const UPPER: &[&str] = &["maximum", "exclusiveMaximum"];
 const CONTAINS: &[&str] = &["contains", "minContains", "maxContains"];
 
-/// How the registry's path names the keywords that a rule is about, and all that may stand for them; none where
-/// another change mends it.
+/// Returns a rule's keywords as they appear in registry paths, and the keywords to revert. Returns `None` for rules
+/// that are fixed in another way.
 fn keywords(rule: Rule) -> Option<(&'static [&'static str], &'static [&'static str])> {
     match rule {
         Rule::Rest(Rest::AdditionalProperties | Rest::UnevaluatedProperties, _) => Some((OTHERS, OTHERS)),

@@ -1,14 +1,14 @@
-//! Changes of a text, made all at once.
+//! Applies a batch of text edits.
 
 use std::collections::HashSet;
 use std::ops::Range;
 
 use crate::schema::protobuf::Message;
 
-/// A stretch of the text, and what is to stand there.
+/// A byte range and its replacement.
 pub(crate) type Edit = (Range<usize>, String);
 
-/// Makes the edits, which do not overlap. What is put before something that goes has to come first.
+/// Applies non-overlapping edits. An insertion must precede a deletion at the same offset.
 pub(crate) fn edited(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|(span, _)| span.start);
     let (mut out, mut copied) = (String::with_capacity(text.len()), 0);
@@ -21,7 +21,7 @@ pub(crate) fn edited(text: &str, mut edits: Vec<Edit>) -> String {
     out
 }
 
-/// Takes fields out of a message, and with them the oneofs in which nothing is left.
+/// Returns edits that remove the given fields and any oneofs that become empty.
 pub(crate) fn taken_out(message: &Message, numbers: &HashSet<i32>) -> Vec<Edit> {
     let fields = message.fields.iter().filter(|field| numbers.contains(&field.number));
     let mut spans: Vec<_> = fields.map(|field| field.span.clone()).collect();

@@ -1,6 +1,6 @@
-//! Makes the change that a hint names, in the text of the schema at hand.
+//! Builds minimal fixes for Protobuf findings by editing the schema text.
 //!
-//! Whoever asks compares the outcome before telling anyone: a change may be refused for another reason.
+//! Callers must verify a fix before suggesting it, because it may be rejected for another reason.
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -17,7 +17,7 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Field, FieldType, Schema, outline};
 
-/// The changes that come into question for a difference, the best one first.
+/// Returns the candidate fixes for a finding, best first.
 pub fn mended(text: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let change = hint(difference, direction).zip(mend(text, difference, direction));
     let change = change.map(|(hint, text)| Mended { hint, text });
@@ -28,7 +28,7 @@ pub fn mended(text: &str, difference: &Finding, direction: Direction) -> Vec<Men
     undone.into_iter().chain(change).collect()
 }
 
-/// The text with the change that [`hint`] names.
+/// Applies the edit that [`hint`] describes.
 fn mend(text: &str, difference: &Finding, direction: Direction) -> Option<String> {
     let schema = outline(text).ok()?;
     let place = Place::find(&schema, &difference.path);
@@ -53,7 +53,7 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Di
         }
         (Rule::OneofFieldRemoved, Backward) if !reader.is_none() => return moved_in(schema, place, subject),
         (Rule::OneofFieldRemoved, Backward) => return put_back(place, before_brace(&place.oneof()?.span), old),
-        // Messages in a oneof are events, one at a time: outside of it, several could be set.
+        // Move only scalars. Messages in a oneof are usually mutually exclusive events.
         (Rule::OneofFieldRemoved, Forward) => {
             let member = place.field().filter(|field| matches!(field.field_type, FieldType::Scalar(_)))?;
             return moved_out(schema, place, &[member]);
@@ -78,12 +78,12 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Di
     Some(vec![edit])
 }
 
-/// A declaration that the text lacks.
+/// Inserts a removed declaration, unless a field already uses its number.
 fn put_back(place: &Place<'_>, at: Range<usize>, declaration: &str) -> Option<Vec<Edit>> {
     place.field().is_none().then(|| vec![(at, format!("{declaration}\n"))])
 }
 
-/// A field of the same name, as it is now, in the oneof that it left.
+/// Moves a field back into its former oneof, provided that its name is unchanged.
 fn moved_in(schema: &Schema, place: &Place<'_>, subject: &Element) -> Option<Vec<Edit>> {
     let (message, oneof, field) = (place.message()?, place.oneof()?, place.field()?);
     let declaration = schema.main().text.get(field.type_span.start..field.span.end)?;
@@ -96,18 +96,18 @@ fn package(name: &str) -> String {
     if name.is_empty() { String::new() } else { format!("package {name};") }
 }
 
-/// The field with another label before its type.
+/// Replaces a field's label.
 fn labelled(field: &Field, label: &str) -> Edit {
     (field.span.start..field.type_span.start, format!("{label} "))
 }
 
-/// A type with the label that proto2 wants before one that is not repeated.
+/// Prefixes a type with `optional` if proto2 requires a label.
 fn with_label(type_name: &str, is_proto3: bool) -> String {
     let needs_none = is_proto3 || type_name.starts_with("repeated ") || type_name.starts_with("map<");
     if needs_none { type_name.to_owned() } else { format!("optional {type_name}") }
 }
 
-/// Members of a oneof as they are now, declared before it instead, with the label that proto2 wants.
+/// Moves fields out of a oneof to just before it, adding `optional` in proto2.
 fn moved_out(schema: &Schema, place: &Place<'_>, members: &[&Field]) -> Option<Vec<Edit>> {
     let file = schema.main();
     let label = if file.proto3 { "" } else { "optional " };

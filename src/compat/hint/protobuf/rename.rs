@@ -1,5 +1,4 @@
-//! Gives a message the name, or the place, back that it had, with all that names it: several may have the same name,
-//! each within another one.
+//! Undoes the rename or move of a message and updates references to it. Messages in different scopes may share a name.
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -13,7 +12,7 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, before_brace, last_word, type_word};
 use crate::schema::protobuf::{Definition, Schema, outline};
 
-/// The message of the newer schema by the name that the older one has for it, or where that has it, with all that names it.
+/// Returns a fix that restores a message's old name or parent.
 pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
     let Operands { subject, reader, writer } = &difference.facts;
     let writer = match difference.rule.of_protobuf()? {
@@ -35,12 +34,12 @@ pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> 
     let name = beside(message, before);
     let is_rename = !before.is_empty() && !schema.definitions().any(|definition| *definition.local_name == *name);
     is_rename.then(|| Mended {
-        hint: format!("rename message {} to {before}", message.local_name),
+        hint: format!("rename message \"{}\" to \"{before}\"", message.local_name),
         text: renamed(text, &schema, message, before),
     })
 }
 
-/// A message that moved, where it was: `A.M` is declared in `A`.
+/// Moves a message back to its old scope. For example, `A.M` goes into `A`.
 fn put_back(text: &str, is: &str, was: &str) -> Option<Mended> {
     let schema = outline(text).ok()?;
     let moved = schema.definitions().find(|definition| *definition.local_name == *is)?;
@@ -52,16 +51,16 @@ fn put_back(text: &str, is: &str, was: &str) -> Option<Mended> {
         (Some((around, _)), _) => {
             let schema = outline(&rest).ok()?;
             let around = schema.definitions().find(|definition| *definition.local_name == *around)?;
-            (before_brace(&around.span).start, format!("in {}", around.local_name))
+            (before_brace(&around.span).start, format!("into \"{}\"", around.local_name))
         }
-        (None, Some((around, _))) => (rest.len(), format!("outside of {around}")),
+        (None, Some((around, _))) => (rest.len(), format!("out of \"{around}\"")),
         (None, None) => return None,
     };
     rest.insert_str(at, &format!("\n{declaration}\n"));
-    Some(Mended { hint: format!("declare message {name} {place}"), text: rest })
+    Some(Mended { hint: format!("move message \"{name}\" {place}"), text: rest })
 }
 
-/// The text with another name wherever one stands.
+/// Replaces every whole-word occurrence of `name` with `other`.
 fn with_name(text: &str, name: &str, other: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut copied = 0;
@@ -77,7 +76,7 @@ fn with_name(text: &str, name: &str, other: &str) -> String {
     out
 }
 
-/// What a type's name means inside a message; nothing where the text does not declare it.
+/// Resolves a type name from within a message. Returns `None` if the file does not declare it.
 fn meant<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> Option<&'s Definition> {
     let package = format!("{}.", schema.main().package);
     let written = written.trim_start_matches('.');
@@ -95,12 +94,12 @@ fn meant<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> 
     schema.definitions().find(|definition| *definition.local_name == *name)
 }
 
-/// What a message beside this one would be called, with the names of those around it.
+/// Returns the qualified name of a sibling of `message` called `name`.
 fn beside(message: &Definition, name: &str) -> String {
     joined(outer(&message.local_name), name)
 }
 
-/// The text with another name for the message.
+/// Renames a message and the references to it.
 fn renamed(text: &str, schema: &Schema, message: &Definition, other: &str) -> String {
     let name = &*message.name;
     let outside = outer(&message.local_name);
@@ -129,7 +128,7 @@ fn renamed(text: &str, schema: &Schema, message: &Definition, other: &str) -> St
     out
 }
 
-/// Where the message's name means another one: in messages further in that declare it again. In the order of the text.
+/// Returns, in source order, the bodies of deeper messages that shadow the message's name.
 fn hidden(text: &str, schema: &Schema, message: &Definition) -> Vec<Range<usize>> {
     let outside = outer(&message.local_name);
     let alike = schema.definitions().filter(|one| one.name == message.name).map(|one| outer(&one.local_name));
@@ -145,7 +144,7 @@ fn body(text: &str, definition: &Definition) -> Range<usize> {
     definition.span.start + declaration.find('{').unwrap_or_default()..definition.span.end
 }
 
-/// What may stand before its name with a dot.
+/// Returns the qualifier of a message's name: its parent, or else the package.
 fn qualified_by<'s>(schema: &'s Schema, message: &'s Definition) -> &'s str {
     match outer(&message.local_name) {
         "" => &schema.main().package,
@@ -161,7 +160,7 @@ fn is_of_name(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 
-/// `A.B` of `A.B.C`.
+/// Returns the parent scope: `A.B` for `A.B.C`.
 fn outer(local_name: &str) -> &str {
     local_name.rsplit_once('.').map_or("", |(outer, _)| outer)
 }

@@ -1,4 +1,4 @@
-//! Gives fields the numbers back that they had: who puts a new field between others often numbers all of them anew.
+//! Restores old field numbers. Authors who insert a field often renumber the ones after it.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,8 +10,8 @@ use crate::compat::model::operands::Operand;
 use crate::compat::source::protobuf::{Place, last_step};
 use crate::schema::protobuf::{Field, Message, outline};
 
-/// The fields of a message with the numbers that they had, and what is new there with numbers of its own. `old_name` is
-/// what the old schema is called.
+/// Restores a message's old field numbers and gives colliding new fields unused ones. `old_name` is the display name of
+/// the old schema.
 pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Mended> {
     let numbers: HashMap<&str, i32> = old.all_fields().map(|field| (&*field.name, field.number)).collect();
     let taken: HashSet<i32> = numbers.values().copied().collect();
@@ -37,17 +37,17 @@ pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name:
     Some(Mended { hint: hint(&kept, &fresh, old_name)?, text: edited(text, edits?) })
 }
 
-/// `kept` are fields that get back their numbers, and `fresh` those that never had theirs.
+/// Describes the fix. Fields in `kept` get their old numbers back; those in `fresh` get unused ones.
 fn hint(kept: &[(i32, &str)], fresh: &[&str], old_name: &str) -> Option<String> {
     let keep = match kept {
         [] => None,
-        [(number, name)] => Some(format!("keep number {number} for {name}")),
-        _ => Some(format!("keep the numbers that fields have in {old_name}")),
+        [(number, name)] => Some(format!("keep number {number} for field \"{name}\"")),
+        _ => Some(format!("keep the field numbers from {old_name}")),
     };
     let give = match fresh {
         [] => None,
-        [name] => Some(format!("give {name} a number that was never used")),
-        _ => Some("give new fields numbers that were never used".to_owned()),
+        [name] => Some(format!("give field \"{name}\" an unused number")),
+        _ => Some("give the new fields unused numbers".to_owned()),
     };
     match (keep, give) {
         (Some(keep), Some(give)) => Some(format!("{keep}, and {give}")),
@@ -56,14 +56,14 @@ fn hint(kept: &[(i32, &str)], fresh: &[&str], old_name: &str) -> Option<String> 
 }
 
 fn with_number(text: &str, field: &Field, number: i32) -> Option<Edit> {
-    // `int32 a = 1;`
+    // The declaration looks like `int32 a = 1;`.
     let declaration = text.get(field.span.clone())?;
     let start = declaration.find('=')? + 1;
     let end = start + declaration[start..].find([';', '['])?;
     Some((field.span.start + start..field.span.start + end, format!(" {number} ")))
 }
 
-/// The member of a oneof that [`note`] told of, with the number that it had.
+/// Restores the number of a renumbered oneof field.
 pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
     let Operand::Renumbered(reader) = difference.facts.reader else { return None };
     let writer = last_step(&difference.path).parse().ok()?;

@@ -1,4 +1,4 @@
-//! Fields as the old schema declares them, and where it does: in the same oneof, or outside.
+//! Restores the old declarations of fields, including their oneof membership.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,14 +8,15 @@ use crate::compat::model::finding::Finding;
 use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Definition, Field, Message, Oneof};
 
-/// The fields that a difference is about, as they are and as they were.
+/// The `(new, old)` declarations of the fields that a finding affects.
 pub(crate) struct Kept<'a>(Vec<(Spot<'a>, Spot<'a>)>);
 
-/// A field, and the oneof that it is in.
+/// A field and its oneof, if any.
 type Spot<'a> = (&'a Field, Option<&'a Oneof>);
 
 impl<'a> Kept<'a> {
-    /// Those that both messages have: the one whose number ends the path, or those that a oneof took in.
+    /// Selects the field whose number ends the path, or else the fields that moved into a oneof. Skips fields that
+    /// either message lacks.
     pub fn of(new: &'a Message, old: &'a Message, place: &Place<'a>, difference: &Finding) -> Kept<'a> {
         let told: HashSet<&Segment> = difference.facts.reader.fields().iter().collect();
         let is_told = |field: &Field| match place.number() {
@@ -29,22 +30,22 @@ impl<'a> Kept<'a> {
         Kept(told.filter_map(|spot| Some((spot, *before.get(&spot.0.number)?))).collect())
     }
 
-    /// Whether one of them is called otherwise than before: it may be another field.
+    /// Whether any field changed its name, and so may be a different field.
     pub fn has_two_names(&self) -> bool {
         self.0.iter().any(|((is, _), (was, _))| is.name != was.name)
     }
 
-    /// `field a`, `fields a, b`, `number 1`.
+    /// Describes the fields: `field "a"`, `fields "a", "b"`, `number 1`.
     pub fn told(&self) -> String {
         let (what, name): (_, fn(&Field) -> String) = match self.has_two_names() {
             true => ("number", |field| field.number.to_string()),
-            false => ("field", |field| field.name.to_string()),
+            false => ("field", |field| format!("\"{}\"", field.name)),
         };
         let names: Vec<String> = self.0.iter().map(|((is, _), _)| name(is)).collect();
         format!("{what}{} {}", if names.len() == 1 { "" } else { "s" }, names.join(", "))
     }
 
-    /// The new text with them as before; none where their oneof is gone.
+    /// Returns the new schema text with the fields restored, or `None` if their oneof was removed.
     pub fn text(&self, new: &str, old: &str, inside: &Definition, message: &Message) -> Option<String> {
         let oneofs: HashMap<&str, &Oneof> = message.oneofs.iter().map(|oneof| (&*oneof.name, oneof)).collect();
         let (mut edits, mut moved): (Vec<Edit>, _) = (Vec::new(), HashSet::new());

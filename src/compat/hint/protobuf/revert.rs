@@ -1,7 +1,6 @@
-//! Makes a field or a type of the new schema what it is in the old one again: what mends a difference where no smaller
-//! change does.
+//! Reverts a Protobuf field or type to its old definition, for findings that have no smaller fix.
 //!
-//! Whoever asks compares the outcome before telling anyone, as with [`crate::compat::hint::protobuf::fix()`].
+//! Callers must verify the result before suggesting it.
 
 use std::ops::Range;
 
@@ -14,11 +13,11 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::Place;
 use crate::schema::protobuf::{Body, Definition, Schema, outline};
 
-/// What comes into question, the least first. `old_name` is what the old schema is called.
+/// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
     let (Ok(schema), Ok(before)) = (outline(new), outline(old)) else { return Vec::new() };
     let (is, was) = (Place::find(&schema, &difference.path), Place::find(&before, &difference.path));
-    // A new member of a oneof could only be left out.
+    // Reverting a new oneof field would only remove it, which is not a useful hint.
     if difference.rule.of_protobuf() == Some(Rule::OneofFieldRemoved) && was.field().is_none() {
         return Vec::new();
     }
@@ -32,17 +31,17 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> V
         let kept = Kept::of(message, before, &is, difference);
         ways.extend(kept.has_two_names().then(|| renumbered(new, (message, before), old_name)).flatten());
         ways.extend(kept.text(new, old, definition, message).map(|text| Mended {
-            hint: format!("keep {} of {} as in {old_name}", kept.told(), definition.local_name),
+            hint: format!("revert {} of message \"{}\" to {old_name}", kept.told(), definition.local_name),
             text,
         }));
     }
     let named = |schema| named_type(schema, difference);
     for (definition, definition_before) in [(named(&schema), named(&before)), (is.definition, was.definition)] {
         let Some(definition) = definition else { continue };
-        let word = format!("{} {}", kind(definition), definition.local_name);
+        let word = format!("{} \"{}\"", kind(definition), definition.local_name);
         ways.push(match definition_before.filter(|before| before.local_name == definition.local_name) {
             Some(before) => Mended {
-                hint: format!("keep {word} as in {old_name}"),
+                hint: format!("revert {word} to {old_name}"),
                 text: replaced(&definition.span, &old[before.span.clone()]),
             },
             None => {
@@ -50,14 +49,14 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> V
                 if !shadowing::is_as_before(old, new, &text, definition) {
                     continue;
                 }
-                Mended { hint: format!("leave {word} out"), text }
+                Mended { hint: format!("remove {word}"), text }
             }
         });
     }
     ways
 }
 
-/// What a field holds, where it is called the same on both sides.
+/// Returns the definition of a field's type, if the type has the same name in both schemas.
 fn named_type<'s>(schema: &'s Schema, difference: &Finding) -> Option<&'s Definition> {
     let name = Some(difference.facts.reader.literal())
         .filter(|name| *name == difference.facts.writer.literal() && !name.is_empty())?;

@@ -1,17 +1,17 @@
-//! What fields mean once a type is left out: without it, its name may mean another one.
+//! Checks name resolution after a type is removed, since its name may then resolve to a type that it shadowed.
 
 use std::collections::{HashMap, HashSet};
 
 use crate::schema::Reading;
 use crate::schema::protobuf::{Body, Definition, Message, Schema, Target, TypeId, parse};
 
-/// Whether the fields of the new text that hold a type hold what they did in the old one, once that type is left out.
+/// Whether, once `left_out` is removed, the fields that used it resolve to the same types as in the old schema.
 pub(crate) fn is_as_before(old: &str, new: &str, without: &str, left_out: &Definition) -> bool {
     let read = |text| parse(text, &[], Reading::Stored);
     let (Ok(before), Ok(now), Ok(then)) = (read(old), read(new), read(without)) else { return false };
     let Some(left_out) = now.ids().find(|id| now.get(*id).local_name == left_out.local_name) else { return false };
     let (messages_before, messages_then) = (messages(&before), messages(&then));
-    // Few pairs of types, though many fields: names may be long.
+    // Deduplicate by id first: many fields share few types, and names may be long.
     let mut meant = HashSet::new();
     for (name, message) in messages(&now) {
         let holding: Vec<i32> = held(message).filter(|(_, held)| *held == left_out).map(|(number, _)| number).collect();
@@ -38,7 +38,7 @@ fn messages(schema: &Schema) -> HashMap<&str, &Message> {
     of_name.collect()
 }
 
-/// The declared types that fields hold, by number.
+/// Returns the number and type of each field that has a user-declared type.
 fn held(message: &Message) -> impl Iterator<Item = (i32, TypeId)> {
     message.all_fields().filter_map(|field| match field.field_type.target()? {
         Target::Declared(id) => Some((field.number, id)),
