@@ -43,47 +43,47 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::property_removed_from_closed(
     r#"{"properties":{"a":{"type":"string"},"b":{"type":"object"}},"required":["b"],"additionalProperties":false}"#,
     r#"{"properties":{"a":{"type":"string"}},"additionalProperties":false}"#,
-    "keep property b"
+    r#"keep property "b""#
 )]
-#[case::property_that_the_rest_does_not_cover(
+#[case::removed_property_conflicts_with_additional(
     r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#,
     r#"{"properties":{},"additionalProperties":{"type":"string"}}"#,
-    "keep property a; keep property a"
+    r#"keep property "a"; keep property "a""#
 )]
-#[case::property_that_does_not_take_what_the_rest_was(
+#[case::added_property_conflicts_with_additional(
     r#"{"additionalProperties":{"type":"string"}}"#,
     r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#,
-    "give property a type string; leave property a out"
+    r#"set type string on property "a"; remove property "a""#
 )]
 #[case::type_of_several(
     r#"{"properties":{"a":{"type":["string","null"]}}}"#,
     r#"{"properties":{"a":{"type":"string"}}}"#,
-    "keep type of property a as in version 1"
+    r#"revert type of property "a" to version 1"#
 )]
 #[case::type_that_became_a_constant(
     r#"{"properties":{"a":{"type":"string"}}}"#,
     r#"{"properties":{"a":{"const":1}}}"#,
-    "keep type of property a as in version 1, without const"
+    r#"revert type of property "a" to version 1, and remove const"#
 )]
 #[case::plain_that_became_a_combination(
     r#"{"properties":{"a":{"type":"string"}}}"#,
     r#"{"properties":{"a":{"oneOf":[{"type":"integer"},{"type":"boolean"}]}}}"#,
-    "keep type of property a as in version 1, without oneOf"
+    r#"revert type of property "a" to version 1, and remove oneOf"#
 )]
 #[case::branch_removed(
     r#"{"oneOf":[{"type":"string"},{"type":"integer"},{"type":"null"}]}"#,
     r#"{"oneOf":[{"type":"string"},{"type":"integer"}]}"#,
-    "keep oneOf of the schema as in version 1"
+    "revert oneOf of the schema to version 1"
 )]
 #[case::branch_changed_and_its_definition_is_gone(
     r##"{"properties":{"a":{"anyOf":[{"$ref":"#/definitions/N"},{"type":"string"}]}},"definitions":{"N":{"type":"number"}}}"##,
     r#"{"properties":{"a":{"anyOf":[{"type":"boolean"},{"type":"string"}]}}}"#,
-    "keep anyOf of property a as in version 1"
+    r#"revert anyOf of property "a" to version 1"#
 )]
 #[case::branch_of_all_added(
     r#"{"properties":{"a":{"allOf":[{"type":"string"},{"minLength":1}]}}}"#,
     r#"{"properties":{"a":{"allOf":[{"type":"string"},{"minLength":1},{"maxLength":9}]}}}"#,
-    "keep allOf of property a as in version 1"
+    r#"revert allOf of property "a" to version 1"#
 )]
 #[case::one_object_that_became_several(
     r#"{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"}},"required":["a","b"]}"#,
@@ -93,7 +93,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::one_closed_object_that_became_several(
     CLOSED,
     CLOSED_IN_PARTS,
-    "keep the properties of the schema in one object, without allOf, and additionalProperties in place of unevaluatedProperties"
+    "keep the properties of the schema in one object, without allOf, and use additionalProperties instead of unevaluatedProperties"
 )]
 #[case::required_in_a_branch(
     r#"{"type":"object","properties":{"a":{"type":"string"}},"required":["a"]}"#,
@@ -103,7 +103,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::limit_in_a_branch(
     r#"{"type":"string","minLength":1}"#,
     r#"{"type":"string","allOf":[{"minLength":1}]}"#,
-    "keep the schema in one piece, without allOf"
+    "define the schema without allOf"
 )]
 #[case::one_object_that_became_a_choice(
     r#"{"type":"object","properties":{"a":{"type":"string"}}}"#,
@@ -113,65 +113,64 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
 #[case::more_is_forbidden(
     r#"{"properties":{"a":{"not":{"type":"string"}}}}"#,
     r#"{"properties":{"a":{"not":{"type":["string","null"]}}}}"#,
-    "keep not of property a as in version 1"
+    r#"revert not of property "a" to version 1"#
 )]
 #[case::dependency_added(
     r#"{"properties":{"a":{},"b":{}}}"#,
     r#"{"properties":{"a":{},"b":{}},"dependencies":{"a":["b"]}}"#,
-    "leave dependencies out of the schema"
+    "remove dependencies from the schema"
 )]
 #[case::further_items_forbidden(
     r#"{"items":[{"type":"string"}]}"#,
     r#"{"items":[{"type":"string"}],"additionalItems":false}"#,
-    "leave additionalItems out of the schema"
+    "remove additionalItems from the schema"
 )]
-#[case::place_added(
+#[case::tuple_item_added(
     r#"{"properties":{"a":{"items":[{"type":"string"}]}}}"#,
     r#"{"properties":{"a":{"items":[{"type":"string"},{"type":"string"}]}}}"#,
-    "keep items of property a as in version 1"
+    r#"revert items of property "a" to version 1"#
 )]
 #[case::values_changed(
     r#"{"properties":{"a":{"enum":["A","B"]}}}"#,
     r#"{"properties":{"a":{"enum":["C","D"]}}}"#,
-    "keep A, B in property a"
+    r#"keep "A", "B" in property "a""#
 )]
 #[case::two_changes_in_a_branch_that_is_a_definition(
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"type":"null"}],"definitions":{"A":{"properties":{"x":{"type":"string"},"y":{"type":"string"}}}}}"##,
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"type":"null"}],"definitions":{"A":{"properties":{"x":{"type":"number"},"y":{"type":"number"}}}}}"##,
-    "keep type string of property x and keep type string of property y"
+    r#"keep type string for property "x" and keep type string for property "y""#
 )]
 #[case::the_same_in_two_branches(
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"}}},"B":{"properties":{"t":{"const":"b"}}}}}"##,
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"},"x":{"type":"null"}}},"B":{"properties":{"t":{"const":"b"},"x":{"type":"null"}}}}}"##,
-    "set the policy LENIENT, which accepts new optional properties, or declare property x of A as {}, without a type; declare property x of B as {}, without a type"
+    r#"set the policy to LENIENT, which accepts new optional properties, or declare property "x" of A as {}, without a type; declare property "x" of B as {}, without a type"#
 )]
 #[case::the_same_limit_by_the_other_keyword(
     r#"{"properties":{"a":{"type":"integer","exclusiveMinimum":0,"maximum":10}}}"#,
     r#"{"properties":{"a":{"type":"integer","minimum":1,"exclusiveMaximum":11}}}"#,
-    "keep exclusiveMinimum of property a as in version 1, without minimum; \
-     keep maximum of property a as in version 1, without exclusiveMaximum"
+    r#"revert exclusiveMinimum of property "a" to version 1, and remove minimum; revert maximum of property "a" to version 1, and remove exclusiveMaximum"#
 )]
 #[case::limits_that_became_a_list(
     r#"{"type":"integer","minimum":1,"maximum":3}"#,
     r#"{"enum":[1,2,3]}"#,
-    "keep type, minimum and maximum of the schema as in version 1, without enum"
+    "revert type, minimum and maximum of the schema to version 1, and remove enum"
 )]
 #[case::the_same_limit_by_both_keywords(
     r#"{"type":"integer","minimum":1}"#,
     r#"{"type":"integer","minimum":1,"exclusiveMinimum":0}"#,
-    "leave exclusiveMinimum out of the schema"
+    "remove exclusiveMinimum from the schema"
 )]
 #[case::the_same_limit_of_a_branch(
     r#"{"oneOf":[{"type":"integer","exclusiveMinimum":0},{"type":"integer","maximum":0}]}"#,
     r#"{"oneOf":[{"type":"integer","minimum":1},{"type":"integer","maximum":0}]}"#,
-    "keep exclusiveMinimum of the schema of branch 1 as in version 1, without minimum"
+    "revert exclusiveMinimum of the schema of branch 1 to version 1, and remove minimum"
 )]
-#[case::place_in_a_property_called_as_the_keyword(
+#[case::tuple_in_property_named_items(
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","properties":{"items":{"type":"array","prefixItems":[{"type":"number"}]}}}"#,
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","properties":{"items":{"type":"array","prefixItems":[{"type":"number","minimum":1}]}}}"#,
-    "leave minimum out of item 1 of property items"
+    r#"remove minimum from item 1 of property "items""#
 )]
-fn what_was_before_mends_json(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
+fn json_backward_hints(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
     assert_eq!(hints_one_way(Json, old, new, Direction::Backward), hint);
 }
 
@@ -191,35 +190,35 @@ fn next_is(definition: &str) -> String {
 #[case::one_closed_object_that_became_several(
     CLOSED,
     CLOSED_IN_PARTS,
-    "keep the properties of the schema in one object, without allOf, and additionalProperties in place of unevaluatedProperties"
+    "keep the properties of the schema in one object, without allOf, and use additionalProperties instead of unevaluatedProperties"
 )]
-#[case::property_gone(r#"{"properties":{"a":{"type":"string"}}}"#, r#"{"properties":{}}"#, "keep property a")]
+#[case::property_gone(r#"{"properties":{"a":{"type":"string"}}}"#, r#"{"properties":{}}"#, r#"keep property "a""#)]
 #[case::the_same_limit_by_the_other_keyword(
     r#"{"type":"integer","exclusiveMinimum":0}"#,
     r#"{"type":"integer","minimum":1}"#,
-    "keep exclusiveMinimum of the schema as in version 1, without minimum"
+    "revert exclusiveMinimum of the schema to version 1, and remove minimum"
 )]
 #[case::property_new_to_closed(
     r#"{"properties":{"a":{}},"additionalProperties":false}"#,
     r#"{"properties":{"a":{},"b":{"type":"string"}},"required":["b"],"additionalProperties":false}"#,
-    "leave property b out"
+    r#"remove property "b""#
 )]
-#[case::branch_new_beside_one_that_was_all(
+#[case::object_became_one_of(
     r#"{"properties":{"a":{"properties":{"t":{"const":"x"},"n":{"type":"null"}},"required":["t","n"]}}}"#,
     r#"{"properties":{"a":{"oneOf":[{"properties":{"t":{"const":"x"},"n":{"type":"null"}},"required":["t","n"]},{"properties":{"t":{"const":"y"}},"required":["t"]}]}}}"#,
-    "keep property a as in version 1"
+    r#"revert property "a" to version 1"#
 )]
-#[case::other_properties_freed(
+#[case::additional_properties_removed(
     r#"{"type":"object","additionalProperties":{"type":"string"}}"#,
     r#"{"type":"object"}"#,
-    "keep additionalProperties of the schema as in version 1"
+    "revert additionalProperties of the schema to version 1"
 )]
 #[case::branch_refers_to_another_definition(
     &next_is("A"),
     &next_is("B"),
-    "keep anyOf of property next as in version 1"
+    r#"revert anyOf of property "next" to version 1"#
 )]
-fn what_was_before_mends_json_for_old_readers(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
+fn json_forward_hints(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
     assert_eq!(hints_one_way(Json, old, new, Direction::Forward), hint);
 }
 
@@ -228,104 +227,104 @@ fn what_was_before_mends_json_for_old_readers(#[case] old: &str, #[case] new: &s
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"A","fields":[]}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"string"}]}"#,
     Direction::Backward,
-    "keep field a as in version 1"
+    r#"revert field "a" to version 1"#
 )]
 #[case::field_renamed_and_changed(
     r#"{"type":"record","name":"R","fields":[{"name":"status","type":{"type":"enum","name":"E","symbols":["A"]}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"state","type":{"type":"enum","name":"E","symbols":["A","B"]}}]}"#,
     Direction::Forward,
-    "keep status as in version 1 in place of state"
+    r#"replace field "state" with field "status" from version 1"#
 )]
 #[case::two_branches_that_changed(
     r#"[{"type":"record","name":"A","fields":[{"name":"i","type":"int"}]},{"type":"record","name":"B","fields":[{"name":"i","type":"int"}]}]"#,
     r#"[{"type":"record","name":"A","fields":[{"name":"i","type":"string"}]},{"type":"record","name":"B2","fields":[{"name":"i","type":"int"}]}]"#,
     Direction::Backward,
-    "keep field i of A int; give record B2 the alias B, unless it is another record"
+    r#"keep type int for field "A.i"; add alias "B" to record "B2", unless it is a different record"#
 )]
 #[case::field_renamed_by_an_alias(
     r#"{"type":"record","name":"R","fields":[{"name":"status","type":{"type":"enum","name":"E","symbols":["A"]}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"state","type":"string","aliases":["status"]}]}"#,
     Direction::Backward,
-    "keep field status as in version 1"
+    r#"revert field "status" to version 1"#
 )]
 #[case::record_that_left_a_union(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":["null",{"type":"record","name":"A","fields":[]}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":["null","string"]}]}"#,
     Direction::Backward,
-    "keep record A in field a"
+    r#"keep record "A" in field "a""#
 )]
-#[case::one_of_two_namesakes_that_left_a_union(
+#[case::same_short_name_removed_from_union(
     r#"{"type":"record","name":"R","fields":[{"name":"ev","type":[
         {"type":"record","name":"order.Created","fields":[{"name":"id","type":"int"}]},
         {"type":"record","name":"account.Created","fields":[{"name":"user","type":"int"}]}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"ev","type":[
         {"type":"record","name":"order.Created","fields":[{"name":"id","type":"int"}]}]}]}"#,
     Direction::Backward,
-    "keep record account.Created in field ev"
+    r#"keep record "account.Created" in field "ev""#
 )]
-#[case::a_namesake_that_came_into_a_union(
+#[case::same_short_name_added_to_union(
     r#"{"type":"record","name":"R","fields":[{"name":"ev","type":[
         {"type":"record","name":"order.Created","fields":[{"name":"id","type":"int"}]}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"ev","type":[
         {"type":"record","name":"order.Created","fields":[{"name":"id","type":"int"}]},
         {"type":"record","name":"account.Created","fields":[{"name":"user","type":"int"}]}]}]}"#,
     Direction::Forward,
-    "leave record account.Created out of field ev"
+    r#"remove record "account.Created" from field "ev""#
 )]
 #[case::field_of_a_record_type_gone(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"A","fields":[]}}]}"#,
     r#"{"type":"record","name":"R","fields":[]}"#,
     Direction::Forward,
-    "keep a"
+    r#"keep field "a""#
 )]
 #[case::date_that_became_text(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"int","logicalType":"date"}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"string"}]}"#,
     Direction::Backward,
-    "keep field a int date"
+    r#"keep type int date for field "a""#
 )]
 #[case::date_that_became_text_in_a_union(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null",{"type":"int","logicalType":"date"}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null","string"]}]}"#,
     Direction::Backward,
-    "keep int date in field u"
+    r#"keep int date in field "u""#
 )]
 #[case::decimal_that_left_a_union(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null",{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null","int"]}]}"#,
     Direction::Backward,
-    "keep bytes decimal(10, 2) in field u"
+    r#"keep bytes decimal(10, 2) in field "u""#
 )]
-#[case::date_that_came_into_a_union(
+#[case::date_added_to_union(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null","string"]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null","string",{"type":"int","logicalType":"date"}]}]}"#,
     Direction::Forward,
-    "leave int date out of field u"
+    r#"remove int date from field "u""#
 )]
 #[case::dates_that_became_text(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":{"type":"map","values":["null",{"type":"int","logicalType":"date"}]}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":"string"}]}"#,
     Direction::Backward,
-    "keep field u map of (null or int date)"
+    r#"keep type map of (null or int date) for field "u""#
 )]
-#[case::array_that_came_beside_its_items(
+#[case::array_added_to_union(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":["null","string"]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":["null","string",{"type":"array","items":"string"}]}]}"#,
     Direction::Forward,
-    "leave array of string out of field a"
+    r#"remove array of string from field "a""#
 )]
 #[case::the_schema_itself(r#"{"type":"record","name":"R","fields":[]}"#, r#""string""#, Direction::Backward, "-")]
-fn what_was_before_mends_avro(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
+fn avro_hints(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
     assert_eq!(hints_one_way(Avro, old, new, to), hint);
 }
 
 #[rstest]
-#[case::message_added("message A {}", "message A {} message B {}", Direction::Forward, "leave message B out")]
+#[case::message_added("message A {}", "message A {} message B {}", Direction::Forward, r#"remove message "B""#)]
 #[case::a_message_that_moved(
     "syntax = \"proto3\"; message A { B b = 1; message B { sfixed64 x = 1; } }",
     "syntax = \"proto3\"; message A { B b = 1; } message B { sfixed64 x = 1; }",
     Direction::Backward,
-    "declare message B in A; declare message B in A"
+    r#"move message "B" into "A"; move message "B" into "A""#
 )]
 #[case::an_event_added(
     "syntax = \"proto3\"; message E { oneof e { A a = 1; } } message A { string id = 1; }",
@@ -337,112 +336,111 @@ fn what_was_before_mends_avro(#[case] old: &str, #[case] new: &str, #[case] to: 
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; string c = 3; } }",
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; string c = 4; } }",
     Direction::Backward,
-    "keep number 3 for c"
+    r#"keep number 3 for field "c""#
 )]
 #[case::a_member_that_left_its_oneof_with_another_number(
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; string c = 3; } }",
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; } string c = 4; }",
     Direction::Backward,
-    "keep message M as in version 1"
+    r#"revert message "M" to version 1"#
 )]
 #[case::fields_that_left_a_oneof(
     "syntax = \"proto3\"; message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "syntax = \"proto3\"; message A { int32 a = 1; int32 b = 2; }",
     Direction::Forward,
-    "keep message A as in version 1"
+    r#"revert message "A" to version 1"#
 )]
 #[case::a_message_and_its_uses_renamed(
     "syntax = \"proto3\"; message O { N a = 1; map<string, N> b = 2; } message N { int32 x = 1; }",
     "syntax = \"proto3\"; message O { M a = 1; map<string, M> b = 2; } message M { int32 x = 1; }",
     Direction::Backward,
-    "rename message M to N; rename message M to N; rename message M to N"
+    r#"rename message "M" to "N"; rename message "M" to "N"; rename message "M" to "N""#
 )]
 #[case::a_message_renamed_and_changed(
     "syntax = \"proto3\"; message O { N a = 1; } message N { int32 x = 1; }",
     "syntax = \"proto3\"; message O { M a = 1; } message M { int32 x = 1; int32 y = 2; }",
     Direction::Backward,
-    "keep message N; rename message M to N"
+    r#"keep message "N"; rename message "M" to "N""#
 )]
 #[case::a_field_put_before_another(
     "message O { optional int32 a = 1; optional int32 b = 2; }",
     "message O { optional int32 a = 1; optional string x = 2; optional int32 b = 3; }",
     Direction::Backward,
-    "keep number 2 for b, and give x a number that was never used"
+    r#"keep number 2 for field "b", and give field "x" an unused number"#
 )]
 #[case::a_field_put_before_many(
     "message O { optional int32 a = 1; optional string b = 2; optional int32 c = 3; }",
     "message O { optional int32 x = 1; optional int32 a = 2; optional string b = 3; optional int32 c = 4; }",
     Direction::Backward,
-    "keep the numbers that fields have in version 1, and give x a number that was never used; \
-     keep the numbers that fields have in version 1, and give x a number that was never used"
+    r#"keep the field numbers from version 1, and give field "x" an unused number; keep the field numbers from version 1, and give field "x" an unused number"#
 )]
 #[case::a_field_in_the_place_of_another(
     "message O { optional int32 a = 1; }",
     "message O { optional string x = 1; }",
     Direction::Forward,
-    "give x a number that was never used"
+    r#"give field "x" an unused number"#
 )]
 #[case::a_nested_message_renamed(
     "syntax = \"proto3\"; message O { message N { int32 x = 1; } N a = 1; int32 b = 2; }",
     "syntax = \"proto3\"; message O { message M { int32 x = 1; } M a = 1; int64 b = 2; }",
     Direction::Backward,
-    "rename message O.M to N; rename message O.M to N"
+    r#"rename message "O.M" to "N"; rename message "O.M" to "N""#
 )]
 #[case::a_nested_message_renamed_as_another_one(
     "syntax = \"proto3\"; message P { Part c = 1; message Part { int32 x = 1; } } message Meta { string s = 1; }",
     "syntax = \"proto3\"; message P { Meta c = 1; message Meta { int32 x = 1; } } message Meta { string s = 1; }",
     Direction::Forward,
-    "rename message P.Meta to Part; rename message P.Meta to Part"
+    r#"rename message "P.Meta" to "Part"; rename message "P.Meta" to "Part""#
 )]
 #[case::a_new_message_that_hides_another_one(
     "syntax = \"proto3\"; message P { A a = 1; } message A { int32 x = 1; }",
     "syntax = \"proto3\"; message P { A a = 1; message A { int64 y = 1; } } message A { int32 x = 1; }",
     Direction::Forward,
-    "keep message P as in version 1; leave message P.A out"
+    r#"revert message "P" to version 1; remove message "P.A""#
 )]
 #[case::two_names_with_their_numbers_exchanged(
     "syntax = \"proto3\"; message M { string name = 1; int32 age = 2; }",
     "syntax = \"proto3\"; message M { int32 age = 1; string name = 2; }",
     Direction::Forward,
-    "keep the numbers that fields have in version 1; keep the numbers that fields have in version 1"
+    "keep the field numbers from version 1; keep the field numbers from version 1"
 )]
 #[case::a_field_of_another_type_moved_into_a_oneof(
     "syntax = \"proto3\"; message M { fixed64 a = 1; oneof o { string b = 2; } }",
     "syntax = \"proto3\"; message M { oneof o { string b = 2; string a = 1; } }",
     Direction::Backward,
-    "keep field a of M as in version 1"
+    r#"revert field "a" of message "M" to version 1"#
 )]
 #[case::fields_of_other_types_moved_into_a_oneof(
     "syntax = \"proto3\"; message M { fixed64 a = 1; int32 c = 3; oneof o { string b = 2; } }",
     "syntax = \"proto3\"; message M { oneof o { string b = 2; string a = 1; int32 c = 3; } }",
     Direction::Backward,
-    "keep fields a, c of M as in version 1"
+    r#"revert fields "a", "c" of message "M" to version 1"#
 )]
 #[case::fields_of_other_names_moved_into_a_oneof(
     "syntax = \"proto3\"; message M { int32 a = 1; int32 b = 2; }",
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; int32 c = 2; } }",
     Direction::Backward,
-    "give c a number that was never used"
+    r#"give field "c" an unused number"#
 )]
 #[case::a_required_field_moved_into_a_oneof(
     "message M { required int32 q = 1; }",
     "message M { oneof o { int32 q = 1; } }",
     Direction::Forward,
-    "keep field q of M as in version 1"
+    r#"revert field "q" of message "M" to version 1"#
 )]
 #[case::a_field_that_left_its_oneof_with_another_type(
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; int32 b = 2; } }",
     "syntax = \"proto3\"; message M { oneof o { int32 a = 1; } string b = 2; }",
     Direction::Backward,
-    "keep field b of M as in version 1"
+    r#"revert field "b" of message "M" to version 1"#
 )]
 #[case::another_message_that_was_there(
     "syntax = \"proto3\"; message O { N a = 1; } message N { int32 x = 1; } message M { int32 x = 1; }",
     "syntax = \"proto3\"; message O { M a = 1; } message N { int32 x = 1; } message M { int32 x = 1; }",
     Direction::Backward,
-    "keep type N of field a of O, and give a field of another type its own number"
+    r#"keep type N for field "O.a", and add a new field for the new type"#
 )]
-fn what_was_before_mends_protobuf(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
+fn protobuf_hints(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
     assert_eq!(hints_one_way(Protobuf, old, new, to), hint);
 }
 
@@ -453,45 +451,45 @@ fn order(fields: &str) -> String {
 /// A hint must be valid for every version and direction that the level checks.
 #[rstest]
 #[case::rename(Level::Backward, &[r#"{"name":"order_id","type":"int"}"#], r#"{"name":"orderId","type":"int"}"#,
-    "give field orderId the alias order_id")]
+    r#"add alias "order_id" to field "orderId""#)]
 #[case::two_renames_of_one_type(Level::Backward, &[r#"{"name":"tel","type":"string"},{"name":"nm","type":"string"}"#],
     r#"{"name":"phone","type":"string"},{"name":"name","type":"string"}"#,
-    "give phone a default, unless it is tel or nm under a new name; give name a default, unless it is tel or nm under a new name")]
+    r#"add a default to field "phone", unless it was renamed from tel or nm; add a default to field "name", unless it was renamed from tel or nm"#)]
 #[case::rename_that_old_readers_have_to_read(Level::Full, &[r#"{"name":"order_id","type":"int"}"#], r#"{"name":"orderId","type":"int"}"#,
-    "keep the name order_id; keep the name order_id")]
-#[case::rename_of_what_came_later(
+    r#"keep the name "order_id"; keep the name "order_id""#)]
+#[case::rename_of_later_field(
     Level::BackwardTransitive, &["", r#"{"name":"order_id","type":"int","default":0}"#], r#"{"name":"orderId","type":"int"}"#,
-    "give field orderId the alias order_id; give orderId a default")]
+    r#"add alias "order_id" to field "orderId"; add a default to field "orderId""#)]
 #[case::two_fields_that_became_one(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
-    r#"{"name":"c","type":"int","default":0,"aliases":["a","b"]}"#, "take the alias b off field c")]
+    r#"{"name":"c","type":"int","default":0,"aliases":["a","b"]}"#, r#"remove alias "b" from field "c""#)]
 #[case::an_alias_that_another_field_is(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
-    r#"{"name":"b","type":"int"},{"name":"c","type":"int","aliases":["b","a","x"]}"#, "take the alias b off field c")]
+    r#"{"name":"b","type":"int"},{"name":"c","type":"int","aliases":["b","a","x"]}"#, r#"remove alias "b" from field "c""#)]
 #[case::aliases_beside_the_name_itself(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"c","type":"int"}"#],
-    r#"{"name":"c","type":"int","aliases":["a"]}"#, "take the alias a off field c")]
+    r#"{"name":"c","type":"int","aliases":["a"]}"#, r#"remove alias "a" from field "c""#)]
 #[case::aliases_of_which_none_is_needed(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
     r#"{"name":"a","type":"int"},{"name":"b","type":"int"},{"name":"c","type":"int","default":0,"aliases":["a","b"]}"#,
-    "take the aliases a, b off field c")]
-#[case::what_an_older_version_has_is_not_enough_for_a_newer_one(
+    r#"remove aliases "a", "b" from field "c""#)]
+#[case::fix_must_suit_all_versions(
     Level::BackwardTransitive, &[r#"{"name":"a","type":"int"}"#, r#"{"name":"a","type":"long"}"#], r#"{"name":"a","type":"string"}"#,
-    "keep field a long; keep field a long")]
+    r#"keep type long for field "a"; keep type long for field "a""#)]
 #[case::nothing_suits_all_versions(
     Level::BackwardTransitive, &[r#"{"name":"a","type":"int"}"#, r#"{"name":"a","type":"string"}"#], r#"{"name":"a","type":"boolean"}"#,
     "-; -")]
 #[case::each_version_lacks_another_branch(
     Level::BackwardTransitive, &[r#"{"name":"a","type":["int","string"]}"#, r#"{"name":"a","type":["int","boolean"]}"#], r#"{"name":"a","type":["int"]}"#,
-    "keep boolean in field a; keep string in field a")]
-fn a_hint_holds_for_the_level(#[case] level: Level, #[case] versions: &[&str], #[case] new: &str, #[case] hints: &str) {
+    r#"keep boolean in field "a"; keep string in field "a""#)]
+fn hint_satisfies_the_level(#[case] level: Level, #[case] versions: &[&str], #[case] new: &str, #[case] hints: &str) {
     let versions: Vec<String> = versions.iter().map(|fields| order(fields)).collect();
     let versions: Vec<&str> = versions.iter().map(String::as_str).collect();
     assert_eq!(hints_at(Avro, level, &versions, &order(new)), hints);
 }
 
 #[rstest]
-#[case(Level::Backward, "give record Purchase the alias Order, unless it is another record")]
-#[case(Level::Forward, "keep the name Order, unless it is another record")]
+#[case(Level::Backward, r#"add alias "Order" to record "Purchase", unless it is a different record"#)]
+#[case(Level::Forward, r#"keep the name "Order", unless it is a different record"#)]
 #[case(
     Level::Full,
-    "keep the name Order, unless it is another record; keep the name Order, unless it is another record"
+    r#"keep the name "Order", unless it is a different record; keep the name "Order", unless it is a different record"#
 )]
 fn a_record_under_another_name(#[case] level: Level, #[case] hints: &str) {
     let old = order("");
@@ -525,12 +523,10 @@ fn a_record_in_the_place_of_another() {
 
 /// Each removed or renamed branch gets its own hint.
 #[rstest]
-#[case::as_it_was("Card", "keep record Cash in the schema; keep record Cheque in the schema")]
+#[case::as_it_was("Card", r#"keep record "Cash" in the schema; keep record "Cheque" in the schema"#)]
 #[case::renamed(
     "Payment",
-    "give record Payment the alias Card, unless it is another record; \
-    give record Payment the alias Cash, unless it is another record; \
-    give record Payment the alias Cheque, unless it is another record"
+    r#"add alias "Card" to record "Payment", unless it is a different record; add alias "Cash" to record "Payment", unless it is a different record; add alias "Cheque" to record "Payment", unless it is a different record"#
 )]
 fn a_union_of_which_one_branch_is_left(#[case] left: &str, #[case] hints: &str) {
     let named = |name: &str| order("").replace("Order", name);
@@ -546,22 +542,21 @@ fn a_record_under_another_name_whose_field_changed() {
     let hints = hints_at(Avro, Level::Full, &[&outer(&old)], &outer(&new.replace("Order", "Purchase")));
     assert_eq!(
         hints,
-        "keep the name Order, unless it is another record; keep field a of Purchase int; \
-         keep the name Order, unless it is another record; keep field a of Purchase int"
+        r#"keep the name "Order", unless it is a different record; keep type int for field "Purchase.a"; keep the name "Order", unless it is a different record; keep type int for field "Purchase.a""#
     );
 }
 
 #[test]
-fn all_that_a_branch_is_refused_for_is_mended_at_once() {
+fn one_hint_fixes_all_causes_in_a_branch() {
     let union = |fields: &str| format!(r#"["null",{}]"#, order(fields));
     let new = r#"{"name":"a","type":"int"},{"name":"b","type":"int"},{"name":"c","type":"int"}"#;
-    let hint = "give a of Order a default and give b of Order a default and give c of Order a default";
+    let hint = r#"add a default to field "Order.a" and add a default to field "Order.b" and add a default to field "Order.c""#;
     assert_eq!(hints_at(Avro, Level::Backward, &[&union("")], &union(new)), hint);
 }
 
 /// Thousands of violations with one cause get a hint. With thousands of causes, the search is skipped.
 #[test]
-fn a_way_out_is_looked_for_where_causes_are_few() {
+fn hints_are_skipped_with_too_many_causes() {
     let uses = |kind: &str, first: &str| {
         let field = |at: usize| format!(r#","type":{}}}"#, if at == 0 { first } else { kind });
         order(&(0..6_000).map(|at| format!(r#"{{"name":"f{at}"{}"#, field(at))).collect::<Vec<_>>().join(","))

@@ -26,34 +26,34 @@ fn order(fields: &[&str]) -> String {
 #[rstest]
 #[case::nothing(order(&["a: int"]), order(&["a: int", "b: int = 0"]), "")]
 #[case::alias(order(&["currency: string"]), order(&["curr: string aka currency"]),
-    "NeedsAlias /fields/0 field curr: curr ← currency")]
+    r#"NeedsAlias /fields/0 field "curr": curr ← currency"#)]
 #[case::type_alias(record("n.A", &[]), aka(&record("n.B", &[]), "A"),
-    "NeedsAlias / record B: n.B ← n.A, FullNameChanged / record B: n.B ← n.A")]
-#[case::another_type_in_its_place(order(&[&format!("e: {}", record("A", &["a: int"]))]), order(&[&format!("e: {}", record("B", &["b: int"]))]), "")]
-#[case::namespace(record("n.A", &[]), record("m.A", &[]), "FullNameChanged / record A: m.A ← n.A")]
+    r#"NeedsAlias / record "B": n.B ← n.A, FullNameChanged / record "B": n.B ← n.A"#)]
+#[case::type_replaced(order(&[&format!("e: {}", record("A", &["a: int"]))]), order(&[&format!("e: {}", record("B", &["b: int"]))]), "")]
+#[case::namespace(record("n.A", &[]), record("m.A", &[]), r#"FullNameChanged / record "A": m.A ← n.A"#)]
 #[case::enum_grew(order(&[&format!("k: {}", symbols("K", "A"))]), order(&[&format!("k: {}", symbols("K", "A B"))]),
-    "EnumGrew /fields/0/type enum K: B ← ")]
-#[case::enum_grew_over_a_default(symbols_or("K", "A", "A"), symbols("K", "A B"), "EnumGrew / enum K: B ← A")]
-#[case::enum_shrank(symbols("K", "A B"), symbols_or("K", "A", "A"), "EnumDefaultHides / enum K: A ← B")]
-#[case::default_changed(order(&["a: int = 1"]), order(&["a: int = 2"]), "DefaultChanged /fields/0 field a: 2 ← 1")]
+    r#"EnumGrew /fields/0/type enum "K": "B" ← "#)]
+#[case::enum_grew_over_a_default(symbols_or("K", "A", "A"), symbols("K", "A B"), r#"EnumGrew / enum "K": "B" ← A"#)]
+#[case::enum_shrank(symbols("K", "A B"), symbols_or("K", "A", "A"), r#"EnumDefaultHides / enum "K": A ← "B""#)]
+#[case::default_changed(order(&["a: int = 1"]), order(&["a: int = 2"]), r#"DefaultChanged /fields/0 field "a": 2 ← 1"#)]
 #[case::default_rewritten(order(&["a: double = 1.0"]), order(&["a: double = 1e0"]), "")]
 #[case::default_with_a_point(order(&["a: double = 0", r#"b: {"type":"array","items":"float"} = [1]"#]),
     order(&["a: double = 0.0", r#"b: {"type":"array","items":"float"} = [1.0]"#]), "")]
 #[case::default_of_a_wider_type(order(&["a: int = 1"]), order(&["a: double = 1.0"]), "")]
-#[case::text_beside_bytes_went(union(&["null", "string", "bytes"]), union(&["null", "bytes"]), "")]
-#[case::text_came_beside_bytes(union(&["null", "bytes"]), union(&["null", "string", "bytes"]), "")]
+#[case::string_removed_beside_bytes(union(&["null", "string", "bytes"]), union(&["null", "bytes"]), "")]
+#[case::string_added_beside_bytes(union(&["null", "bytes"]), union(&["null", "string", "bytes"]), "")]
 #[case::text_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 the schema: bytes ← string")]
-#[case::whole_numbers_went(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 the schema: double ← long")]
-#[case::whole_numbers_came(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 the schema: long ← double")]
-#[case::whole_numbers_for_old_readers(order(&["a: float"]), order(&["a: int"]), "PrecisionLost /fields/0/type field a: int ← float")]
-#[case::default_removed(order(&["a: int = 1"]), order(&["a: int"]), "DefaultRemoved /fields/0 field a:  ← 1")]
+#[case::long_branch_removed(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 the schema: double ← long")]
+#[case::long_branch_added(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 the schema: long ← double")]
+#[case::float_to_int(order(&["a: float"]), order(&["a: int"]), r#"PrecisionLost /fields/0/type field "a": int ← float"#)]
+#[case::default_removed(order(&["a: int = 1"]), order(&["a: int"]), r#"DefaultRemoved /fields/0 field "a":  ← 1"#)]
 #[case::scale(
     logical("bytes", r#""decimal","precision":10,"scale":4"#),
     logical("bytes", r#""decimal","precision":10,"scale":2"#),
     "LogicalTypeChanged / the schema: bytes decimal(10, 2) ← bytes decimal(10, 4)"
 )]
 #[case::micros(order(&[&format!("t: {}", logical("long", r#""timestamp-millis""#))]), order(&[&format!("t: {}", logical("long", r#""timestamp-micros""#))]),
-    "LogicalTypeChanged /fields/0/type field t: long timestamp-micros ← long timestamp-millis")]
+    r#"LogicalTypeChanged /fields/0/type field "t": long timestamp-micros ← long timestamp-millis"#)]
 #[case::logical_type_in_a_union(union(&["null", &logical("int", r#""date""#)]), union(&["null", "int"]),
     "LogicalTypeChanged /1 the schema: int ← int date")]
 #[case::longer_decimals(
@@ -61,50 +61,50 @@ fn order(fields: &[&str]) -> String {
     logical("bytes", r#""decimal","precision":12,"scale":2"#),
     "LogicalTypeChanged / the schema: bytes decimal(12, 2) ← bytes decimal(10, 2)"
 )]
-#[case::a_scale_of_none_is_zero(
+#[case::missing_scale_is_zero(
     logical("bytes", r#""decimal","precision":10,"scale":0"#),
     logical("bytes", r#""decimal","precision":10"#),
     ""
 )]
-#[case::a_scale_of_nothing(r#"{"type":"bytes","scale":2}"#.into(), r#"{"type":"bytes"}"#.into(), "")]
-#[case::what_is_not_even_stored_alike(order(&["a: double"]),
+#[case::scale_without_logical_type(r#"{"type":"bytes","scale":2}"#.into(), r#"{"type":"bytes"}"#.into(), "")]
+#[case::incompatible_underlying_types(order(&["a: double"]),
     order(&[&format!("a: {}", logical("bytes", r#""decimal","precision":10"#))]), "")]
 #[case::a_renamed_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["x: int"])]),
-    "FullNameChanged /1 record B: n.B ← n.A")]
+    r#"FullNameChanged /1 record "B": n.B ← n.A"#)]
 #[case::another_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["y: int"])]), "")]
-#[case::what_old_readers_take_for_another_branch(
+#[case::old_readers_promote_branch(
     union(&["null", &logical("long", r#""timestamp-millis""#)]), union(&["null", &logical("int", r#""date""#)]),
     "LogicalTypeChanged /1 the schema: int date ← long timestamp-millis")]
-#[case::what_old_readers_take_for_text(union(&["null", "string"]), union(&["null", "string", "bytes"]),
+#[case::old_readers_read_bytes_as_string(union(&["null", "string"]), union(&["null", "string", "bytes"]),
     "ValuesMayNotFit /1 the schema: bytes ← string")]
-#[case::long_as_double(order(&["a: long"]), order(&["a: double"]), "PrecisionLost /fields/0/type field a: double ← long")]
-#[case::long_that_another_field_takes(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
-    "NeedsAlias /fields/1 field cents: cents ← amount")]
-#[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]), "NeedsAlias /fields/1 field g: g ← c")]
+#[case::long_as_double(order(&["a: long"]), order(&["a: double"]), r#"PrecisionLost /fields/0/type field "a": double ← long"#)]
+#[case::long_captured_by_alias(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
+    r#"NeedsAlias /fields/1 field "cents": cents ← amount"#)]
+#[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]), r#"NeedsAlias /fields/1 field "g": g ← c"#)]
 #[case::old_readers_know_no_alias(order(&[&format!("k: {}", symbols_or("K", "A", "A"))]), order(&[&format!("k: {} = \"A\"", symbols("K", "A B")), "l: K aka k"]),
-    "NeedsAlias /fields/1 field l: l ← k, EnumGrew /fields/0/type enum K: B ← A")]
-#[case::types_that_changed_places(
+    r#"NeedsAlias /fields/1 field "l": l ← k, EnumGrew /fields/0/type enum "K": "B" ← A"#)]
+#[case::types_swapped(
     order(&[&format!("u: {}", record("x.A", &[])), &format!("v: {}", record("y.A", &[])), "w: x.A"]),
     order(&[&format!("u: {}", record("y.A", &[])), "v: y.A", &format!("w: {}", record("x.A", &[]))]), "")]
 #[case::int_as_double_is_exact(order(&["a: int"]), order(&["a: double"]), "")]
 #[case::long_as_double_in_a_union(union(&["null", "long"]), union(&["null", "double"]), "PrecisionLost /1 the schema: double ← long")]
-#[case::bytes_as_text(order(&["a: bytes"]), order(&["a: string"]), "ValuesMayNotFit /fields/0/type field a: string ← bytes")]
+#[case::bytes_as_text(order(&["a: bytes"]), order(&["a: string"]), r#"ValuesMayNotFit /fields/0/type field "a": string ← bytes"#)]
 #[case::two_records_of_one_name(union(&[&record("A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
-    "AmbiguousUnion / the schema:  ← record A, FullNameChanged /0 record n.A: n.A ← A")]
+    r#"AmbiguousUnion / the schema:  ← record "A", FullNameChanged /0 record "n.A": n.A ← A"#)]
 #[case::two_records_merged(union(&[&record("A", &["a: int"]), &record("B", &["b: int"])]), union(&[&aka(&record("B", &["a: int = 1", "b: int = 1"]), "A")]),
-    "NeedsAlias /0 record B: B ← A, FullNameChanged /0 record B: B ← A")]
+    r#"NeedsAlias /0 record "B": B ← A, FullNameChanged /0 record "B": B ← A"#)]
 #[case::two_records_become_one(union(&[&record("n.A", &[]), &record("m.A", &[])]), union(&[&record("n.A", &[])]),
-    "AmbiguousUnion / the schema: record A ← ")]
-#[case::a_namesake_that_left(union(&[&record("n.A", &["id: int"]), &record("m.A", &["user: int"])]), union(&[&record("n.A", &["id: int"])]), "")]
-#[case::a_namesake_that_came(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
-    "AmbiguousUnion / the schema: record m.A ← record n.A")]
-#[case::a_namesake_that_old_readers_cannot_read(union(&[&record("n.A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]), "")]
-#[case::namesakes_that_stay(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
+    r#"AmbiguousUnion / the schema: record "A" ← "#)]
+#[case::same_short_name_removed(union(&[&record("n.A", &["id: int"]), &record("m.A", &["user: int"])]), union(&[&record("n.A", &["id: int"])]), "")]
+#[case::same_short_name_added(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
+    r#"AmbiguousUnion / the schema: record "m.A" ← record "n.A""#)]
+#[case::same_short_name_unreadable(union(&[&record("n.A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]), "")]
+#[case::same_short_names_unchanged(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
     union(&[&record("m.A", &["y: int"]), &record("n.A", &["x: int", "z: int = 0"])]), "")]
-#[case::one_of_two_namesakes_moved(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
-    union(&[&record("n.A", &["x: int"]), &record("o.A", &["y: int"])]), "FullNameChanged /1 record o.A: o.A ← m.A")]
+#[case::same_short_name_moved(union(&[&record("n.A", &["x: int"]), &record("m.A", &["y: int"])]),
+    union(&[&record("n.A", &["x: int"]), &record("o.A", &["y: int"])]), r#"FullNameChanged /1 record "o.A": o.A ← m.A"#)]
 #[case::recursion(record("N", &["a: int = 1", r#"n: ["null","N"]"#]), record("N", &["a: int = 2", r#"n: ["null","N"]"#]),
-    "DefaultChanged /fields/0 field a: 2 ← 1")]
+    r#"DefaultChanged /fields/0 field "a": 2 ← 1"#)]
 fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     let expected: Vec<&str> = expected.split(", ").filter(|line| !line.is_empty()).collect();
     // Compare the joined lines, because `decimal(10, 2)` also contains a comma.
@@ -122,35 +122,35 @@ fn renames(old: &[&str], new: &[&str]) -> String {
 }
 
 #[rstest]
-#[case::spelled_otherwise(&["order_id: string", "customer_id: string"], &[r#"customerId: string = """#, r#"OrderID: string = """#],
-    "customerId ← customer_id, OrderID ← order_id")]
-#[case::cut_short(&["currency: string", "note: string"], &[r#"remark: string = """#, r#"curr: string = """#], "remark ← note, curr ← currency")]
-#[case::another_word_in_the_same_place(&["id: int", "note: string"], &["id: int", r#"remark: string = """#], "remark ← note")]
-#[case::the_place_is_told_by_the_neighbours(&["id: int", "note: string", "sum: int"], &["new: int = 0", "id: int", r#"remark: string = """#, "sum: int"],
-    "remark ← note")]
-#[case::now_nullable(&["order_id: string"], &[r#"orderId: ["null","string"] = null"#], "orderId ← order_id")]
-#[case::now_wider(&["sum: int"], &["total: long = 0"], "total ← sum")]
+#[case::different_case_style(&["order_id: string", "customer_id: string"], &[r#"customerId: string = """#, r#"OrderID: string = """#],
+    r#""customerId" ← "customer_id", "OrderID" ← "order_id""#)]
+#[case::abbreviated(&["currency: string", "note: string"], &[r#"remark: string = """#, r#"curr: string = """#], r#""remark" ← "note", "curr" ← "currency""#)]
+#[case::same_position(&["id: int", "note: string"], &["id: int", r#"remark: string = """#], r#""remark" ← "note""#)]
+#[case::same_neighbours(&["id: int", "note: string", "sum: int"], &["new: int = 0", "id: int", r#"remark: string = """#, "sum: int"],
+    r#""remark" ← "note""#)]
+#[case::now_nullable(&["order_id: string"], &[r#"orderId: ["null","string"] = null"#], r#""orderId" ← "order_id""#)]
+#[case::now_wider(&["sum: int"], &["total: long = 0"], r#""total" ← "sum""#)]
 #[case::one_of_two_has_an_alias(&["order_id: int", "customer_id: int"], &["orderId: int = 0 aka order_id", "customerId: int = 0"],
-    "customerId ← customer_id")]
+    r#""customerId" ← "customer_id""#)]
 #[case::by_the_words_that_they_share(&[r#"shipStreet: string = """#, r#"shipCity: string = """#],
-    &[r#"deliveryCity: string = """#, r#"deliveryStreet: string = """#], "deliveryCity ← shipCity, deliveryStreet ← shipStreet")]
+    &[r#"deliveryCity: string = """#, r#"deliveryStreet: string = """#], r#""deliveryCity" ← "shipCity", "deliveryStreet" ← "shipStreet""#)]
 #[case::none_that_only_begin_alike(&["id: int", "order_note: string", "sum: int"], &["id: int", "sum: int", r#"order_channel: string = """#], "")]
 #[case::none_where_one_became_two(&["name: string"], &[r#"first_name: string = """#, r#"last_name: string = """#], "")]
-#[case::of_a_type_that_cannot_be_read(&["order_id: string"], &["orderId: int = 0"], "orderId ← order_id")]
-#[case::no_longer_nullable(&[r#"userName: ["null","string"] = null"#], &[r#"user_name: string = """#], "user_name ← userName")]
+#[case::of_a_type_that_cannot_be_read(&["order_id: string"], &["orderId: int = 0"], r#""orderId" ← "order_id""#)]
+#[case::no_longer_nullable(&[r#"userName: ["null","string"] = null"#], &[r#"user_name: string = """#], r#""user_name" ← "userName""#)]
 #[case::with_its_type(&[r#"status: {"type":"enum","name":"Status","symbols":["A"]}"#], &[r#"state: ["null",{"type":"enum","name":"State","symbols":["A"]}] = null"#],
-    "state ← status")]
+    r#""state" ← "status""#)]
 #[case::none_of_another_type_and_word(&["note: string"], &["sum: int = 0"], "")]
-#[case::none_in_another_place(&["id: int", "note: string", "sum: int"], &["id: int", "sum: int", r#"channel: string = """#], "")]
+#[case::none_at_different_position(&["id: int", "note: string", "sum: int"], &["id: int", "sum: int", r#"channel: string = """#], "")]
 #[case::two_that_may_each_be_either(&["tel: string", "nm: string"], &[r#"phone: string = """#, r#"name: string = """#],
-    "phone ← tel, nm, name ← tel, nm")]
-#[case::two_in_places_of_their_own(&["tel: string", "id: int", "nm: string"], &[r#"phone: string = """#, "id: int", r#"name: string = """#],
-    "phone ← tel, name ← nm")]
-#[case::two_of_which_one_is_wider(&["a: int", "b: long"], &["c: int = 0", "d: long = 0"], "c ← a, d ← a, b")]
-#[case::none_where_two_may_be_meant(&["a: int = 1", "b: int = 2"], &["c: int = 2"], "")]
-#[case::none_where_two_came(&["note: string"], &[r#"remark: string = """#, r#"channel: string = """#], "")]
-#[case::none_where_nothing_went(&["id: int"], &["id: int", "Id: int = 0"], "")]
-fn a_field_under_another_name(#[case] old: &[&str], #[case] new: &[&str], #[case] expected: &str) {
+    r#""phone" ← "tel", "nm", "name" ← "tel", "nm""#)]
+#[case::two_at_distinct_positions(&["tel: string", "id: int", "nm: string"], &[r#"phone: string = """#, "id: int", r#"name: string = """#],
+    r#""phone" ← "tel", "name" ← "nm""#)]
+#[case::two_of_which_one_is_wider(&["a: int", "b: long"], &["c: int = 0", "d: long = 0"], r#""c" ← "a", "d" ← "a", "b""#)]
+#[case::none_if_ambiguous(&["a: int = 1", "b: int = 2"], &["c: int = 2"], "")]
+#[case::none_if_two_added(&["note: string"], &[r#"remark: string = """#, r#"channel: string = """#], "")]
+#[case::none_if_nothing_removed(&["id: int"], &["id: int", "Id: int = 0"], "")]
+fn detects_field_renames(#[case] old: &[&str], #[case] new: &[&str], #[case] expected: &str) {
     assert_eq!(renames(old, new), expected);
 }
 

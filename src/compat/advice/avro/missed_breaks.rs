@@ -198,6 +198,6 @@ impl Teller<'_> {
 }
 
 fn advised(path: String, what: &str, remedy: String) -> Advice {
-    let message = format!("the registry takes this schema, because its checker does not look here, but {what}");
+    let message = format!("the registry accepts this schema because its check misses this case, but {what}");
     advice(Code::AcceptedThoughUnreadable, path, message, remedy)
 }

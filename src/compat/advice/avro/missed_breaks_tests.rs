@@ -13,7 +13,7 @@ use crate::compat::model::direction::UpgradeOrder;
 fn told(old: &str, new: &str, level: Level) -> Vec<String> {
     let case = Case::of(SchemaType::Avro, old, new).at(level);
     let given = case.given().into_iter().filter(|advice| advice.code == Code::AcceptedThoughUnreadable);
-    let start = "the registry takes this schema, because its checker does not look here, but ";
+    let start = "the registry accepts this schema because its check misses this case, but ";
     let line = |message: &str, remedy: Option<String>| {
         format!("{}: {}", message.strip_prefix(start).unwrap_or(message), remedy.unwrap_or_default())
     };
@@ -38,14 +38,12 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
 #[case::another_type_of_the_same_short_name(
     events(""),
     events(r#",{"name":"mail","type":"string"}"#),
-    "field mail of account.Created is new and has no default, so data written with version 3 cannot be read: \
-     give mail of account.Created a default"
+    r#"field "account.Created.mail" was added without a default, so data written with version 3 cannot be read: add a default to field "account.Created.mail""#
 )]
 #[case::kept_beside_its_successor(
     user(EMAIL),
     user(&format!(r#"{EMAIL},{{"name":"address","type":"string","default":"","aliases":["email"]}}"#)),
-    "what version 3 wrote as email is read as field address, which has the alias email, and field email has no default, \
-     so data written with version 3 cannot be read: take the alias email off field address"
+    r#"field "email" of version 3 is read as field "address" because of alias "email", and field "email" has no default, so data written with version 3 cannot be read: remove alias "email" from field "address""#
 )]
 #[case::an_alias_of_two_fields(
     user(EMAIL),
@@ -53,20 +51,17 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
         r#"{"name":"mail","type":"string","default":"","aliases":["email"]},
            {"name":"address","type":"string","aliases":["email"]}"#
     ),
-    "what version 3 wrote as email is read as field address, which has the alias email, and field mail has only its \
-     default \"\": take the alias email off field address and give it a default"
+    r#"field "email" of version 3 is read as field "address" because of alias "email", and field "mail" falls back to its default "": remove alias "email" from field "address" and give it a default"#
 )]
 #[case::a_field_s_alias_in_another_namespace(
     r#"{"type":"record","name":"a.User","fields":[{"name":"email","type":"string"}]}"#.to_owned(),
     r#"{"type":"record","name":"b.User","fields":[{"name":"mail","type":"string","default":"","aliases":["email"]}]}"#.to_owned(),
-    "the alias email of field mail does not count while record b.User has no alias a.User, and field mail has only its \
-     default \"\": give record b.User the alias a.User"
+    r#"alias "email" of field "mail" is ignored because record "b.User" has no alias "a.User", and field "mail" falls back to its default "": add alias "a.User" to record "b.User""#
 )]
 #[case::an_enum_in_another_namespace(
     user(r#"{"name":"kind","type":["null",{"type":"enum","name":"a.Kind","symbols":["X"]}]}"#),
     user(r#"{"name":"kind","type":["null",{"type":"enum","name":"b.Kind","symbols":["X","Y"]}]}"#),
-    "field kind cannot read enum Kind as version 3 has it (enum Kind has no alias a.Kind), so data written with version \
-     3 cannot be read: give enum Kind the alias a.Kind"
+    r#"in field "kind", enum "a.Kind" was renamed to "b.Kind" without an alias, so data written with version 3 cannot be read: add alias "a.Kind" to enum "Kind""#
 )]
 #[case::an_alias_of_a_type_that_is_still_there(
     user(r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}}"#),
@@ -74,14 +69,12 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
         r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}},
            {"name":"sort","type":{"type":"enum","name":"Sort","symbols":["X"],"aliases":["Kind"]},"default":"X"}"#
     ),
-    "enum Kind of version 3 is read as enum Sort, which has the alias Kind, and not as enum Kind: \
-     take the alias Kind off enum Sort"
+    r#"enum "Kind" of version 3 is read as enum "Sort" because of alias "Kind": remove alias "Kind" from enum "Sort""#
 )]
 #[case::two_branches_of_one_name(
     r#"[{"type":"record","name":"A","fields":[]},{"type":"record","name":"B","fields":[]}]"#.to_owned(),
     r#"[{"type":"record","name":"A","fields":[],"aliases":["B"]}]"#.to_owned(),
-    "aliases of this schema give record B of version 3 the name of another branch of its union, so data written with \
-     version 3 cannot be read: keep record B beside the other one, without the alias"
+    r#"aliases in this schema make record "B" of version 3 collide with another union branch, so data written with version 3 cannot be read: remove the alias and keep record "B" as a separate branch"#
 )]
 #[case::a_default_that_holds_a_renamed_field(
     user(
@@ -92,10 +85,9 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
         r#"{"name":"at","default":{"y":1},"type":
             {"type":"record","name":"Place","fields":[{"name":"y","type":"int","aliases":["x"]}]}}"#
     ),
-    "with aliases of this schema the default {\"x\":1} of field at in version 3 is no value of its type, so data written \
-     with version 3 cannot be read: keep field at as it is in version 3, and all names in it"
+    r#"aliases in this schema invalidate the default {"x":1} of field "at" in version 3, so data written with version 3 cannot be read: revert field "at" to its definition in version 3, including nested names"#
 )]
-fn what_java_does_not_read(#[case] old: String, #[case] new: String, #[case] expected: &str) {
+fn reports_java_read_failures(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     assert_eq!(told(&old, &new, Level::Backward), [expected]);
     // The upgrade order must reflect the break too.
     let order = of_change(&Case::of(SchemaType::Avro, &old, &new).change()).order;
@@ -112,8 +104,7 @@ fn aliases_of_the_old_schema_are_those_of_its_readers() {
     assert_eq!(
         found,
         [
-            "what this schema wrote as email is read as field mail, which has the alias email, and field email has no default, \
-          so readers with version 3 cannot read new data: upgrade every reader before anything is written with this schema"
+            r#"field "email" of this schema is read as field "mail" because of alias "email", and field "email" has no default, so readers using version 3 cannot read new data: upgrade all readers before writing with this schema"#
         ]
     );
 }
@@ -130,12 +121,12 @@ fn a_new_name_is_unknown_to_old_readers() {
     };
     assert_eq!(of_rename(Level::Backward), None, "BACKWARD guarantees nothing to old readers");
     let expected =
-        "field currency is cur in version 3, whose readers do not know the new name and see its default \"EUR\"";
+        r#"field "cur" was renamed to field "currency"; readers using version 3 do not know the new name and use the default "EUR""#;
     assert_eq!(of_rename(Level::Full).as_deref(), Some(expected));
 }
 
 #[test]
-fn types_that_moved_together_are_told_once() {
+fn namespace_move_is_reported_once() {
     let all = |space: &str| {
         let inner = |name: &str| format!(r#"{{"type":"record","name":"{name}","fields":[]}}"#);
         let [a, b] = ["A", "B"].map(inner);
@@ -147,7 +138,6 @@ fn types_that_moved_together_are_told_once() {
     };
     let given = Case::of(SchemaType::Avro, &all("shop"), &all("store")).given();
     let messages: Vec<&str> = given.iter().map(|advice| &*advice.message).collect();
-    let expected = "record shop.User of version 3 is called store.User now, and 2 more types moved with it: generated \
-                    classes and subjects named after records follow the full name";
+    let expected = r#"record "shop.User" of version 3 was renamed to "store.User", and 2 more types moved with it; generated classes and record-named subjects depend on the full name"#;
     assert_eq!(messages, [expected]);
 }

@@ -92,7 +92,7 @@ mod tests {
     #[rstest]
     #[case::hexadecimal("0x10", Some("16"))]
     #[case::octal("-020", Some("-16"))]
-    #[case::beyond_what_doubles_tell_apart("9007199254740993", Some("9007199254740993"))]
+    #[case::beyond_double_precision("9007199254740993", Some("9007199254740993"))]
     #[case::a_whole_double("1.0", Some("1"))]
     #[case::an_exponent("1e3", Some("1000"))]
     #[case::a_fraction("0.50", Some("0.5"))]

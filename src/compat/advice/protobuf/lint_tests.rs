@@ -45,58 +45,58 @@ fn told(text: &str) -> String {
 #[rstest]
 #[case::no_import(
     "message M { google.protobuf.Timestamp a = 1; }",
-    "field a of M: google/protobuf/timestamp.proto declares google.protobuf.Timestamp, and is not imported"
+    r#"field "M.a": "google.protobuf.Timestamp" is declared in "google/protobuf/timestamp.proto", which is not imported"#
 )]
 #[case::another_import(
     "import 'google/protobuf/struct.proto'; message M { map<string, google.protobuf.Int64Value> a = 1; }",
-    "field a of M: google/protobuf/wrappers.proto declares google.protobuf.Int64Value, and is not imported"
+    r#"field "M.a": "google.protobuf.Int64Value" is declared in "google/protobuf/wrappers.proto", which is not imported"#
 )]
 #[case::a_reference_without_its_import(
     "message M { other.Money a = 1; }",
-    "field a of M: other.proto declares other.Money, and is not imported"
+    r#"field "M.a": "other.Money" is declared in "other.proto", which is not imported"#
 )]
 #[case::imported("import 'other.proto'; message M { other.Money a = 1; }", "")]
-#[case::imported_by_what_is_imported(
+#[case::public_import(
     "import 'public.proto'; message M { other.Money a = 1; google.protobuf.Timestamp b = 2; }",
     ""
 )]
 #[case::constants_of_two_enums(
     "enum A { X = 0; } enum B { X = 0; }",
-    "constant X of enum B: constant X of enum A has its name, and both stand in one scope"
+    r#"value "X" of enum "B": value "X" of enum "A" has the same name in the same scope"#
 )]
 #[case::constants_of_two_scopes("enum A { X = 0; } message M { enum B { X = 0; } }", "")]
 #[case::a_constant_and_a_message(
     "enum A { M = 0; } message M {}",
-    "message M: constant M of enum A has its name, and both stand in one scope"
+    r#"message "M": value "M" of enum "A" has the same name in the same scope"#
 )]
 #[case::a_field_and_its_type(
     "message M { int32 N = 1; message N {} }",
-    "message M.N: field N of M has its name, and both stand in one scope"
+    r#"message "M.N": field "M.N" has the same name in the same scope"#
 )]
 #[case::a_field_and_its_oneof(
     "message M { oneof a { int32 a = 1; } }",
-    "oneof a of M: field a of M has its name, and both stand in one scope"
+    r#"oneof "M.a": field "M.a" has the same name in the same scope"#
 )]
 #[case::nested_types(
     "message M { message N {} enum N { X = 0; } }",
-    "enum M.N: message M.N has its name, and both stand in one scope"
+    r#"enum "M.N": message "M.N" has the same name in the same scope"#
 )]
 #[case::names_in_json(
     "message M { int32 user_id = 1; int32 userId = 2; }",
-    "field userId of M: field user_id has the same name in JSON"
+    r#"field "M.userId": field "user_id" has the same JSON name"#
 )]
-#[case::a_default("message M { int32 a = 1 [default = 3]; }", "field a of M: proto3 has no defaults")]
-#[case::a_group("message M { optional group G = 1 { int32 a = 1; } }", "group G of M: proto3 has no groups")]
+#[case::a_default("message M { int32 a = 1 [default = 3]; }", r#"field "M.a": proto3 does not support defaults"#)]
+#[case::a_group("message M { optional group G = 1 { int32 a = 1; } }", r#"group "M.G": proto3 does not support groups"#)]
 #[case::a_map_in_a_oneof(
     "message M { oneof o { map<int32, int32> a = 1; } }",
-    "field a of M: no map can be in a oneof"
+    r#"field "M.a": a oneof cannot contain a map"#
 )]
-#[case::an_empty_oneof("message M { oneof o {} }", "oneof o of M: it has no fields")]
-#[case::an_empty_enum("enum E {}", "enum E: it has no constants")]
-#[case::a_number_twice("enum E { A = 0; B = 0; }", "constant B of enum E: number 0 is that of constant A as well")]
+#[case::an_empty_oneof("message M { oneof o {} }", r#"oneof "M.o": it has no fields"#)]
+#[case::an_empty_enum("enum E {}", r#"enum "E": it has no values"#)]
+#[case::a_number_twice("enum E { A = 0; B = 0; }", r#"value "B" of enum "E": number 0 is already used by "A""#)]
 #[case::an_alias("enum E { option allow_alias = true; A = 0; B = 0; }", "")]
-#[case::a_reserved_constant("enum E { reserved 1; A = 0; B = 1; }", "constant B of enum E: number 1 is reserved")]
-fn what_protoc_refuses_is_told(#[case] text: &str, #[case] expected: &str) {
+#[case::a_reserved_constant("enum E { reserved 1; A = 0; B = 1; }", r#"value "B" of enum "E": number 1 is reserved"#)]
+fn lint_agrees_with_protoc(#[case] text: &str, #[case] expected: &str) {
     let text = format!("syntax = 'proto3'; {text}");
     assert_eq!(told(&text), expected);
     assert_eq!(is_refused(&text), !expected.is_empty());

@@ -114,20 +114,17 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
 #[case::set(
     "string note = 1;",
     "string note = 1 [json_name = \"remark\"];",
-    "field note of M is remark in JSON, and note in that of version 3: readers with version 3 do not find it in new JSON; \
-     leave json_name out"
+    r#"the JSON name of field "M.note" changed from "note" to "remark"; readers using version 3 do not find it in new JSON data; remove json_name"#
 )]
 #[case::dropped(
     "string note = 1 [json_name = \"remark\"];",
     "string note = 1;",
-    "field note of M is note in JSON, and remark in that of version 3: readers of this schema do not find it in JSON of \
-     version 3; keep json_name = \"remark\""
+    r#"the JSON name of field "M.note" changed from "remark" to "note"; new readers do not find it in JSON written with version 3; keep json_name = "remark""#
 )]
 #[case::set_beside_that_of_protoc(
     "string a_b = 1;",
     "string a_b = 1 [json_name = \"c\"];",
-    "field a_b of M is c in JSON, and aB in that of version 3: neither side finds it in the other's JSON; leave json_name \
-     out"
+    r#"the JSON name of field "M.a_b" changed from "aB" to "c"; neither version finds it in the other's JSON; remove json_name"#
 )]
 fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let given = case("proto3", &message(old), &message(new)).given();
@@ -140,8 +137,8 @@ fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
 #[case::required_text("optional string a = 1;", "required string a = 1;", "RequiredChanged #/M/1")]
 #[case::no_longer_required("required string a = 1;", "optional string a = 1;", "RequiredChanged #/M/1")]
 #[case::required_message("optional N a = 1; message N {}", "required N a = 1; message N {}", "RequiredChanged #/M/1")]
-#[case::required_number_is_refused("optional int32 a = 1;", "required int32 a = 1;", "")]
-#[case::repeated_number_is_refused("optional int32 a = 1;", "repeated int32 a = 1;", "")]
+#[case::required_number_is_rejected("optional int32 a = 1;", "required int32 a = 1;", "")]
+#[case::repeated_number_is_rejected("optional int32 a = 1;", "repeated int32 a = 1;", "")]
 #[case::default_changed(
     "optional int32 a = 1 [default = 3];",
     "optional int32 a = 1 [default = 4];",
@@ -176,7 +173,7 @@ fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     "optional E e = 1; enum E { B = 2; A = 1; }",
     "DefaultChanged #/M/1"
 )]
-#[case::another_constant_first_of_what_is_never_unset(
+#[case::reordered_enum_in_repeated_and_required_fields(
     "repeated E e = 1; required E f = 2; enum E { A = 1; B = 2; }",
     "repeated E e = 1; required E f = 2; enum E { B = 2; A = 1; }",
     ""
@@ -244,7 +241,7 @@ fn a_file_that_moves_to_proto3_loses_presence_once() {
 #[rstest]
 #[case::narrowed_for_old_readers("int32 a = 1;", "int64 a = 1;", Level::Forward, "ValuesMayNotFit #/M/1")]
 #[case::narrowed_for_both("int64 a = 1;", "int32 a = 1;", Level::Full, "ValuesMayNotFit #/M/1")]
-#[case::not_for_who_is_promised_nothing("int64 a = 1;", "int32 a = 1;", Level::Forward, "")]
+#[case::direction_not_guaranteed("int64 a = 1;", "int32 a = 1;", Level::Forward, "")]
 #[case::a_new_member(
     "oneof o { int32 a = 1; }",
     "oneof o { int32 a = 1; int32 b = 2; }",
@@ -259,7 +256,7 @@ fn a_file_that_moves_to_proto3_loses_presence_once() {
     ""
 )]
 #[case::a_new_message("int32 a = 1;", "int32 a = 1; message N {}", Level::Forward, "LevelRefusesAdditions #/M/N")]
-#[case::a_new_message_where_it_is_welcome("int32 a = 1;", "int32 a = 1; message N {}", Level::Backward, "")]
+#[case::new_message_under_backward("int32 a = 1;", "int32 a = 1; message N {}", Level::Backward, "")]
 fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] expected: &str) {
     assert_eq!(told(&case("proto3", &message(old), &message(new)).at(level)), expected);
 }
@@ -284,7 +281,7 @@ fn a_new_message_or_member_is_skipped_by_old_readers() {
 #[case::widened("int32 a = 1;", "int64 a = 1;", "WireTypeChanged #/M/1")]
 #[case::text("string a = 1;", "bytes a = 1;", "WireTypeChanged #/M/1")]
 #[case::nothing("string a = 1;", "string a = 1;", "")]
-fn types_of_the_same_bytes_stand(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn wire_compatible_change_is_standing_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let mut given = case("proto3", &message(old), &message(new)).standing();
     given.retain(|advice| advice.code != Code::UpgradeOrder);
     assert_eq!(places(&given), expected);
@@ -298,7 +295,7 @@ fn types_of_the_same_bytes_stand(#[case] old: &str, #[case] new: &str, #[case] e
 #[case::reserved("reserved 1; int32 a = 1;", "InvalidElsewhere #/M/1")]
 #[case::enum_without_zero("enum E { X = 1; }", "InvalidElsewhere #/M/E")]
 #[case::fine("reserved 2; int32 a = 1; oneof o { string b = 3; } enum E { X = 0; }", "")]
-fn what_protoc_refuses(#[case] body: &str, #[case] expected: &str) {
+fn reports_protoc_errors(#[case] body: &str, #[case] expected: &str) {
     let text = format!("syntax = \"proto3\"; {}", message(body));
     let schema = crate::compat::advice::notation::read(SchemaType::Protobuf, &text);
     assert_eq!(places(&of_schema(&schema)), expected);
@@ -316,7 +313,7 @@ fn what_protoc_refuses(#[case] body: &str, #[case] expected: &str) {
     "oneof c { int32 x = 1; int32 y = 2; }",
     "AcceptedThoughUnreadable #/M/c"
 )]
-fn what_a_renamed_oneof_hides(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn reports_breaks_hidden_by_oneof_rename(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     assert_eq!(told(&case("proto3", &message(old), &message(new))), expected);
 }
 
@@ -332,7 +329,7 @@ fn what_a_renamed_oneof_hides(#[case] old: &str, #[case] new: &str, #[case] expe
     "ValuesMayNotFit #/N/1"
 )]
 #[case::the_same("enum N { Z = 0; A = 1; }", "enum N { Z = 0; A = 1; }", "")]
-fn a_type_that_moved_to_an_import_is_looked_at(#[case] old: &str, #[case] imported: &str, #[case] expected: &str) {
+fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #[case] expected: &str) {
     let text = |body: &str| format!("syntax = \"proto3\"; {body}");
     let package = if imported.starts_with("package") { "c." } else { "" };
     let old = text(&format!("message M {{ N n = 1; }} {old}"));
@@ -349,12 +346,12 @@ fn a_type_that_moved_to_an_import_is_looked_at(#[case] old: &str, #[case] import
 #[case::of_its_own(
     "google.protobuf.Timestamp at = 1;",
     "Timestamp at = 1; } message Timestamp { int64 millis = 1;",
-    "field at of M is Timestamp now, and google.protobuf.Timestamp in version 3: number 1 is millis in one and seconds in the other, so what is written as one is misread as the other"
+    r#"field "M.at" changed from "google.protobuf.Timestamp" to "Timestamp" since version 3; number 1 changed from "seconds" to "millis", so data is misread in both directions"#
 )]
 #[case::without_a_number_in_common(
     "google.protobuf.Timestamp at = 1;",
     "Timestamp at = 1; } message Timestamp { string iso = 3;",
-    "field at of M is Timestamp now, and google.protobuf.Timestamp in version 3: they have no number in common, so what is written as one is misread as the other"
+    r#"field "M.at" changed from "google.protobuf.Timestamp" to "Timestamp" since version 3; they share no field numbers, so data is misread in both directions"#
 )]
 #[case::that_grew(
     "google.protobuf.Timestamp at = 1;",
@@ -371,7 +368,7 @@ fn a_message_of_the_same_name_may_be_another_one(#[case] old: &str, #[case] new:
 #[case::the_only_new_field("string remark = 2;", ", or keep number 1 for \"remark\" if this is a rename")]
 #[case::of_another_type("int32 remark = 2;", "")]
 #[case::one_of_two("string remark = 2; string title = 3;", "")]
-fn a_new_field_may_be_the_one_that_is_gone(#[case] new: &str, #[case] expected: &str) {
+fn remedy_mentions_possible_rename(#[case] new: &str, #[case] expected: &str) {
     let given = case("proto3", &message("string note = 1;"), &message(new)).given();
     let remedy = given[0].remedy.as_deref().unwrap();
     assert_eq!(remedy, format!("add reserved 1; and reserved \"note\"; to message \"M\"{expected}"));
