@@ -213,12 +213,12 @@ impl Request<'_> {
         let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
         let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
         is_known.then(|| {
-            format!("version {newest} breaks this already: fix that as well, or set {of_latest} for the subject")
+            format!("version {newest} already has this violation; fix it too, or set {of_latest} for the subject")
         })
     }
 
-    /// What to know about the change from the newest version to the schema. What a change of Protobuf does to data follows from
-    /// the schemas alone: where the registry's rules are not known, they are read as Confluent does.
+    /// Advice on the change from the newest version. Protobuf's effect on data is independent of the registry, so
+    /// unknown rules fall back to Confluent's.
     fn advice(&self, schema: &Result<Parsed, Unreadable>, newest: Option<Version>) -> Advised {
         if self.terms.profile.judges(self.candidate.schema_type) || self.candidate.schema_type != SchemaType::Protobuf {
             return self.advice_on(schema, newest.and_then(|newest| self.past(newest)).as_ref());
@@ -237,7 +237,7 @@ impl Request<'_> {
         advised
     }
 
-    /// What new readers lose of data, by rules that may not be the registry's.
+    /// Reports data that new readers lose, by rules that may not be the registry's.
     fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
         let profile = &CONFLUENT_8_3;
         let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;

@@ -1,4 +1,4 @@
-//! The engine's front: any format, by a registry's profile.
+//! Parses and compares schemas of any format under a registry profile.
 
 use super::explain::sides::Sides;
 use super::explain::{avro, json, protobuf};
@@ -34,31 +34,31 @@ impl Parsed {
     }
 }
 
-/// Why a schema was not read.
+/// Why a schema cannot be parsed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unreadable {
-    /// The registry refuses it as well (422).
+    /// The registry rejects it too (422).
     #[error("{0}")]
     Invalid(String),
-    /// So it does: it names what neither it nor its references define.
+    /// It uses a name that neither it nor its references define. The registry rejects it too.
     #[error("{0}")]
     Undefined(String),
-    /// It names what only the registry may be able to fetch.
+    /// It references a URL that only the registry may be able to fetch.
     #[error("{0}")]
     Elsewhere(String),
-    /// The registry may take it; we cannot read it.
+    /// The engine does not support it, but the registry may.
     #[error("{0}")]
     Unsupported(String),
 }
 
 impl Unreadable {
-    /// Whether the registry refuses it as well.
+    /// Whether the registry rejects the schema too.
     pub fn is_refusal(&self) -> bool {
         !matches!(self, Unreadable::Elsewhere(_) | Unreadable::Unsupported(_))
     }
 }
 
-/// Reads a schema and what it refers to. For one that a candidate is compared with see [`read_stored`].
+/// Parses a schema with its references. See [`read_stored`] for the old side of a comparison.
 pub fn read(
     schema_type: SchemaType,
     text: &str,
@@ -85,8 +85,7 @@ pub fn read(
     }
 }
 
-/// Reads a schema that the registry holds, to compare a candidate with it: with what the schema refers to, `own`, or
-/// with what the candidate refers to instead.
+/// Parses a stored schema with its `own` references or, if the registry does so, with the candidate's.
 pub fn read_stored(
     schema_type: SchemaType,
     text: &str,
@@ -108,11 +107,11 @@ fn unreadable(is_refusal: bool, is_undefined: bool, error: &impl std::fmt::Displ
     }
 }
 
-/// Never guessed: what a registry answers is reproduced, or somebody else has to be asked.
+/// The engine never guesses at rules that it does not reproduce.
 fn not_reproduced(schema_type: SchemaType, profile: &Profile) -> Unreadable {
     let known = profile::ALL.into_iter().filter(|other| other.judges(schema_type)).map(|other| other.name);
     Unreadable::Unsupported(format!(
-        "how {} judges {schema_type} is not known here; known are the rules of {}",
+        "the {schema_type} rules of {} are not known; they are known for {}",
         profile.name,
         known.collect::<Vec<_>>().join(", ")
     ))
@@ -128,7 +127,7 @@ pub fn differences(
     differences_within(reader, writer, profile, policy, &mut Effort::default())
 }
 
-/// The same, and notes how much work it was.
+/// Like [`differences`], and charges the work to a budget.
 pub fn differences_within(
     reader: &Parsed,
     writer: &Parsed,
@@ -152,20 +151,19 @@ pub fn differences_within(
     }
 }
 
-/// Under any level but NONE a subject keeps its schema type (compat.md §4.1).
+/// Only NONE allows a subject to change its schema type.
 fn another_type(reader: &Parsed, writer: &Parsed) -> Finding {
     let spelled = |schema: &Parsed| schema.schema_type().to_string();
     let facts = Operands::new(Element::default(), spelled(reader), spelled(writer));
     Finding::new(Rule::SchemaTypeChanged, String::new(), true, facts)
 }
 
-/// A difference in one sentence: what differs, and who cannot read whose data because of it. `version` is the older
-/// schema's.
+/// Renders a finding's message. `version` is the old schema's.
 pub fn sentence(difference: &Finding, direction: Direction, version: Version) -> String {
     sentence_about(difference, direction, &format!("version {version}"))
 }
 
-/// The same, with what the older schema is called: `version 3`, `the old schema`.
+/// Like [`sentence`], with a name for the old schema.
 pub fn sentence_about(difference: &Finding, direction: Direction, old: &str) -> String {
     let sides = Sides::new(direction, old);
     match difference.rule {
@@ -190,7 +188,7 @@ mod tests {
         format!(r#"{{"type":"record","name":"In","fields":[{{"name":"x","type":"{kind}"}}]}}"#)
     }
 
-    /// How much breaks where the referenced type changes, and nothing else.
+    /// Counts the violations when only the referenced type changes.
     fn broken_by_a_reference(profile: &Profile) -> usize {
         let (old, new) = (inner("int"), inner("string"));
         let own = [Reference { name: "In", text: &old }];

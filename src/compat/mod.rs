@@ -1,4 +1,4 @@
-//! Whether a reader can read what a writer wrote, as the registry would answer. Pure: no IO, no Kubernetes.
+//! The compatibility engine: verdicts as the registry would give them, with explanations, hints and advice. No IO.
 
 pub mod advice;
 pub(crate) mod assess;

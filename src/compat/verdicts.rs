@@ -1,5 +1,4 @@
-//! The verdict on a candidate against a subject's history: under the level in force, and under all seven. Each pair of
-//! schemas is compared once, however many levels ask.
+//! Verdicts against a subject's history, under all seven levels. Each pair is compared once.
 
 use std::borrow::Borrow;
 use std::collections::HashMap;
@@ -18,18 +17,18 @@ use crate::schema::Version;
 pub struct Past {
     /// Its number.
     pub version: Version,
-    /// The schema, or why it is not read here.
+    /// The schema, or its parse error.
     pub schema: Result<Parsed, Unreadable>,
 }
 
-/// What the engine says to a candidate.
+/// The verdicts on a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
-    /// Under the level in force.
+    /// Under the requested level.
     pub verdict: Verdict,
     /// Under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
-    /// What is left of the effort that one candidate is worth, for hints.
+    /// The remaining work budget, for hints.
     pub effort: Effort,
 }
 
@@ -38,11 +37,11 @@ pub struct Judgement {
 pub enum Answer {
     /// It passes.
     Compatible,
-    /// It is refused.
+    /// It is rejected.
     Incompatible,
     /// The registry fails.
     RegistryError,
-    /// We cannot tell.
+    /// The engine cannot determine the verdict.
     Unknown,
 }
 
@@ -57,7 +56,7 @@ impl From<&Verdict> for Answer {
     }
 }
 
-/// Judges a candidate. `history` holds the live versions, in any order.
+/// Evaluates a candidate against the live versions, in any order.
 pub fn judge_candidate(
     candidate: &Result<Parsed, Unreadable>,
     history: &[Past],
@@ -71,9 +70,8 @@ pub fn judge_candidate(
     judge_one_by_one(candidate, &live, newest_first.into_iter(), level, profile, policy)
 }
 
-/// Judges a candidate against versions that need not be held all at once: `past` gives the live ones, newest first.
-/// Where they take too long, or differ in too much, the older ones are not compared, or what differs from them is told
-/// in part.
+/// Evaluates a candidate against versions that are parsed on demand, newest first. At a limit, older versions are
+/// skipped or their findings truncated.
 pub fn judge_one_by_one<P: Borrow<Past>>(
     candidate: &Result<Parsed, Unreadable>,
     live: &[Version],
@@ -88,9 +86,8 @@ pub fn judge_one_by_one<P: Borrow<Past>>(
     Judgement { verdict: compared.under(level, live), levels, effort }
 }
 
-/// The versions that would not pass a level if they came now, each after those before it, oldest first. `history` holds
-/// the live versions in ascending order. Only what the level names is compared, for the newest versions first: where
-/// that takes too long, the oldest are not known.
+/// Lists the versions that violate a level against their predecessors. `history` is in ascending order. At a limit, the
+/// oldest are unknown.
 pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {
     let live: Vec<Version> = history.iter().map(|past| past.version).collect();
     let mut effort = Effort::default();
@@ -108,7 +105,7 @@ pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: 
 
 const BOTH: [Direction; 2] = [Direction::Backward, Direction::Forward];
 
-/// How a candidate differs from versions, as far as they were reached.
+/// The findings for each version that was compared.
 struct Compared(HashMap<(Direction, Version), Result<Vec<Finding>, Failure>>);
 
 impl Compared {
@@ -150,7 +147,7 @@ fn not_reached(version: Version) -> String {
     format!("comparing with version {version}, or with those after it, takes too long")
 }
 
-/// Leaves out what there is no room for, but for one that breaks.
+/// Truncates the findings, but keeps a breaking one.
 fn cut(differences: &mut Vec<Finding>, room: &mut usize) {
     let mut breaks = false;
     differences.retain(|difference| {
@@ -174,7 +171,7 @@ fn compare(
 ) -> Result<Vec<Finding>, Failure> {
     let new = candidate.as_ref().map_err(|error| Failure::Unsupported(error.to_string()))?;
     let old = past.schema.as_ref().map_err(|error| match error {
-        // It held that version; comparing with it, it fails.
+        // The registry stored that version, but would fail to compare with it.
         Unreadable::Invalid(why) | Unreadable::Undefined(why) => {
             Failure::RegistryError(format!("version {}: {why}", past.version))
         }
@@ -213,7 +210,7 @@ mod tests {
     const A_B_DEFAULT: &str = r#"{"name":"a","type":"int"},{"name":"b","type":"int","default":0}"#;
     const A_B: &str = r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#;
 
-    /// Each step passes BACKWARD; the first against the last does not (field-tables.md §3).
+    /// Each step passes BACKWARD, but the last version cannot read the first.
     #[test]
     fn a_default_that_is_dropped_breaks_what_came_before_it() {
         let judgement = judge_candidate(
@@ -231,7 +228,7 @@ mod tests {
         assert_eq!(at(Level::None), Answer::Compatible);
     }
 
-    /// Each of several, all of which refer to all.
+    /// Unions whose branches all reference each other.
     fn unions(count: usize) -> String {
         let branch = |i: usize, j: usize| {
             format!(r##"{{"properties":{{"k{i}_{j}":{{}},"next":{{"$ref":"#/definitions/T{j}"}}}}}}"##)

@@ -33,9 +33,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         ready: Truth::False,
         progress: Progress::Stalled,
         reason: Reason::InvalidResource,
-        message: format!(
-            "cannot decode this {kind}: {why}; correct it, and install the CRDs of this release"
-        ),
+        message: format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release"),
         compatible: None,
         drifted: false,
     };

@@ -212,9 +212,7 @@ async fn reconcile<K: Kind>(object: Arc<Guarded<K>>, context: Arc<Context>) -> R
     let ended = AssertUnwindSafe(look).catch_unwind().instrument(span.clone()).await;
     context.metrics.looked(&K::kind(&()), started.elapsed(), ended.is_ok());
     Ok(ended.unwrap_or_else(|_| {
-        span.in_scope(|| {
-            tracing::error!("reconcile panicked, which is a bug in the operator; retrying in a minute")
-        });
+        span.in_scope(|| tracing::error!("reconcile panicked, which is a bug in the operator; retrying in a minute"));
         Action::requeue(AFTER_PANIC)
     }))
 }

@@ -62,9 +62,7 @@ impl Session {
 /// Why there is no session.
 pub enum NoSession {
     /// The registry resource does not exist.
-    NotFound {
-        missed_for: Duration,
-    },
+    NotFound { missed_for: Duration },
     /// The registry is unavailable or misconfigured.
     Away(Trouble),
 }

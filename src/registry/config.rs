@@ -187,7 +187,5 @@ pub(super) fn level_in(reply: &Reply) -> Result<Level, RegistryError> {
 
 fn mode_in(reply: &Reply) -> Result<Mode, RegistryError> {
     let body: ModeBody = successful(reply)?;
-    body.mode
-        .parse()
-        .map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "unknown mode".to_owned())))
+    body.mode.parse().map_err(|_| reply.unexpected(Problem::NotTheJson(reply.status, "unknown mode".to_owned())))
 }

@@ -92,7 +92,9 @@ pub enum RegistryError {
         problem: Problem,
     },
     /// The subject is an alias of another one (Confluent).
-    #[error("subject \"{asked}\" is an alias of \"{answered}\" on {host}; use that subject instead, or remove the alias")]
+    #[error(
+        "subject \"{asked}\" is an alias of \"{answered}\" on {host}; use that subject instead, or remove the alias"
+    )]
     AnotherSubject {
         /// The host and port.
         host: String,
@@ -102,9 +104,7 @@ pub enum RegistryError {
         answered: String,
     },
     /// The registry rejects this subject name.
-    #[error(
-        "{host} rejects the subject name \"{subject}\" ({why}); recreate this resource with another name"
-    )]
+    #[error("{host} rejects the subject name \"{subject}\" ({why}); recreate this resource with another name")]
     SubjectRefused {
         /// The host and port.
         host: String,

@@ -114,7 +114,11 @@ impl Reply {
     fn media_type(&self) -> &str {
         let named = self.content_type.as_deref().unwrap_or_default().split(';').next().unwrap_or_default().trim();
         let is_type = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"/+-._".contains(&byte));
-        if named.contains('/') && named.len() <= MAX_MEDIA_TYPE && is_type(named) { named } else { "unknown content type" }
+        if named.contains('/') && named.len() <= MAX_MEDIA_TYPE && is_type(named) {
+            named
+        } else {
+            "unknown content type"
+        }
     }
 
     /// Whether the registry does not have this route: 405, or a 404 that does not carry a code of the registry's own.

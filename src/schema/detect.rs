@@ -1,4 +1,4 @@
-//! What a text plainly is, whatever it is said to be: schemaType is easily forgotten, and then means AVRO.
+//! Detects a schema's format from its text, because a forgotten `schemaType` defaults to AVRO.
 
 use serde_json::Value;
 
@@ -7,12 +7,12 @@ use super::json_text::reader;
 use super::text::TextError;
 use crate::api::SchemaType;
 
-/// What a Protobuf file can begin with.
+/// The keywords that can start a Protobuf file.
 const PROTOBUF: [&str; 8] = ["syntax", "edition", "package", "import", "option", "message", "enum", "service"];
-/// What only an object of JSON Schema has.
+/// Keys that occur only in JSON Schema.
 const JSON: [&str; 8] = ["$schema", "properties", "$defs", "definitions", "$ref", "allOf", "anyOf", "oneOf"];
 
-/// The mistake in a text that could not be read as the type that it is said to be, where it plainly is of another one.
+/// Returns an error that names the real format, if the text is clearly not of the declared one.
 pub fn is_plainly_another_type(schema_type: SchemaType, text: &str) -> Option<TextError> {
     looks_like(text).filter(|other| *other != schema_type).map(TextError::OfAnotherType)
 }

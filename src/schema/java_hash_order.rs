@@ -30,8 +30,7 @@ pub fn capacity_of_copy(size: usize, total: usize) -> usize {
     capacity((size * 4 / 3 + 1).max(16), total)
 }
 
-/// Puts keys, given with their hashes in the order of insertion, in the order of iteration. Bins with so many
-/// collisions that Java makes trees of them are not told apart.
+/// Sorts keys from insertion order into iteration order. Does not reproduce treeified bins.
 pub fn iteration_order<T>(keys: &mut [T], capacity: usize, hash: impl Fn(&T) -> u32) {
     keys.sort_by_key(|key| hash(key) as usize & (capacity - 1)); // stable, as a bin is
 }

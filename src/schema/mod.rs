@@ -1,4 +1,4 @@
-//! Schema text, what makes two texts the same schema, subjects and versions. Pure: no IO, no Kubernetes.
+//! Schema parsers, the canonical form, subjects and versions. No IO.
 
 pub mod avro;
 mod canonical;

@@ -1,4 +1,4 @@
-//! What a schema refers to, and how strictly a text is read.
+//! Referenced schemas and the parse mode.
 
 /// A schema that another one refers to.
 #[derive(Clone, Copy, Debug)]
@@ -9,11 +9,11 @@ pub struct Reference<'a> {
     pub text: &'a str,
 }
 
-/// How strictly a registry reads a text.
+/// The parse mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
-    /// As a schema that is registered now: what the registry checks of new schemas is checked.
+    /// Strict, as for a newly registered schema.
     New,
-    /// As a schema that it holds already: whatever was let in once is read.
+    /// Lenient, as for a stored schema.
     Stored,
 }

@@ -1,16 +1,16 @@
-//! Text as a person is to see it: on one line, with nothing in it that hides, or that moves or turns what stands there.
+//! Sanitizes text for messages: one line, without invisible, control or bidirectional characters.
 
 use std::borrow::Cow;
 
-/// So much of a name is shown. A subject may have 1,024 characters, and a sentence has more to say than that.
+/// The length at which a name is truncated.
 const MAX_NAME: usize = 200;
 
-/// How long a line may be, with the `…` that stands for what was cut.
+/// A length limit, including the `…` of truncated text.
 #[derive(Clone, Copy, Debug)]
 pub enum Limit {
-    /// So many characters.
+    /// In characters.
     Characters(usize),
-    /// So many bytes of UTF-8.
+    /// In bytes of UTF-8.
     Bytes(usize),
 }
 
@@ -58,7 +58,7 @@ impl Line {
     }
 }
 
-/// Text on one line: blanks of any kind and control characters are a space, and what shows nothing is told by its number.
+/// Replaces whitespace and controls with spaces, escapes invisible characters, and truncates.
 pub fn one_line(text: &str, limit: Limit) -> String {
     let mut line = Line::new(limit);
     let mut space = "";
@@ -74,7 +74,7 @@ pub fn one_line(text: &str, limit: Limit) -> String {
     line.text
 }
 
-/// A name in a sentence: as it is; within quotes where blanks in it, or at its ends, would be taken for the sentence's.
+/// Formats a name for a message, quoted if it contains whitespace.
 pub fn name(name: &str) -> Cow<'_, str> {
     let plain = |character: char| !character.is_whitespace() && !character.is_control() && !is_hidden(character);
     if name.len() <= MAX_NAME && name.chars().all(plain) {
@@ -102,7 +102,7 @@ fn number(character: char) -> String {
     character.escape_unicode().to_string()
 }
 
-/// Whether a character shows nothing, or turns the direction of what follows.
+/// Whether a character is invisible or changes the text direction.
 fn is_hidden(character: char) -> bool {
     if character.is_ascii() {
         return false;
@@ -111,8 +111,7 @@ fn is_hidden(character: char) -> bool {
     let is_drawn_as_nothing = matches!(character,
         '\u{34f}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180b}'..='\u{180f}' | '\u{2800}'
         | '\u{3164}' | '\u{fe00}'..='\u{fe0f}' | '\u{ffa0}' | '\u{e0100}'..='\u{e01ef}');
-    // What the standard library does not print as it is: format characters, such as those of direction, odd blanks, what
-    // is private or not assigned. After a letter, so that a mark which belongs to one counts as printed.
+    // Characters that `escape_debug` escapes. The leading letter keeps combining marks printable.
     is_drawn_as_nothing || ['a', character].iter().collect::<String>().escape_debug().nth(1) == Some('\\')
 }
 

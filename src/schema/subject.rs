@@ -1,4 +1,4 @@
-//! Which names can be a subject, and when two names mean the same subject.
+//! Validation and equivalence of subject names.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::sanitize;
 
-/// The longest subject that is taken, in bytes of UTF-8. Apicurio refuses 600 characters and takes 255.
+/// The maximum subject length in bytes. Apicurio accepts 255 characters and rejects 600.
 pub const MAX_SUBJECT_BYTES: usize = 1024;
 
 /// The name of a subject, as the registry spells it. [`Subject::parse`] is the only way in.
@@ -19,8 +19,8 @@ pub enum SubjectError {
     /// Nothing, or only white space.
     #[error("the subject is empty; name one, such as orders-value")]
     Empty,
-    /// Longer than any registry takes.
-    #[error("the subject has {bytes} bytes; at most {MAX_SUBJECT_BYTES} are taken")]
+    /// Longer than any registry accepts.
+    #[error("the subject has {bytes} bytes; the limit is {MAX_SUBJECT_BYTES}")]
     TooLong {
         /// Its length.
         bytes: usize,
@@ -40,7 +40,7 @@ pub enum SubjectError {
 }
 
 impl Subject {
-    /// Takes any name that a registry can store, address and give back.
+    /// Accepts any name that a registry can store and address.
     pub fn parse(name: &str) -> Result<Subject, SubjectError> {
         if name.trim().is_empty() {
             return Err(SubjectError::Empty);
@@ -81,7 +81,7 @@ impl Subject {
         }
     }
 
-    /// The name in a sentence, with all in it that would not be seen.
+    /// The name for messages, with invisible characters escaped.
     pub fn shown(&self) -> Cow<'_, str> {
         sanitize::name(&self.0)
     }
@@ -95,7 +95,7 @@ impl Subject {
     }
 }
 
-/// The name as written. A sentence takes [`Subject::shown`].
+/// The raw name. Messages use [`Subject::shown`].
 impl fmt::Display for Subject {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)

@@ -1,17 +1,17 @@
-//! Why a schema's text cannot be read, and bounds that are checked before any parser sees it.
+//! Errors and limits that apply to schema text of any format.
 
 use crate::api::SchemaType;
 
 /// How deep a schema may nest. Registries fail from 120 (Karapace) to 1,000 (Confluent) levels.
 pub const MAX_DEPTH: usize = 500;
 
-/// Why no registry can take a text.
+/// A text that no registry can use.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
-    /// Nothing, or only white space: some registries take it and reuse another schema.
+    /// Empty or only whitespace. Some registries would silently reuse another schema.
     #[error("the schema is blank; write its text in spec.schema, or in the file of spec.schemaFrom")]
     Blank,
-    /// Nested deeper than any registry takes.
+    /// Nested deeper than any registry accepts.
     #[error("the schema nests deeper than {MAX_DEPTH} levels at line {line}; flatten it or name its parts")]
     TooDeep {
         /// From 1.
@@ -20,18 +20,18 @@ pub enum TextError {
     /// Not JSON, which Avro and JSON Schema are written in.
     #[error("the schema is not JSON: {what} at line {line}, column {column}")]
     NotJson {
-        /// What is wrong.
+        /// The syntax error.
         what: String,
         /// From 1.
         line: usize,
         /// From 1.
         column: usize,
     },
-    /// Plainly of another format than it is said to be.
+    /// Clearly in another format than the declared one.
     #[error("this looks like {}; set schemaType to {}", named(.0), .0)]
     OfAnotherType(SchemaType),
     /// A quote or a comment that is not closed.
-    #[error("the schema is not Protobuf: the {what} that starts at line {line} does not end")]
+    #[error("the schema is not Protobuf: unterminated {what} at line {line}")]
     NotClosed {
         /// "string" or "comment".
         what: &'static str,
@@ -48,7 +48,6 @@ fn named(schema_type: &SchemaType) -> &'static str {
     }
 }
 
-/// Refuses a text that is blank.
 pub(super) fn refuse_blank(text: &str) -> Result<(), TextError> {
     if text.trim().is_empty() { Err(TextError::Blank) } else { Ok(()) }
 }

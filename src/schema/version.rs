@@ -11,7 +11,7 @@ impl Version {
     /// Version 1.
     pub const FIRST: Version = Version(NonZeroU32::MIN);
 
-    /// The version with this number, where there can be one.
+    /// The version with this number, if it is in range.
     pub fn new(number: i64) -> Option<Version> {
         u32::try_from(number).ok().and_then(NonZeroU32::new).map(Version)
     }
@@ -28,7 +28,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// The id by which messages name a schema; not an identity across registries.
+/// The id that Kafka records carry. It is not portable between registries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SchemaId(pub i64);
 

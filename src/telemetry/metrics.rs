@@ -149,12 +149,8 @@ impl fmt::Debug for Registries {
 impl Collector for Registries {
     fn encode(&self, mut encoder: DescriptorEncoder) -> Result<(), fmt::Error> {
         let all = (self.0)();
-        let mut up = encoder.encode_descriptor(
-            "registry_up",
-            "Whether the registry is available",
-            None,
-            MetricType::Gauge,
-        )?;
+        let mut up =
+            encoder.encode_descriptor("registry_up", "Whether the registry is available", None, MetricType::Gauge)?;
         for registry in &all {
             let labels = [("namespace", registry.namespace.as_str()), ("name", registry.name.as_str())];
             ConstGauge::new(i64::from(registry.is_up)).encode(up.encode_family(&labels)?)?;

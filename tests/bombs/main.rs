@@ -66,28 +66,24 @@ fn every_bomb_is_answered_within_bounds() {
         (SchemaType::Protobuf, protobuf::bombs),
     ];
     let mut wrong = Vec::new();
+    // Without these, a broken fixture would pass with a quick parse error.
+    let mut outcomes = include_str!("outcomes.txt").lines();
     for (schema_type, bombs) in formats {
         for bomb in bombs() {
             for profile in PROFILES {
                 let name = format!("{schema_type} {} ({})", bomb.name, profile.name);
-                wrong.extend(explode(&name, || bomb.judge(schema_type, profile)));
-                wrong.extend(explode(&format!("{name}, hints"), || bomb.mend(schema_type, profile)));
-                wrong.extend(explode(&format!("{name}, frozen"), || bomb.freeze(schema_type, profile)));
+                let expected = outcomes.next().and_then(|line| line.strip_prefix(&format!("{name}: "))).expect(&name);
+                wrong.extend(measure(&name, expected, &|| bomb.judge(schema_type, profile)));
+                wrong.extend(measure(&format!("{name}, hints"), "", &|| bomb.mend(schema_type, profile)));
+                wrong.extend(measure(&format!("{name}, frozen"), "", &|| bomb.freeze(schema_type, profile)));
             }
         }
     }
     assert!(wrong.is_empty(), "{} are out of bounds:\n{}", wrong.len(), wrong.join("\n"));
 }
 
-/// Does something with a schema; what was out of bounds. What was too slow is tried once more: a machine that is shared
-/// may be slow for a moment.
-fn explode(name: &str, with: impl Fn() -> String + Sync) -> Option<String> {
-    let (time, wrong) = measured(name, &with);
-    if time > MOST_TIME { measured(name, &with).1 } else { wrong }
-}
-
-/// The time that it took, and what was out of bounds.
-fn measured(name: &str, with: &(impl Fn() -> String + Sync)) -> (Duration, Option<String>) {
+/// Runs one case. Returns its report if it exceeds a limit or its result does not start with `expected`.
+fn measure(name: &str, expected: &str, with: &(impl Fn() -> String + Sync)) -> Option<String> {
     MEMORY.reset_peak_usage();
     let (before, start) = (MEMORY.current_usage(), core_time());
     let thread = std::thread::Builder::new().stack_size(STACK);
@@ -97,7 +93,7 @@ fn measured(name: &str, with: &(impl Fn() -> String + Sync)) -> (Duration, Optio
     let mebibytes = memory as f64 / f64::from(1 << 20);
     let told = format!("{name}: {} ms, {mebibytes:.1} MiB: {answer}", time.as_millis());
     println!("{told}");
-    (time, (time > MOST_TIME || memory > MOST_MEMORY || answer == "panicked").then_some(told))
+    (time > MOST_TIME || memory > MOST_MEMORY || answer == "panicked" || !answer.starts_with(expected)).then_some(told)
 }
 
 impl Bomb {
@@ -121,7 +117,7 @@ impl Bomb {
         };
         let history = [(1, &*self.old), (2, &*self.new)].map(past);
         let advice = frozen(Level::FullTransitive, &history, profile, Policy::Strict);
-        advice.map_or_else(|| "takes more".to_owned(), |advice| short(&advice.message))
+        advice.map_or_else(|| "not frozen".to_owned(), |advice| short(&advice.message))
     }
 
     /// For how many of the violations that a status lists there is a way out.
@@ -131,7 +127,7 @@ impl Bomb {
         let history = [Past { version: Version::FIRST, schema }];
         let judgement = judge_candidate(&new, &history, Level::FullTransitive, profile, Policy::Strict);
         let (Verdict::Incompatible(violations), Ok(old)) = (&judgement.verdict, &history[0].schema) else {
-            return "nothing to mend".to_owned();
+            return "no violations".to_owned();
         };
         let references: Vec<Reference<'_>> =
             self.references.iter().map(|(name, text)| Reference { name, text }).collect();
@@ -169,8 +165,8 @@ impl Bomb {
                 let told = engine::sentence(&first.difference, first.direction, first.version);
                 format!("incompatible, {} violations{advice}: {}", violations.len(), short(&told))
             }
-            Verdict::RegistryError(why) => format!("the registry fails: {}", short(&why)),
-            Verdict::Unsupported(why) => format!("cannot be told: {}{advice}", short(&why)),
+            Verdict::RegistryError(why) => format!("registry error: {}", short(&why)),
+            Verdict::Unsupported(why) => format!("unknown: {}{advice}", short(&why)),
         }
     }
 }

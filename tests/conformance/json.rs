@@ -31,9 +31,13 @@ fn json_verdicts_are_those_of_the_registry() {
             unsettled += usize::from(tally.is_unsettled);
             differ += usize::from(tally.differs);
             let prefix = format!("{} {release}: ", case.id);
-let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
-let actual = tally.wrong.join("; ");
-if actual == expected.unwrap_or_default() { known += usize::from(expected.is_some()); } else { misses.push(prefix + &actual); }
+            let expected = DEVIATIONS.lines().find_map(|line| line.strip_prefix(&prefix));
+            let actual = tally.wrong.join("; ");
+            if actual == expected.unwrap_or_default() {
+                known += usize::from(expected.is_some());
+            } else {
+                misses.push(prefix + &actual);
+            }
         }
     }
     let agreed = checked - misses.len() - known;

@@ -42,7 +42,8 @@ fn verdicts_of_other_registries_are_theirs() {
     let answers = text.lines().map(|line| serde_json::from_str::<Answers>(line).expect("a line is an answer"));
     let answers: BTreeMap<String, Answers> = answers.map(|answers| (answers.id.clone(), answers)).collect();
     let mut misses = Vec::new();
-    let (mut ran, mut known) = (0, 0); let mut covered = Vec::new();
+    let (mut ran, mut known) = (0, 0);
+    let mut covered = Vec::new();
     for (name, schema_type) in FORMATS {
         let (cases, _) = vectors::pairs(name);
         for (registry, profile) in REGISTRIES {
@@ -50,7 +51,8 @@ fn verdicts_of_other_registries_are_theirs() {
                 println!("{name} of {registry} is left to the registry");
                 continue;
             }
-            ran += cases.len(); covered.push((name, registry));
+            ran += cases.len();
+            covered.push((name, registry));
             for case in &cases {
                 let said = answers.get(&case.id).and_then(|answers| answers.by_registry.get(registry));
                 let miss = miss(case, schema_type, said.expect("the registry was asked"), profile);
@@ -68,7 +70,7 @@ fn verdicts_of_other_registries_are_theirs() {
     println!("{known} are known not to be reproduced");
     assert!(misses.is_empty(), "{} of {ran} differ:\n{}", misses.len(), misses.join("\n"));
     assert_eq!(covered, [("AVRO", "karapace-6.2.0"), ("AVRO", "apicurio-3.3.3")]);
-assert!(ran > 0, "there are no cases");
+    assert!(ran > 0, "there are no cases");
 }
 
 /// Whether a profile judges a format at all. It answers so for all of its schemas, or for none.

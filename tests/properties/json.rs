@@ -58,13 +58,13 @@ fn the_order_of_keys_and_of_lists_that_mean_sets_does_not_matter() {
 #[test]
 fn a_reference_is_as_good_as_what_it_refers_to() {
     let (inlined_count, external_count) = (std::cell::Cell::new(0), std::cell::Cell::new(0));
-for_all(600, (changes(), drafts()), |((old, new), draft)| {
+    for_all(600, (changes(), drafts()), |((old, new), draft)| {
         if [old, new].into_iter().any(|schema| schema.combines_otherwise_inlined(*draft)) {
             return Ok(());
         }
         inlined_count.update(|it| it + u32::from(new.inlined_text(*draft).is_some_and(|it| it != new.text(*draft))));
-external_count.update(|it| it + u32::from(new.text_and_references(*draft).is_some_and(|it| !it.1.is_empty())));
-let inlined = |schema: &Json| {
+        external_count.update(|it| it + u32::from(new.text_and_references(*draft).is_some_and(|it| !it.1.is_empty())));
+        let inlined = |schema: &Json| {
             let text = schema.inlined_text(*draft).unwrap_or_else(|| schema.text(*draft));
             laws::text(SchemaType::Json, text)
         };
@@ -75,6 +75,6 @@ let inlined = |schema: &Json| {
         };
         laws::are_judged_alike([&texts(old, *draft), &referring(old)], [&texts(new, *draft), &referring(new)])
     });
-// The other cases compare a text with itself.
-assert!(inlined_count.get() >= 100 && external_count.get() >= 100, "{inlined_count:?}, {external_count:?}");
+    // The other cases compare a text with itself.
+    assert!(inlined_count.get() >= 100 && external_count.get() >= 100, "{inlined_count:?}, {external_count:?}");
 }

@@ -13,7 +13,8 @@ fn files(path: PathBuf) -> Vec<PathBuf> {
 #[test]
 fn cited_files_exist() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let all = ["src", "tests", "benches", "docs", "README.md", "CONTRIBUTING.md"].map(|it| files(root.join(it))).concat();
+    let all =
+        ["src", "tests", "benches", "docs", "README.md", "CONTRIBUTING.md"].map(|it| files(root.join(it))).concat();
     let (mut cited, mut missing) = (0, Vec::new());
     for file in all.iter().filter(|it| it.extension().is_some_and(|it| it == "rs" || it == "md")) {
         let is_page = file.extension().is_some_and(|it| it == "md");

@@ -49,8 +49,8 @@ impl Tally {
         println!("{what}: {readable} pairs that read by verdict, {values} values; known to pass wrongly: {excused:?}");
         println!("{what}: pairs that prove nothing: {unused:?}");
         // Mostly incompatible pairs: about three quarters of the recorded Avro cases.
-let skipped: u32 = unused.values().sum();
-assert!(skipped <= 4 * *readable, "{what}: {skipped} pairs were skipped and only {readable} tested");
-assert!(*values >= at_least, "{what}: only {values} values were tried");
+        let skipped: u32 = unused.values().sum();
+        assert!(skipped <= 4 * *readable, "{what}: {skipped} pairs were skipped and only {readable} tested");
+        assert!(*values >= at_least, "{what}: only {values} values were tried");
     }
 }

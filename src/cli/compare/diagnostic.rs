@@ -68,9 +68,11 @@ impl Display {
 
     fn parts(&self, place: &Located) -> Vec<Part<'_>> {
         match place.side {
-            Side::Old => {
-                self.old.part(&place.span, self.width, AnnotationKind::Primary, "only in the old schema").into_iter().collect()
-            }
+            Side::Old => self
+                .old
+                .part(&place.span, self.width, AnnotationKind::Primary, "only in the old schema")
+                .into_iter()
+                .collect(),
             Side::New => {
                 let before = place.before.as_ref();
                 let before = before.and_then(|span| self.old.part(span, self.width, AnnotationKind::Context, "before"));

@@ -59,9 +59,7 @@ impl Report<'_> {
             Answer::RegistryError => {
                 ("Registry error", format!("the registry would fail to check whether {new} is {by}: {}.", why()))
             }
-            Answer::Unknown => {
-                ("Unknown", format!("cannot determine whether {new} is {by}: {}.", why()))
-            }
+            Answer::Unknown => ("Unknown", format!("cannot determine whether {new} is {by}: {}.", why())),
         };
         let style = self.style(self.comparison.verdict);
         format!("{style}{word}{style:#}: {rest}")

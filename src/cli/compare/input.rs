@@ -53,10 +53,7 @@ pub enum InputError {
     #[error("only one of OLD and NEW can be standard input; name a file for the other")]
     StandardInputTwice,
     #[error("{file}: {}", why(.error))]
-    Unreadable {
-        file: String,
-        error: io::Error,
-    },
+    Unreadable { file: String, error: io::Error },
     #[error("{file}: not UTF-8 at line {line}, column {column}; save it as UTF-8")]
     NotUtf8 {
         file: String,
@@ -66,28 +63,21 @@ pub enum InputError {
         column: usize,
     },
     #[error("{file}: larger than the limit of {MAX_MIB} MiB")]
-    TooLarge {
-        file: String,
-    },
+    TooLarge { file: String },
     #[error("{file}: the file is blank; add the schema text")]
-    Blank {
-        file: String,
-    },
+    Blank { file: String },
     #[error("{file}: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF")]
-    UnknownType {
-        file: String,
-    },
-    #[error("{file}: named as JSON, but it contains an Avro {what}; add --type AVRO, or --type JSON if that is intended")]
+    UnknownType { file: String },
+    #[error(
+        "{file}: named as JSON, but it contains an Avro {what}; add --type AVRO, or --type JSON if that is intended"
+    )]
     AvroInJson {
         file: String,
         /// `record`, `enum`, `fixed` or `union`.
         what: &'static str,
     },
     #[error("{file}: {error}")]
-    NoSchema {
-        file: String,
-        error: ManifestError,
-    },
+    NoSchema { file: String, error: ManifestError },
     #[error("reference {name} is given twice for {file}; give each name once")]
     ReferenceTwice {
         name: String,

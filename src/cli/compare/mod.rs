@@ -107,9 +107,7 @@ enum Output {
 }
 
 fn schema_type(word: &str) -> Result<SchemaType, String> {
-    word.to_ascii_uppercase()
-        .parse()
-        .map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
+    word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
 }
 
 fn level(word: &str) -> Result<Level, String> {
@@ -124,8 +122,7 @@ fn profile(name: &str) -> Result<&'static Profile, String> {
 
 fn policy(word: &str) -> Result<Policy, String> {
     let names = Policy::ALL.map(Policy::spelling).join(", ");
-    Policy::named(&word.to_ascii_uppercase())
-        .ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
+    Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
 }
 
 /// The exit code for an error or an unknown verdict.

@@ -1,5 +1,4 @@
-//! Every blind spot is covered: what the registry takes though it breaks data or changes what data means
-//! (compat.md §1.2, §1.5, §2.1 to §2.3, §3.1 to §3.4), row by row, with the registry's verdict and the advice.
+//! Each change that the registry accepts although it breaks or reinterprets data gets advice.
 
 use rstest::rstest;
 
@@ -9,7 +8,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 
-/// The registry takes the change under the level, and the advice is there.
+/// Asserts that the registry accepts the change and that the advice is given.
 fn is_covered(case: &Case, code_and_path: &str) {
     for direction in directions(case.level) {
         assert!(case.passes(*direction), "the registry refuses this ({direction:?}), so it is no blind spot");
@@ -110,7 +109,7 @@ fn avro_rules_let_it_pass(#[case] old: String, #[case] new: String, #[case] leve
     is_covered(&avro(&old, &new, &CONFLUENT_8_3).at(level), advice);
 }
 
-/// compat.md §1.5: the first field is saved by b.L, after (M, M) was taken to be readable within (a.L, x.L).
+/// The first field is read through b.L, after (M, M) was assumed compatible inside (a.L, x.L).
 const MEMO_OLD: &str = r#"{"type":"record","name":"R","fields":[
   {"name":"u","type":[{"type":"record","name":"x.L","fields":[
     {"name":"m","type":{"type":"record","name":"n.M","fields":[{"name":"l","type":["null","x.L"]}]}},
@@ -122,7 +121,7 @@ const MEMO_NEW: &str = r#"{"type":"record","name":"R","fields":[
     {"name":"z","type":"int"}]},{"type":"record","name":"b.L","fields":[]}]},
   {"name":"q","type":"n.M"}]}"#;
 
-/// Old releases take any default, and all take what is no symbol of an enum.
+/// Old releases accept any default; all releases accept an unknown enum symbol.
 #[rstest]
 #[case::of_another_type(r#"{"name":"a","type":"int","default":"oops"}"#, &CONFLUENT_7_9)]
 #[case::of_another_branch(r#"{"name":"a","type":["null","int"],"default":1}"#, &CONFLUENT_8_3)]
@@ -409,7 +408,7 @@ fn json_schema(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
     is_covered(&json(old, new), advice);
 }
 
-/// Read the other way round they are as blind to what old readers need.
+/// The forward check has the same gaps.
 #[rstest]
 #[case::format(r#"{"type":"string","format":"date"}"#, r#"{"type":"string"}"#, "IgnoredKeyword #/format")]
 #[case::property_names(

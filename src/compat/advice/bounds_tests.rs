@@ -1,4 +1,4 @@
-//! Large and hostile schemas take little time: near-linear on what is large, a bound on what is not.
+//! Advice is near-linear on large schemas and bounded on pathological ones.
 
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
@@ -14,10 +14,10 @@ use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
-/// Far more than these take on a busy machine without optimization; what is not bounded takes hours.
+/// Detects unbounded work, which would take hours.
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// All that can be asked about a change. Gives how much was said.
+/// Runs every advice function and counts the results.
 fn all_advice(case: &Case) -> usize {
     let start = Instant::now();
     let given = case.given();
@@ -85,7 +85,7 @@ fn what_refers_to_itself_is_told_once(#[case] schema_type: SchemaType, #[case] o
     assert!(!given.is_empty() && given.len() == said.len() && said.len() <= 2, "{given:#?}");
 }
 
-/// Types that each are one of several, all of which refer to all types.
+/// Unions whose branches all reference each other.
 fn mutual(types: usize, format: &str) -> String {
     let one_of = |_| {
         let object = |at| {
@@ -179,7 +179,7 @@ fn a_thousand_versions() {
     assert!(start.elapsed() < LIMIT, "took {:?}", start.elapsed());
 }
 
-/// An inner record of a long name, so that the name is told with each of its fields.
+/// A nested record with a long name, which every field's message repeats.
 fn avro_of_long_name(fields: usize, field: impl Fn(usize) -> String) -> String {
     let inner =
         format!(r#"{{"type":"record","name":"{}","fields":[{}]}}"#, "N".repeat(200_000), joined(fields, field, ","));
@@ -190,7 +190,7 @@ fn avro_defaults(default: usize) -> String {
     avro_of_long_name(2_000, |at| format!(r#"{{"name":"f{at}","type":"int","default":{default}}}"#))
 }
 
-/// Fields whose defaults other clients refuse.
+/// Fields whose defaults other clients reject.
 fn avro_misfits(default: &str) -> String {
     avro_of_long_name(2_000, |at| format!(r#"{{"name":"f{at}","type":["null","int"],"default":{default}}}"#))
 }

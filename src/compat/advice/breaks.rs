@@ -1,8 +1,8 @@
-//! For whom a change breaks something, whatever the registry says.
+//! The directions in which a change affects data, regardless of the verdict.
 
 use crate::compat::model::direction::Direction;
 
-/// Who does not get all of the other side's data as it was written, or may not.
+/// The readers that may fail on or misread the other schema's data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(in crate::compat) struct Breaks {
     /// Readers of the new schema.
@@ -14,9 +14,9 @@ pub(in crate::compat) struct Breaks {
 impl Breaks {
     pub(in crate::compat) const BOTH: Breaks = Breaks { backward: true, forward: true };
     pub(in crate::compat) const NOBODY: Breaks = Breaks { backward: false, forward: false };
-    /// Where something is demanded that was not.
+    /// The effect of adding a constraint.
     pub(in crate::compat) const ADDED: Breaks = Breaks { backward: true, forward: false };
-    /// Where something is no longer demanded.
+    /// The effect of removing a constraint.
     pub(in crate::compat) const REMOVED: Breaks = Breaks { backward: false, forward: true };
 
     pub(in crate::compat) fn has(self, direction: Direction) -> bool {

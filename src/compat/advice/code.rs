@@ -1,105 +1,101 @@
-//! The closed set of advice: one word each, as in status and in `acknowledge`.
+//! The advice codes, as used in status and in `spec.acknowledge`.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// What an advice is about.
+/// The kind of an advice.
 ///
-/// Most are caused by a change and stand in status from then on, for as long as that version is the latest. The
-/// standing ones ([`Code::is_standing`]) are true of what is there, whoever changed what; they would appear on nearly
-/// every resource, so only the command line says them.
+/// Most are caused by a change and stay in status while that version is the latest. Standing advice
+/// ([`Code::is_standing`]) would appear on nearly every resource, so only the command line shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Code {
-    /// A1. Avro: a field went and one came that seems to be it, without an alias: a rename that loses the old values
-    /// without an error wherever the new field has a default. Also one with an alias, to old readers: they have none. JSON
-    /// Schema: the same of a property; it has no aliases.
+    /// A field or property appears to be renamed, and readers silently lose its values. An Avro alias helps only new
+    /// readers.
     RenameWithoutAlias,
-    /// A2, standing. Avro: a field or type is found by its alias only, which helps readers only, and not all clients.
+    /// Avro, standing: a field or type matches only by alias, which some clients ignore.
     NeedsAlias,
-    /// A3. Avro: the full name of a type changed. Generated classes and subjects by record name follow it.
+    /// Avro: a type's full name changed, which affects generated classes and record-named subjects.
     FullNameChanged,
-    /// A4. Avro and proto2: an enum has new symbols, which old readers read as their default or not at all.
+    /// Avro and proto2: an enum gained symbols that old readers cannot read or replace with a default.
     EnumGrew,
-    /// A4. Avro and proto2: an enum lost symbols, and new readers see a default in their place, without an error.
+    /// Avro and proto2: an enum lost symbols, which new readers silently replace with a default.
     EnumDefaultHides,
-    /// A5. Avro and Protobuf: data without the field is read with another default than before.
+    /// Avro and Protobuf: data without the field is read with a different default.
     DefaultChanged,
-    /// A5. Avro: a default went, so data of versions before the field cannot be read any more.
+    /// Avro: a default was removed, so data that predates the field cannot be read.
     DefaultRemoved,
-    /// A6. Avro: the same bytes mean something else: the logical type, its precision or its scale changed.
+    /// Avro: the logical type, precision or scale changed the meaning of the same bytes.
     LogicalTypeChanged,
-    /// A7. Avro: several records of a union match one of the other union, so decoders choose by what fits.
+    /// Avro: several union branches match one branch of the other schema.
     AmbiguousUnion,
-    /// A7. The registry takes the change, though data cannot be read: its checker takes a shortcut there.
+    /// The registry's check misses a change that makes data unreadable.
     AcceptedThoughUnreadable,
-    /// A8, standing. Avro: a whole number is read as a floating point number, and large ones lose digits.
+    /// Avro, standing: large integers lose precision when read as floating point.
     PrecisionLost,
-    /// A9. Protobuf: a number went and is not reserved, so that it can be given to something else one day.
+    /// Protobuf: a removed field's number is not reserved.
     NumberNotReserved,
-    /// A9. Protobuf: a number has another name than before, and may have another meaning.
+    /// Protobuf: a number has a new name, and possibly a new meaning.
     NumberReused,
-    /// A9. Protobuf: a name has another number than before; what is stored under the old one is lost.
+    /// Protobuf: a field has a new number, so its existing values are lost.
     NumberChanged,
-    /// A9. Protobuf: a number or name that was reserved is in use again.
+    /// Protobuf: a reserved number or name is in use again.
     ReservedReused,
-    /// A9. Protobuf: a number or name is no longer reserved.
+    /// Protobuf: a number or name is no longer reserved.
     ReservationDropped,
-    /// A10. Protobuf: a field is repeated and was not, or the other way round, which the registry does not see.
+    /// Protobuf: a field changed between singular and repeated, unnoticed by the registry.
     CardinalityChanged,
-    /// A10. Protobuf: a field is required and was not, or the other way round, which the registry does not see.
+    /// Protobuf: a field became or stopped being required, unnoticed by the registry.
     RequiredChanged,
-    /// A10. Protobuf: a field lost the label that told unset from zero.
+    /// Protobuf: a field no longer distinguishes unset from zero.
     PresenceDropped,
-    /// A11. Avro and Protobuf: values of the old type may not fit the new one, or mean something else in it.
+    /// Avro and Protobuf: values of the old type may overflow or change meaning in the new one.
     ValuesMayNotFit,
-    /// A11, standing. Protobuf: a type changed to one with the same bytes. Generated code and JSON differ.
+    /// Protobuf, standing: a type changed to a wire-compatible one. Generated code and JSON differ.
     WireTypeChanged,
-    /// A12. Protobuf: a field, constant or oneof is written otherwise, and is the same. JSON, field masks and generated
-    /// code follow its name.
+    /// Protobuf: a field, enum value or oneof was renamed, which affects JSON, field masks and generated code.
     Renamed,
-    /// A10. Protobuf: a group or an extension changed, which the registry does not compare.
+    /// Protobuf: a group or extension changed, which the registry does not compare.
     NotCompared,
-    /// A13. Protobuf: the level in force refuses new messages and new members of oneofs.
+    /// Protobuf: the level rejects all new messages and oneof fields.
     LevelRefusesAdditions,
-    /// A14. JSON Schema: a typed property was added to an open model. Names the ways out.
+    /// JSON Schema: a typed property was added to an open content model.
     OpenModel,
-    /// A15. JSON Schema: a keyword changed that the registry does not look at, and data may not fit any more.
+    /// JSON Schema: a keyword that the registry ignores may now reject data.
     IgnoredKeyword,
-    /// A15. JSON Schema: the registry takes a required property for its default, which no validator fills in.
+    /// JSON Schema: the registry accepts a required property because of its default, which validators do not fill in.
     RequiredWithDefault,
-    /// A16. JSON Schema: data may fit two branches of a oneOf, and is refused then.
+    /// JSON Schema: data may match two branches of a oneOf, which makes it invalid.
     BranchesOverlap,
-    /// A17, standing. The level is unsafe for Kafka Streams and ksqlDB, whose state holds old records.
+    /// Standing: the level is unsafe for Kafka Streams and ksqlDB, whose state contains old records.
     StreamsState,
-    /// A18, standing. Who upgrades first under the level.
+    /// Standing: the upgrade order that the level implies.
     UpgradeOrder,
-    /// A19. Every step passed the level, but the latest version does not get along with an older one.
+    /// Each version passed the level, but the latest is incompatible with an older one.
     NotTransitive,
-    /// A20. Two versions in a row break the level: nothing was checked when the second one came.
+    /// Two consecutive versions violate the level.
     UncheckedHistory,
-    /// A21. Only a reference moved; the schema's own text did not change.
+    /// Only a referenced schema changed.
     ReferenceBump,
-    /// A22. Another registry would answer otherwise. Only where it is asked for.
+    /// Another registry would give a different verdict. Reported on request.
     RegistriesDiffer,
-    /// A23. The registry fails over this change.
+    /// The registry returns an internal error for this change.
     RegistryFails,
-    /// A23. The registry compares for long.
+    /// The registry's check of this change is very slow.
     RegistrySlow,
-    /// A24. The registry takes the schema, other clients do not.
+    /// The registry accepts the schema, but other clients reject it.
     InvalidElsewhere,
-    /// The schema of messages' keys changed: its id is part of the key's bytes, so partitions and compaction change.
+    /// A key schema changed. Its id is part of the key's bytes, which affects partitioning and compaction.
     KeySchemaChanged,
-    /// Clients with `use.latest.version` switch at once, before or after the side that this change needs upgraded
-    /// first. Only where the change holds in one direction: most changes hold in both, and nobody cares then.
+    /// Clients with `use.latest.version` switch immediately, although the change is compatible in only one direction.
     LatestClients,
-    /// No change could pass the level any more, whatever it is.
+    /// No new version can pass the level.
     SubjectFrozen,
-    /// A reference by a version's number, which another registry or context gives to something else.
+    /// A reference uses a version number, which may mean another schema in another registry or context.
     PinnedReferenceNotPortable,
 }
 
 impl Code {
-    /// Every code, in the order of the reference's table.
+    /// Every code.
     pub const ALL: [Code; 41] = [
         Code::RenameWithoutAlias,
         Code::NeedsAlias,
@@ -144,7 +140,7 @@ impl Code {
         Code::PinnedReferenceNotPortable,
     ];
 
-    /// The word.
+    /// The code as it appears in status.
     pub fn as_str(self) -> &'static str {
         match self {
             Code::RenameWithoutAlias => "RenameWithoutAlias",
@@ -191,12 +187,12 @@ impl Code {
         }
     }
 
-    /// Whether it is true without a change that caused it: for the command line, never on a resource.
+    /// Whether the advice is informational rather than caused by a change. Only the command line shows it.
     pub fn is_standing(self) -> bool {
         matches!(self.row(), Some(2 | 8 | 17 | 18)) || self == Code::WireTypeChanged
     }
 
-    /// Its row in the table of advisories (compat.md §7, A1 to A24).
+    /// A stable group number from 1 to 24, which related codes share.
     pub fn row(self) -> Option<u8> {
         Some(match self {
             Code::RenameWithoutAlias => 1,
@@ -240,9 +236,9 @@ impl fmt::Display for Code {
     }
 }
 
-/// A word that names no advice.
+/// An unrecognised advice code.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no advice")]
+#[error("unknown advice code {0:?}")]
 pub struct UnknownCode(String);
 
 impl FromStr for Code {

@@ -1,19 +1,17 @@
-//! How much is told of one change: more than anybody reads, and no more. What is given beyond that is left out.
+//! A size-limited list of advice.
 
 use super::model::Advice;
 
-/// How many pieces of advice.
 const MAX_ADVICE: usize = 1_000;
-/// How many bytes in all: each piece repeats names, which may be long.
+/// Each entry repeats names, which may be long.
 const MAX_BYTES: usize = 1 << 20;
 
-/// What knows how long it is.
+/// An entry with a known rendered size.
 pub(in crate::compat) trait Told {
-    /// How many bytes its words have.
     fn bytes(&self) -> usize;
 }
 
-/// A list that is full at some point.
+/// A list that drops entries once it reaches its limits.
 pub(in crate::compat) struct Given<T> {
     all: Vec<T>,
     bytes: usize,
@@ -24,7 +22,6 @@ impl<T: Told> Given<T> {
         Given { all: Vec::new(), bytes: 0 }
     }
 
-    /// So much of it as is told.
     pub(in crate::compat) fn of(all: impl IntoIterator<Item = T>) -> Given<T> {
         let mut given = Given::new();
         let mut all = all.into_iter();
@@ -37,12 +34,10 @@ impl<T: Told> Given<T> {
         given
     }
 
-    /// Whether nothing more is taken.
     pub(in crate::compat) fn is_full(&self) -> bool {
         self.all.len() >= MAX_ADVICE || self.bytes >= MAX_BYTES
     }
 
-    /// Takes one, unless it is full.
     pub(in crate::compat) fn push(&mut self, one: T) {
         if !self.is_full() {
             self.bytes += one.bytes();

@@ -1,4 +1,4 @@
-//! Avro: whether there can be a schema that two readers both read.
+//! Avro: determines whether any writer schema is readable by two given readers.
 
 use std::collections::HashSet;
 
@@ -7,10 +7,10 @@ use crate::compat::model::element::Element;
 use crate::compat::model::lists;
 use crate::schema::avro::{Field, Kind, Primitive, Schema, TypeId};
 
-/// So many pairs of types are looked at; beyond that there may be one.
+/// Beyond this many type pairs, a common writer is assumed to exist.
 const MAX_PAIRS: usize = 100_000;
 
-/// Why no schema that data can be written with is read by both, where that is certain.
+/// The reason why no writer is readable by both schemas, if that is certain.
 pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
     let mut search = Search { old, new, seen: HashSet::new(), why: None };
     let shares = search.may_share(old.root(), new.root(), 0);
@@ -19,10 +19,10 @@ pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
     Some(Conflict { subject, old: words(old, why.old), new: words(new, why.new) })
 }
 
-/// Two types that share no writer.
+/// Two types without a common writer.
 #[derive(Clone, Copy)]
 struct Why<'s> {
-    /// The field that they are of, while one is known.
+    /// The enclosing field, if known.
     field: Option<&'s str>,
     old: TypeId,
     new: TypeId,
@@ -31,15 +31,14 @@ struct Why<'s> {
 struct Search<'s> {
     old: &'s Schema,
     new: &'s Schema,
-    /// Pairs that were looked at; what recurs is taken to be readable, as where a list ends.
+    /// Visited pairs. A recursive pair is assumed to be readable.
     seen: HashSet<(TypeId, TypeId)>,
     why: Option<Why<'s>>,
 }
 
-/// Of a union's branches.
+/// The number of union branches named in a message.
 const MOST_LISTED: usize = 20;
 
-/// How deep types are followed, each within the one before.
 const MAX_DEPTH: usize = 100;
 
 impl<'s> Search<'s> {
@@ -56,7 +55,7 @@ impl<'s> Search<'s> {
                 self.branch_shares(branches.iter().map(|&branch| (old, branch)), (old, new), depth)
             }
             (Kind::Primitive(old), Kind::Primitive(new)) if share_a_writer(*old, *new) => true,
-            // An empty one is read by both.
+            // Both can read an empty collection.
             (Kind::Array(_), Kind::Array(_)) | (Kind::Map(_), Kind::Map(_)) => true,
             (Kind::Enum(_), Kind::Enum(_)) if names_share(kind, new_kind) => true,
             (Kind::Fixed(old), Kind::Fixed(new)) if old.size == new.size && names_share(kind, new_kind) => true,
@@ -73,7 +72,7 @@ impl<'s> Search<'s> {
         }
     }
 
-    /// Whether one branch does. Else a field within one may say why; no branch stands for the whole union.
+    /// Succeeds if any branch has a common writer. Otherwise prefers a reason that names a field.
     fn branch_shares(
         &mut self,
         branches: impl Iterator<Item = (TypeId, TypeId)>,
@@ -113,10 +112,10 @@ fn words(schema: &Schema, id: TypeId) -> String {
     }
 }
 
-/// Of types with more aliases it is not looked whether they share a name: it would be for each pair of types.
+/// Types with more aliases are not searched for a shared name, which would be quadratic.
 const MAX_ALIASES: usize = 16;
 
-/// Whether there is a name that both go by.
+/// Whether two types share a name or alias.
 fn names_share(old: &Kind, new: &Kind) -> bool {
     let (Some((name, aliases)), Some((new_name, new_aliases))) = (old.names(), new.names()) else { return true };
     if aliases.iter().len().max(new_aliases.iter().len()) > MAX_ALIASES {
@@ -128,12 +127,12 @@ fn names_share(old: &Kind, new: &Kind) -> bool {
         || new_aliases.iter().any(|alias| ends_in(alias, name.short()))
 }
 
-/// A field that every writer must have, by this name.
+/// Whether every writer must have this field under this name.
 fn is_needed(field: &Field) -> bool {
     field.default.is_none() && field.aliases.is_empty()
 }
 
-/// Whether some primitive is read as both.
+/// Whether some primitive can be read as both.
 fn share_a_writer(one: Primitive, other: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     let is_number = |kind| matches!(kind, Int | Long | Float | Double);

@@ -1,4 +1,4 @@
-//! What the registry's own checker says to a change, in both directions.
+//! The registry checker's result for a change in both directions, and the advice derived from it.
 
 use super::breaks::Breaks;
 use super::code::Code;
@@ -19,21 +19,21 @@ use crate::compat::model::rule::protobuf::Rule;
 pub(super) struct Compared {
     backward: Comparison,
     forward: Comparison,
-    /// The registry goes on for long, in either direction that the level asks for.
+    /// The registry's check is very slow in a direction that the level requires.
     is_slow: bool,
-    /// No more comparisons should be made.
+    /// The work budget is spent.
     pub(super) is_exhausted: bool,
-    /// Who does not get all data as it was written, though the registry lets it pass.
+    /// Directions that the registry accepts but advice has found to affect data.
     denied: Breaks,
 }
 
-/// What the registry's checker finds in one direction.
+/// The checker's result in one direction.
 struct Comparison {
     differences: Result<Vec<Finding>, Failure>,
     is_slow: bool,
-    /// It may have found more, had it looked everywhere.
+    /// The checker skipped something, and may have missed a difference.
     took_shortcut: bool,
-    /// Whether readers take all data, where that was looked into.
+    /// Whether readers accept all data, if the prover has decided that.
     is_read: Option<bool>,
 }
 
@@ -47,12 +47,12 @@ impl Compared {
         Compared { backward, forward, is_slow, is_exhausted: effort.is_spent(), denied: Breaks::NOBODY }
     }
 
-    /// Takes note of what advice says against the registry.
+    /// Records that advice found data to be affected.
     pub(super) fn deny(&mut self, breaks: Breaks) {
         self.denied.add(breaks);
     }
 
-    /// Takes note of whether readers take all data, where somebody looked into that: the registry has no say in it then.
+    /// Records the prover's result, which overrides the registry's verdict for the upgrade order.
     pub(super) fn show(&mut self, direction: Direction, is_read: Option<bool>) {
         match direction {
             Direction::Backward => self.backward.is_read = is_read,
@@ -60,26 +60,24 @@ impl Compared {
         }
     }
 
-    /// Whether all data is read as it was written, where that can be told: what the registry refuses without need does not
-    /// count, and what it lets pass does, if advice denies it.
+    /// Whether all data is read with its meaning intact, regardless of the registry's verdict.
     pub(super) fn reads(&self, direction: Direction) -> Option<bool> {
         let is_denied = self.in_direction(direction).is_read.is_none() && self.denied.has(direction);
         Some(self.decodes(direction)? && !is_denied)
     }
 
-    /// The same, whatever values it is read as.
+    /// Whether all data decodes, even if with other values.
     fn decodes(&self, direction: Direction) -> Option<bool> {
         let mut all = self.result(direction).as_ref().ok()?.iter();
         let is_read = self.in_direction(direction).is_read;
         Some(is_read.unwrap_or_else(|| all.all(|one| !one.breaks || one.harm == Harm::None)))
     }
 
-    /// Who is upgraded first, by who reads whose data.
     pub(super) fn upgrade_order(&self) -> Option<UpgradeOrder> {
         Some(upgrade_order(self.reads(Direction::Backward)?, self.reads(Direction::Forward)?))
     }
 
-    /// All differences; none where they cannot be told.
+    /// Empty if the comparison failed.
     pub(super) fn differences(&self, direction: Direction) -> &[Finding] {
         match self.result(direction) {
             Ok(all) => all,
@@ -87,18 +85,17 @@ impl Compared {
         }
     }
 
-    /// Whether the registry lets it pass, where that can be told.
+    /// Whether the registry accepts this direction, if known.
     pub(super) fn holds(&self, direction: Direction) -> Option<bool> {
         self.result(direction).as_ref().ok().map(|all| !all.iter().any(|one| one.breaks))
     }
 
-    /// Whether somebody certainly fails, and not only may.
+    /// Whether some data certainly cannot be read.
     fn surely_fails(&self, direction: Direction) -> bool {
         self.differences(direction).iter().any(|one| one.breaks && one.harm == Harm::Certain)
     }
 
-    /// Whether old readers lack something, and all of that is whole messages and members of oneofs (Protobuf): they skip
-    /// those.
+    /// Protobuf: whether old readers lack only whole messages and oneof fields, which they skip.
     fn only_adds_messages(&self) -> bool {
         let does_harm = |one: &&Finding| one.breaks && one.harm != Harm::None;
         let mut harmful = self.differences(Direction::Forward).iter().filter(does_harm).peekable();
@@ -107,7 +104,6 @@ impl Compared {
         harmful.peek().is_some() && harmful.all(is_skipped)
     }
 
-    /// Whether the checker may have found more, had it looked everywhere.
     pub(super) fn took_shortcut(&self, direction: Direction) -> bool {
         self.in_direction(direction).took_shortcut
     }
@@ -148,10 +144,9 @@ impl Comparison {
     }
 }
 
-/// Both ways, as the registry tells them.
 pub(super) const BOTH: [Direction; 2] = [Direction::Backward, Direction::Forward];
 
-/// A23: the registry answers 500 instead of a verdict.
+/// `Code::RegistryFails`.
 pub(super) fn registry_fails(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     let failed = |direction: &Direction| match compared.result(*direction) {
         Err(Failure::RegistryError(why)) if change.level != Level::None && change.promises(*direction) => Some(why),
@@ -163,28 +158,27 @@ pub(super) fn registry_fails(change: &Change<'_>, compared: &Compared) -> Option
         Code::RegistryFails,
         "",
         format!("the registry fails (HTTP 500) when it compares this schema with {old}: {why}"),
-        "undo that change, write that part in another way, or upgrade the registry if a newer release compares it",
+        "undo that change, express it differently, or upgrade the registry if a newer release handles it",
     ))
 }
 
-/// A23: parts that refer to each other are compared again and again.
+/// `Code::RegistrySlow`.
 pub(super) fn registry_is_slow(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     compared.is_slow.then(|| {
         messages::advice(
             Code::RegistrySlow,
             "",
             format!(
-                "the registry compares parts of this schema that refer to each other again and again against {}, for \
-                 seconds or without an end",
+                "the registry may need seconds, or never finish, to compare this schema's mutually recursive \
+                 subschemas with {}",
                 change.old_name
             ),
-            "refer to parts from fewer branches, or raise the registry's request timeout and expect a retry",
+            "reference them from fewer branches, or raise the registry's request timeout",
         )
     })
 }
 
-/// Clients that always take the latest version switch when it is registered, not when they are upgraded. Told where
-/// the level takes the change, and one side has to be upgraded first.
+/// `Code::LatestClients`, for an accepted change that needs one side upgraded first.
 pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)) {
         return None;
@@ -195,26 +189,26 @@ pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option
     let (message, remedy) = match (compared.decodes(Direction::Backward)?, old_reads_new) {
         (true, false) => (
             format!(
-                "producers with use.latest.version write with this schema as soon as it is registered, and readers \
-                 with {old} {} read all of that",
+                "producers with use.latest.version switch to this schema as soon as it is registered, and readers \
+                 with {old} {} read all of their data",
                 cannot(Direction::Forward)
             ),
-            "see that every consumer has this schema, where producers use the latest version",
+            "upgrade all consumers first if producers use the latest version",
         ),
         (false, true) => (
             format!(
-                "consumers with use.latest.version read with this schema as soon as it is registered, and {} read all \
-                 that was written with {old}",
+                "consumers with use.latest.version switch to this schema as soon as it is registered, and {} read \
+                 all data written with {old}",
                 cannot(Direction::Backward)
             ),
-            "see that the data of before is read or has expired, where consumers use the latest version",
+            "wait until old data is consumed or expired if consumers use the latest version",
         ),
         _ => return None,
     };
     Some(messages::advice(Code::LatestClients, "", message, remedy))
 }
 
-/// The id of the schema is in every key's bytes: a key of today is another key tomorrow.
+/// `Code::KeySchemaChanged`.
 pub(super) fn key_schema_changed(change: &Change<'_>) -> Option<Advice> {
     let old = change.old_name;
     let is_key = change.is_key;
@@ -223,11 +217,11 @@ pub(super) fn key_schema_changed(change: &Change<'_>) -> Option<Advice> {
             Code::KeySchemaChanged,
             "",
             format!(
-                "this is the schema of keys, and its id is part of their bytes: a key written with it is another one \
-                 than the same key written with {old}, goes to another partition and does not replace it in a \
-                 compacted topic"
+                "the schema id is part of each key's bytes, so a key written with this schema differs from the \
+                 same key written with {old}; it may go to another partition, and compaction does not replace the \
+                 old record"
             ),
-            "keep the schema of keys, or move to a new topic",
+            "keep the key schema, or move to a new topic",
         )
     })
 }

@@ -1,17 +1,15 @@
-//! What two versions have that no third schema can have both ways.
+//! A difference between two versions that no third schema can be compatible with.
 
-/// What no schema can have both ways.
 pub(super) struct Conflict {
-    /// What it is about.
+    /// The element.
     pub subject: String,
-    /// What the older version has; empty where it lacks the subject.
+    /// Its definition in the older version; empty if absent.
     pub old: String,
-    /// What the newer version has; empty where it lacks the subject.
+    /// Its definition in the newer version; empty if absent.
     pub new: String,
 }
 
 impl Conflict {
-    /// Why nothing suits both.
     pub(super) fn words(&self, old: &str, new: &str) -> String {
         let subject = &self.subject;
         match (&*self.old, &*self.new) {

@@ -1,4 +1,4 @@
-//! What another registry would answer to the same change: A22.
+//! `Code::RegistriesDiffer`: compares the verdicts of two registries.
 
 use super::code::Code;
 use super::messages::advice;
@@ -7,21 +7,21 @@ use crate::api::Level;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::levels::Verdict;
 
-/// What a registry answers to a change.
+/// A registry's verdict on a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// It takes it.
+    /// Accepted.
     Takes,
-    /// It refuses it.
+    /// Rejected.
     Refuses {
-        /// For this: a rule, or what it cannot read.
+        /// The rule or parse error.
         why: String,
-        /// There.
+        /// The path in the schema.
         path: String,
     },
-    /// It fails over it.
+    /// The registry returns an internal error.
     Fails,
-    /// That cannot be told here, for this reason.
+    /// The engine cannot determine the verdict, for this reason.
     Unknown(String),
 }
 
@@ -49,32 +49,32 @@ impl From<Unreadable> for Reply {
     }
 }
 
-/// Whether the registry `there` answers a change otherwise than the one `here`, by the names of their profiles.
+/// Returns advice if two registries, given by profile name, disagree about a change.
 pub fn divergence(level: Level, (here, ours): (&str, &Reply), (there, theirs): (&str, &Reply)) -> Option<Advice> {
     let is_same = std::mem::discriminant(ours) == std::mem::discriminant(theirs);
     let theirs_in_words = match theirs {
         Reply::Unknown(why) => {
-            let message = format!("{there} may answer otherwise: {why}");
-            let remedy = format!("ask {there} itself, if this schema is to go there as well");
+            let message = format!("{there} may give a different verdict: {why}");
+            let remedy = format!("check against {there} itself if this schema is registered there too");
             return Some(advice(Code::RegistriesDiffer, "", message, remedy));
         }
         _ if is_same => return None,
-        Reply::Takes => "would take it".to_owned(),
-        Reply::Refuses { why, .. } => format!("would refuse it ({why})"),
-        Reply::Fails => "would fail over it".to_owned(),
+        Reply::Takes => "would accept it".to_owned(),
+        Reply::Refuses { why, .. } => format!("would reject it ({why})"),
+        Reply::Fails => "would return an error".to_owned(),
     };
     let ours_in_words = match ours {
-        Reply::Takes => format!("takes this change under {level}"),
-        Reply::Refuses { why, .. } => format!("refuses this change under {level} ({why})"),
-        Reply::Fails => format!("fails over this change under {level}"),
-        Reply::Unknown(_) => format!("may take this change under {level} or not"),
+        Reply::Takes => format!("accepts this change under {level}"),
+        Reply::Refuses { why, .. } => format!("rejects this change under {level} ({why})"),
+        Reply::Fails => format!("returns an error for this change under {level}"),
+        Reply::Unknown(_) => format!("has an unknown verdict under {level}"),
     };
     let path = match (ours, theirs) {
         (Reply::Refuses { path, .. }, _) | (_, Reply::Refuses { path, .. }) => path.clone(),
         _ => String::new(),
     };
     let message = format!("{here} {ours_in_words}, and {there} {theirs_in_words}");
-    let remedy = format!("keep to what both take, if this schema is to go to {there} as well");
+    let remedy = format!("make only changes that both accept if this schema is registered in {there} too");
     Some(advice(Code::RegistriesDiffer, path, message, remedy))
 }
 

@@ -1,7 +1,5 @@
-//! Whether any change at all could still pass: two live versions may leave no room between them.
-//!
-//! Only transitive levels compare with more than one version. What is said here is certain; that nothing is said does
-//! not mean that there is room.
+//! Detects a history in which no new version can pass a transitive level. It has no false positives, but may miss
+//! cases.
 
 use super::code::Code;
 use super::common_writer;
@@ -17,10 +15,10 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::model::rule::{Rule, json, protobuf};
 use crate::compat::verdicts::Past;
 
-/// So many of the newest versions are looked at.
+/// Only the newest versions are examined.
 const MAX_VERSIONS: usize = 200;
 
-/// Two live versions of which no schema can please both under a level.
+/// Finds two live versions that no schema can be compatible with at once.
 pub fn frozen(level: Level, history: &[Past], profile: &Profile, policy: Policy) -> Option<Advice> {
     if !level.is_transitive() {
         return None;
@@ -36,9 +34,11 @@ pub fn frozen(level: Level, history: &[Past], profile: &Profile, policy: Policy)
         let found = conflict(level, &mut compared, old, new)?;
         let (old, new) = (format!("version {}", older.version), format!("version {}", newer.version));
         let why = found.words(&old, &new);
-        let message = format!("no schema passes {level} any more, since it would have to suit {old} and {new}: {why}");
+        let message = format!(
+            "no schema can pass {level}, because it would have to be compatible with both {old} and {new}: {why}"
+        );
         let remedy =
-            format!("set {}, delete the version that nobody needs, or move to a new subject", level.of_latest());
+            format!("set {}, delete a version that is no longer used, or move to a new subject", level.of_latest());
         Some(advice(Code::SubjectFrozen, "", message, remedy))
     })
 }
@@ -80,11 +80,11 @@ fn leaves_no_room(level: Level, difference: &Finding) -> Option<NoRoom<'_>> {
         Rule::Protobuf(protobuf::Rule::PackageChanged) => {
             Some(NoRoom { subject, reader: package(reader.literal()), writer: package(writer.literal()) })
         }
-        // Full: what one of them has must be there, and what one of them lacks must not.
+        // Under FULL, the message would have to be both present and absent.
         Rule::Protobuf(protobuf::Rule::MessageRemoved) if is_full => {
             Some(NoRoom { subject, reader: "", writer: "there" })
         }
-        // Full: a schema of one class is read by those of its class only, and no combination is read by both.
+        // Under FULL, the root would have to be of both classes.
         Rule::Json(json::Rule::TypeChanged) if is_full && difference.path == "#/" => {
             Some(NoRoom { subject, reader: reader.json_type()?, writer: writer.json_type()? })
         }

@@ -1,4 +1,4 @@
-//! Changes that nobody needs to hear of.
+//! Changes that must produce no advice.
 
 use rstest::rstest;
 
@@ -104,7 +104,7 @@ fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
 )]
 fn json_changes(#[case] old: &str, #[case] new: &str) {
     let mut given = Case::of(SchemaType::Json, old, new).given();
-    // What only new readers take is for consumers first, which is said of every such change.
+    // Every change that is compatible in only one direction gets this.
     given.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);
     assert_eq!(places(&given), "", "{given:#?}");
 }

@@ -1,4 +1,4 @@
-//! What all live versions of a subject show together: A19 and A20.
+//! Advice on a subject's whole history.
 
 use super::code::Code;
 use super::messages::{advice, listed};
@@ -13,11 +13,10 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
-/// So many of the newest versions are looked at.
+/// Only the newest versions are examined.
 const MAX_VERSIONS: usize = 1_000;
 
-/// What the live versions show under a level, in any order given: steps that nothing checked (A20), and older versions
-/// that the latest one does not get along with though every step in between passed (A19).
+/// Returns `UncheckedHistory` and `NotTransitive` advice for the live versions, given in any order.
 pub fn of_history(level: Level, history: &[Past], profile: &Profile, policy: Policy) -> Vec<Advice> {
     let mut pairs = Pairs::new(profile, policy);
     let mut versions: Vec<&Past> = history.iter().collect();
@@ -35,17 +34,15 @@ pub fn of_history(level: Level, history: &[Past], profile: &Profile, policy: Pol
     given
 }
 
-/// What breaks between two versions.
+/// A violation between two versions.
 struct Breach {
     newer: Version,
     older: Version,
-    /// Where, and why in words.
     path: String,
     why: String,
 }
 
-/// The first thing that breaks the level between two versions; none where that cannot be told. Under NONE, as under
-/// BACKWARD.
+/// The first violation between two versions. NONE is checked as BACKWARD.
 fn breach(level: Level, pairs: &mut Pairs<'_>, newer: &Past, older: &Past) -> Option<Breach> {
     let (new, old) = (newer.schema.as_ref().ok()?, older.schema.as_ref().ok()?);
     let directions = if level == Level::None { &[Direction::Backward] } else { directions(level) };
@@ -63,48 +60,45 @@ fn breach(level: Level, pairs: &mut Pairs<'_>, newer: &Past, older: &Past) -> Op
     Some(Breach { newer: newer.version, older: older.version, path: difference.path, why })
 }
 
-/// A20.
 fn unchecked(level: Level, steps: &[Option<Breach>]) -> Option<Advice> {
     let broken: Vec<&Breach> = steps.iter().flatten().collect();
     let first = broken.first()?;
     let told: Vec<String> = broken.iter().map(|step| step.newer.to_string()).collect();
     let (steps, they) = match told.len() {
-        1 => (format!("the step to version {}", listed(&told)), "it was"),
-        _ => (format!("the steps to versions {}", listed(&told)), "they were"),
+        1 => (format!("version {}", listed(&told)), "it was"),
+        _ => (format!("versions {}", listed(&told)), "they were"),
     };
     let has_gap = broken.iter().any(|step| step.newer.number() - step.older.number() > 1);
     let verb = if told.len() == 1 { "breaks" } else { "break" };
     let message = match level {
-        Level::None => format!("nothing is checked, and {steps} {verb} {}: {}", Level::Backward, first.why),
+        Level::None => format!("the level is NONE, and {steps} {verb} {}: {}", Level::Backward, first.why),
         _ => {
-            let why = if has_gap { "or come after a version that was deleted since" } else { "or none" };
-            format!("{steps} {verb} {level}, so {they} taken under another level {why}: {}", first.why)
+            let why = if has_gap { "or followed a version that has been deleted" } else { "or none" };
+            format!("{steps} {verb} {level}, so {they} accepted under another level {why}: {}", first.why)
         }
     };
     let remedy = match level.is_transitive() {
         true => {
-            "expect the next change to be refused for it: set the level that looks at the latest version only, or \
-                 delete the versions that nobody needs"
+            "the next change may be rejected because of this; set the non-transitive level, or delete versions \
+             that are no longer used"
         }
-        false => {
-            "set no transitive level before the versions that nobody needs are deleted: it compares with all of them"
-        }
+        false => "delete versions that are no longer used before you set a transitive level",
     };
     Some(advice(Code::UncheckedHistory, first.path.clone(), message, remedy))
 }
 
-/// A19.
 fn not_transitive(level: Level, broken: &[Breach]) -> Option<Advice> {
     let first = broken.first()?;
     let told: Vec<String> = broken.iter().map(|one| one.older.to_string()).collect();
     let message = format!(
-        "every step passed {level}, which compares with one version only, but version {} breaks it against version {}: {}",
+        "each version passed {level} against its predecessor, but version {} violates it against version {}: {}",
         first.newer,
         listed(&told),
         first.why
     );
     let remedy = format!(
-        "mend that and set {level}_TRANSITIVE, where old data stays: long retention, compacted topics, replays"
+        "fix that and set {level}_TRANSITIVE if old data is still read (long retention, compacted topics, \
+         replays)"
     );
     Some(advice(Code::NotTransitive, first.path.clone(), message, remedy))
 }

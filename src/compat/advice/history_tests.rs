@@ -1,4 +1,4 @@
-//! What all live versions show together, and what a change means to those who live with it: one row a history.
+//! Advice on histories, one row per history.
 
 use rstest::rstest;
 
@@ -99,7 +99,6 @@ fn subjects_freeze(
     assert_eq!(message.split_once(": ").map(|(_, why)| why).unwrap_or_default(), why, "{message}");
 }
 
-/// A subject that is said to be frozen refuses whatever is in its history.
 #[test]
 fn what_is_frozen_takes_none_of_its_own_versions() {
     for (schema_type, texts) in [
@@ -156,7 +155,6 @@ fn any_change_of_a_key_s_schema_makes_other_keys() {
     assert_eq!(case.given().iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::KeySchemaChanged]);
 }
 
-/// A change of the schema's type is no matter of either format.
 #[test]
 fn another_schema_type_is_nothing_to_compare() {
     let case = Case { new: read(SchemaType::Json, "{}"), ..Case::of(SchemaType::Avro, A, A) };

@@ -1,29 +1,28 @@
-//! What a level means to those who live with it: A17 and A18.
+//! Standing advice on a compatibility level.
 
 use super::code::Code;
 use super::messages::advice;
 use super::model::Advice;
 use crate::api::Level;
 
-/// What stands while a level is in force.
+/// Returns the standing advice for a level.
 pub fn of_level(level: Level) -> Vec<Advice> {
     [streams_state(level), Some(upgrade_order(level))].into_iter().flatten().collect()
 }
 
-/// A17: old records stay in state stores and changelogs for as long as the application lives.
+/// Old records stay in state stores and changelogs for the application's lifetime.
 fn streams_state(level: Level) -> Option<Advice> {
     if !matches!(level, Level::None | Level::Forward | Level::ForwardTransitive) {
         return None;
     }
     let message = format!(
-        "level {level} does not see to it that new code reads old records, and Kafka Streams and ksqlDB keep those in \
+        "level {level} does not guarantee that new code reads old records, which Kafka Streams and ksqlDB keep in \
          state stores and changelogs"
     );
-    let remedy = "set BACKWARD or FULL, or their transitive forms, where such an application reads the topic";
+    let remedy = "set BACKWARD or FULL, or their transitive forms, if such an application reads the topic";
     Some(advice(Code::StreamsState, "", message, remedy))
 }
 
-/// A18.
 fn upgrade_order(level: Level) -> Advice {
     let (message, remedy) = match level {
         Level::Backward | Level::BackwardTransitive => (
@@ -34,13 +33,12 @@ fn upgrade_order(level: Level) -> Advice {
             "readers of the old version read data of a new one, not the other way round",
             "upgrade producers first, and consumers once the old data is read or has expired",
         ),
-        Level::Full | Level::FullTransitive => (
-            "readers of either version read data of both",
-            "upgrade in any order, unless a change wants one of its own",
-        ),
+        Level::Full | Level::FullTransitive => {
+            ("readers of either version read data of both", "upgrade in any order, unless a change requires one")
+        }
         Level::None => (
             "nothing is checked, so readers of either version may fail on data of the other",
-            "upgrade everyone at once, or move to a new topic",
+            "upgrade all clients at once, or move to a new topic",
         ),
     };
     advice(Code::UpgradeOrder, "", format!("under level {level} {message}"), remedy)

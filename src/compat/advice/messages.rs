@@ -1,4 +1,4 @@
-//! Small parts of sentences.
+//! Helpers for advice messages.
 
 use super::code::Code;
 use super::model::Advice;
@@ -14,7 +14,7 @@ const MOST_LISTED: usize = 5;
 
 /// `a`, `a and b`, `a, b and c`, `a, b, c, d, e and 7 more`.
 pub(super) fn listed<S: AsRef<str>>(names: &[S]) -> String {
-    // One more takes no more room than to say so.
+    // One more name is no longer than "and 1 more".
     let most = if names.len() > MOST_LISTED + 1 { MOST_LISTED } else { names.len() };
     lists::listed(&lists::cut(most, names.iter().map(|name| [name.as_ref().to_owned()])))
 }

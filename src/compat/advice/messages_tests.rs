@@ -1,4 +1,4 @@
-//! Every code, one example: what is said, in full.
+//! The full text of one example for each advice code.
 
 use rstest::rstest;
 
@@ -48,7 +48,7 @@ const A_B_DEFAULT: &str = r#"{"name":"id","type":"int"},{"name":"total","type":"
 const A_B: &str = r#"{"name":"id","type":"int"},{"name":"total","type":"int"}"#;
 const TEXT: &str = r#"{"name":"id","type":"string"}"#;
 
-/// All that an example of a code brings up.
+/// All advice for a code's example.
 fn example(code: Code) -> Vec<Advice> {
     let symbols = |symbols: &str, default: &str| {
         let default = if default.is_empty() { String::new() } else { format!(r#","default":"{default}""#) };
@@ -166,7 +166,7 @@ fn every_code_is_said_like_this() {
     assert_eq!(SAID.map(|(code, ..)| code), Code::ALL);
 }
 
-/// After a change that is meant: `UPDATE_README=1 cargo test --lib advice`.
+/// Regenerate with `UPDATE_README=1 cargo test --lib advice`.
 #[test]
 fn the_page_of_advice_lists_every_code() {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/advice.md");
@@ -247,7 +247,7 @@ fn a_renamed_field_of_a_renamed_record_needs_two_aliases() {
     );
 }
 
-/// An alias alone makes the registry refuse it.
+/// With only an alias, the registry would reject it.
 #[test]
 fn what_was_renamed_with_another_type_needs_that_too() {
     let remedy = |level| {
@@ -260,7 +260,7 @@ fn what_was_renamed_with_another_type_needs_that_too() {
     assert_eq!(remedy(Level::Full), Some(format!("keep the name amountCents {but}")));
 }
 
-/// What old readers meet is told where the level promises them something.
+/// Effects on old readers are reported only if the level guarantees forward compatibility.
 #[rstest]
 #[case::whole_numbers(
     r#"{"name":"a","type":"double"}"#,
@@ -280,7 +280,7 @@ fn so_is_told_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case
     assert_eq!([Level::Backward, Level::Forward].map(is_told), [false, true]);
 }
 
-/// The hint at what breaks names the alias, or the name to keep.
+/// The violation's hint already names the alias or the old name.
 #[test]
 fn a_rename_that_is_refused_is_told_once() {
     let of = |name: &str| format!(r#"{{"name":"{name}","type":"int"}}"#);
@@ -376,7 +376,7 @@ fn what_is_said_fits_its_place() {
     }
 }
 
-/// Other words for the same codes, which Protobuf has where it knows more.
+/// Protobuf has more specific messages for these codes.
 #[rstest]
 #[case(
     proto2("enum E { A = 0; B = 1; C = 2; }", "enum E { A = 0; }"),
@@ -468,7 +468,7 @@ fn so_says_protobuf(#[case] case: Case, #[case] code: Code, #[case] message: &st
     assert_eq!((&*said.message, said.remedy.as_deref()), (message, Some(remedy)));
 }
 
-/// Code, path, what is the case, what to do.
+/// Code, path, message, remedy.
 const SAID: [(Code, &str, &str, &str); 41] = [
     (
         Code::RenameWithoutAlias,

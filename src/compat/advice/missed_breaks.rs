@@ -1,5 +1,4 @@
-//! Where the registry takes a change though data cannot be read: its checkers take shortcuts (compat.md §1.5, §2.2,
-//! §3.3), and the same rules without those find more.
+//! Finds breaks that the registry's checker misses, by running the same rules without its shortcuts.
 
 use std::collections::HashSet;
 
@@ -18,11 +17,10 @@ use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 
-
-/// How many places are told for each direction.
+/// The number of reports per direction.
 const MAX_TOLD: usize = 5;
 
-/// What the level promises and the registry lets pass, but does not hold.
+/// Advice for guaranteed directions that the registry accepts although they break.
 pub(super) fn accepted(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
     let mut given = Vec::new();
     for direction in BOTH {
@@ -55,7 +53,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
     };
     let mut broken: Vec<Finding> = broken.unwrap_or_default();
     broken.retain(|difference| difference.breaks && difference.harm != Harm::None);
-    // What recurs is found again within itself: the outermost place tells enough.
+    // A recursive type repeats the finding; keep the outermost.
     broken.sort_by_key(|difference| difference.path.len());
     let mut told = HashSet::new();
     broken.retain(|difference| told.insert(what_differs(difference)));
@@ -63,19 +61,19 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
     broken.into_iter().map(|difference| of_difference(change, direction, difference)).collect()
 }
 
-/// The same for one part that is reached in several ways.
+/// A key that is equal for one subschema reached by several paths.
 fn what_differs(difference: &Finding) -> (crate::compat::model::rule::Rule, String, Operand, Operand) {
     let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
     (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
 }
 
-/// Members of oneofs are compared whatever became of their oneof.
+/// Compares oneof fields even if their oneof changed.
 const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
 
 fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding) -> Advice {
     let told = formats::sentence_about(&difference, direction, change.old_name);
-    let message = format!("the registry takes this schema, because its checker does not look here, but {told}");
-    // No other way out was tried; and a oneof may be new.
+    let message = format!("the registry accepts this schema because its check misses this case, but {told}");
+    // Only a revert is known to work here.
     let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
         false => format!("keep {} as it is in {}", &difference.facts.subject, change.old_name),

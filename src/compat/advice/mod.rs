@@ -1,18 +1,12 @@
-//! What a verdict does not say, and somebody has to know: data that is lost or read as something else without an error,
-//! what the registry does not look at, what comes later. Nothing here changes a verdict. Pure; the work on any input is
-//! bounded.
+//! Warnings that never change a verdict: silent data loss, gaps in the registry's check, and later consequences. Pure
+//! and bounded.
 //!
-//! Who asks for what:
-//!
-//! - [`of_change`]: what a change caused, and who is upgraded first for it. For status: the change is the one from the
-//!   version before the latest to the latest, or from the latest to the candidate; a resource keeps its advice for as
-//!   long as that change is its last.
-//! - [`of_schema`]: what is wrong with a first version, which nothing comes before.
-//! - [`reference_bump`] and [`pinned_reference`]: what references mean. For status as well, once a Schema can refer to
-//!   others.
-//! - [`of_history`] and [`frozen`]: what all live versions show together. For status of who manages the level.
-//! - [`standing`] and [`of_level`]: what no change caused ([`Code::is_standing`]). For the command line only.
-//! - [`divergence`]: what another registry would answer. Only where somebody asks.
+//! - [`of_change`]: advice and upgrade order for a change.
+//! - [`of_schema`]: problems in a first version.
+//! - [`reference_bump`], [`pinned_reference`]: references.
+//! - [`of_history`], [`frozen`]: the whole history, for a SubjectConfig's status.
+//! - [`standing`], [`of_level`]: informational advice, for the command line.
+//! - [`divergence`]: another registry's verdict, on request.
 
 mod avro;
 mod breaks;
@@ -44,7 +38,7 @@ pub use level::of_level;
 pub use model::{Advice, Advised, Change};
 pub use references::{pinned_reference, reference_bump};
 
-/// What a change caused, and who is upgraded first for it.
+/// Returns the advice and the upgrade order for a change.
 pub fn of_change(change: &Change<'_>) -> Advised {
     let mut compared = Compared::of(change);
     let mut given: Vec<Advice> = comparison::registry_fails(change, &compared).into_iter().collect();
@@ -57,7 +51,7 @@ pub fn of_change(change: &Change<'_>) -> Advised {
     Advised { advice: given, order: compared.upgrade_order() }
 }
 
-/// What is true of two schemas and the level over them, though no change is to blame.
+/// Returns informational advice about two schemas and their level.
 pub fn standing(change: &Change<'_>) -> Vec<Advice> {
     let mut given = match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => avro::of_change(change, new, old).0,
@@ -69,7 +63,7 @@ pub fn standing(change: &Change<'_>) -> Vec<Advice> {
     given
 }
 
-/// What is wrong with a schema by itself: for a first version. [`of_change`] tells it where it is new.
+/// Lints a first version. [`of_change`] reports the problems that a later version adds.
 pub fn of_schema(schema: &Parsed) -> Vec<Advice> {
     match schema {
         Parsed::Avro(schema) => avro::of_schema(schema),
@@ -78,7 +72,7 @@ pub fn of_schema(schema: &Parsed) -> Vec<Advice> {
     }
 }
 
-/// What the rules of the schemas' own format bring up, beside what was told already.
+/// Runs the format-specific rules. The last argument is the advice given so far.
 fn of_format(change: &Change<'_>, compared: &mut Compared, told: &[Advice]) -> Vec<Advice> {
     match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => {
@@ -92,7 +86,7 @@ fn of_format(change: &Change<'_>, compared: &mut Compared, told: &[Advice]) -> V
     }
 }
 
-/// Whether a subject's name says that it holds the schema of keys.
+/// Whether a subject's name marks it as a key subject.
 pub fn names_a_key(subject: &str) -> bool {
     subject.ends_with("-key")
 }

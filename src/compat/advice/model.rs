@@ -7,16 +7,16 @@ use crate::compat::model::direction::{Direction, UpgradeOrder};
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{Policy, Profile};
 
-/// One thing worth knowing.
+/// A warning that does not affect the verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Advice {
-    /// What it is.
+    /// The kind of advice.
     pub code: Code,
-    /// Where in the schema, as the registry writes paths of its format. Empty where it is about the whole subject.
+    /// The path in the registry's notation. Empty for the whole subject.
     pub path: String,
-    /// What is the case: who, what, against what. One line.
+    /// The risk, in one line.
     pub message: String,
-    /// What to do. One line; none where there is nothing to do but to know.
+    /// The suggested action, if there is one.
     pub remedy: Option<String>,
 }
 
@@ -27,30 +27,29 @@ pub struct Change<'a> {
     pub old: &'a Parsed,
     /// The schema after.
     pub new: &'a Parsed,
-    /// What `old` is called: `version 3`, `the old schema`.
+    /// The name of `old` in messages, such as `version 3`.
     pub old_name: &'a str,
-    /// The level in force.
+    /// The effective level.
     pub level: Level,
     /// The registry's rules.
     pub profile: &'a Profile,
     /// The registry's policy.
     pub policy: Policy,
-    /// Whether messages' keys have this schema: the resource says so, or the subject's name does ([`names_a_key`]).
+    /// Whether this is a key schema.
     pub is_key: bool,
 }
 
-/// What there is to know of a change.
+/// The advice for a change.
 #[derive(Clone, Debug, Default)]
 pub struct Advised {
-    /// What it caused.
+    /// The warnings.
     pub advice: Vec<Advice>,
-    /// Who is upgraded first for it, whatever the level; none where a direction cannot be told.
+    /// The upgrade order, independent of the level. None if a direction could not be compared.
     pub order: Option<UpgradeOrder>,
 }
 
 impl Change<'_> {
-    /// Whether the level in force promises that one side reads the other's data. NONE promises nothing and says nothing
-    /// about a change, so that new readers of old data are taken to matter there.
+    /// Whether the level guarantees a direction. NONE is treated as BACKWARD.
     pub(crate) fn promises(&self, direction: Direction) -> bool {
         match self.level {
             Level::None => direction == Direction::Backward,

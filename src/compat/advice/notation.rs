@@ -1,4 +1,4 @@
-//! Changes in few words, for tests.
+//! A compact notation for changes in tests.
 
 use super::model::{Advice, Change};
 use super::{of_change, standing};
@@ -8,13 +8,13 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy, Profile};
 use crate::schema::Reading;
 
-/// A schema as a registry holds it.
+/// Parses a stored schema.
 pub(super) fn read(schema_type: SchemaType, text: &str) -> Parsed {
     formats::read(schema_type, text, &[], Reading::Stored, &CONFLUENT_8_3)
         .unwrap_or_else(|error| panic!("{error}: {text}"))
 }
 
-/// A change from version 3, judged by the newest final release.
+/// A change from version 3, under the default profile.
 pub(super) struct Case {
     pub old: Parsed,
     pub new: Parsed,

@@ -1,4 +1,4 @@
-//! Who is upgraded first: by what becomes of data, not by the registry's verdict alone. One row a change.
+//! The upgrade order follows the effect on data, not only the verdict. One row per change.
 
 use rstest::rstest;
 

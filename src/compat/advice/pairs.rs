@@ -1,11 +1,10 @@
-//! Compares versions of a history in pairs, with one bound of work for all of them together.
+//! Compares pairs of versions under one shared work budget.
 
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Effort;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::{Policy, Profile};
 
-/// By what pairs are compared, and what work is left.
 pub(super) struct Pairs<'a> {
     profile: &'a Profile,
     policy: Policy,
@@ -17,7 +16,7 @@ impl<'a> Pairs<'a> {
         Pairs { profile, policy, effort: Effort::default() }
     }
 
-    /// What breaks between two versions; nothing where that cannot be told.
+    /// The breaking findings between two versions. Empty if the comparison fails.
     pub(super) fn broken(&mut self, reader: &Parsed, writer: &Parsed) -> impl Iterator<Item = Finding> + use<> {
         let all = match self.effort.is_spent() {
             true => Vec::new(),

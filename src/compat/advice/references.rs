@@ -1,29 +1,28 @@
-//! What a schema's references mean: A21, and numbers that do not travel.
+//! Advice on references.
 
 use super::code::Code;
 use super::messages::{advice, listed};
 use super::model::Advice;
 use crate::schema::Version;
 
-/// A21: only what a schema refers to changed, not its own text. `changed`: the names that it uses for that.
+/// Advice for a change in referenced schemas only. `changed` lists the reference names.
 pub fn reference_bump(changed: &[&str]) -> Option<Advice> {
     if changed.is_empty() {
         return None;
     }
     let message = format!(
-        "the text did not change, but what it refers to as {} did: that makes a new version with an id of its own, and \
-         what is compared is what it refers to",
+        "the text is unchanged, but its reference {} changed, which creates a new version with a new id",
         listed(changed)
     );
-    Some(advice(Code::ReferenceBump, "", message, "see that a new version is meant"))
+    Some(advice(Code::ReferenceBump, "", message, "check that a new version is intended"))
 }
 
-/// A reference that names a version by its number, rather than a resource or the latest version.
+/// Advice for a reference that uses a version number.
 pub fn pinned_reference(name: &str, subject: &str, version: Version) -> Advice {
     let message = format!(
-        "reference {name} is pinned to version {version} of subject {subject}, a number that another registry or \
-         context may give to another schema"
+        "reference \"{name}\" is pinned to version {version} of subject \"{subject}\", which may be a different \
+         schema in another registry or context"
     );
-    let remedy = "refer to a Schema resource by schemaRef, or to the latest version, before this is applied elsewhere";
+    let remedy = "use schemaRef or version: latest before you apply this elsewhere";
     advice(Code::PinnedReferenceNotPortable, "", message, remedy)
 }

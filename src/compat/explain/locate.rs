@@ -1,4 +1,4 @@
-//! Where in the two texts a difference stands, for whoever shows it. What comes from a reference stands in neither.
+//! Finds the source location of findings. One inside a referenced schema has none.
 
 use std::ops::Range;
 
@@ -17,18 +17,18 @@ pub enum Side {
     New,
 }
 
-/// Where a difference stands.
+/// The source location of a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Located {
-    /// The text to look at first: the new one, whose author is told, unless only the old one has what it is about.
+    /// The new text, unless only the old one has the element.
     pub side: Side,
     /// The part of that text, in bytes.
     pub span: Range<usize>,
-    /// What the old text has in its place, where `side` is the new one.
+    /// The corresponding span in the old text, if `side` is the new one.
     pub before: Option<Range<usize>>,
 }
 
-/// Finds differences between two schemas of one type. BACKWARD has the new schema read, FORWARD the old one.
+/// Locates findings between two schemas of one format.
 pub fn locate_all(
     schema_type: SchemaType,
     old: &str,

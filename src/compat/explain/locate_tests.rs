@@ -1,4 +1,4 @@
-//! One row a rule: both texts, with « and » around what is found there for the difference.
+//! One row per rule: both texts, with « and » around the expected spans.
 
 use rstest::rstest;
 
@@ -171,7 +171,7 @@ fn avro(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[ca
     check(Avro, old, new, direction, rule);
 }
 
-/// 1.11 tells paths within a writer's union from its branch on: the name of the field leads there.
+/// Avro 1.11 restarts the path inside a writer's union, so the field is found by name.
 #[test]
 fn a_path_that_starts_within_a_union_is_not_followed_from_the_root() {
     let union = |kind: &str| {
@@ -707,7 +707,7 @@ fn json_looks_at_the_new_text_for_old_readers_too() {
     check(Json, with, without, Forward, "MAX_LENGTH_ADDED");
 }
 
-/// Each bound comes, goes, grows and shrinks.
+/// Each bound is added, removed, raised and lowered.
 #[rstest]
 #[case("maxLength", "MAX_LENGTH", "string")]
 #[case("minLength", "MIN_LENGTH", "string")]

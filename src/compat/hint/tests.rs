@@ -507,7 +507,10 @@ fn a_record_under_another_name_in_several_places(#[case] uses: &str) {
     let line = r#"{"name":"x","type":{"type":"record","name":"Line","fields":[]}}"#;
     let old = format!(r#"{{"type":"record","name":"shop.Order","fields":[{line}{uses}]}}"#);
     let hints = hints_at(Avro, Level::Full, &[&old], &old.replace("Line", "Item"));
-    assert!(hints.split("; ").all(|hint| hint == "keep the name \"shop.Line\", unless it is a different record"), "{hints}");
+    assert!(
+        hints.split("; ").all(|hint| hint == "keep the name \"shop.Line\", unless it is a different record"),
+        "{hints}"
+    );
 }
 
 /// Unrelated records get a revert rather than an alias.
@@ -550,7 +553,8 @@ fn a_record_under_another_name_whose_field_changed() {
 fn one_hint_fixes_all_causes_in_a_branch() {
     let union = |fields: &str| format!(r#"["null",{}]"#, order(fields));
     let new = r#"{"name":"a","type":"int"},{"name":"b","type":"int"},{"name":"c","type":"int"}"#;
-    let hint = r#"add a default to field "Order.a" and add a default to field "Order.b" and add a default to field "Order.c""#;
+    let hint =
+        r#"add a default to field "Order.a" and add a default to field "Order.b" and add a default to field "Order.c""#;
     assert_eq!(hints_at(Avro, Level::Backward, &[&union("")], &union(new)), hint);
 }
 

@@ -1,13 +1,13 @@
-//! How much work the judgement of one candidate may be, over all versions and hints. Counted, not timed, so that the
-//! same is always answered the same.
+//! The work limit for one candidate, across all versions and hints. Counted rather than timed, so results are
+//! deterministic.
 
-/// What is left of it. A unit is some tens of nanoseconds of an optimised build.
+/// The remaining work budget. A unit is tens of nanoseconds in an optimised build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Effort {
     left: usize,
 }
 
-/// A fraction of a second. One comparison is bounded by itself, and may go beyond it once.
+/// A fraction of a second. A comparison has its own limit, and may overrun this once.
 const UNITS: usize = 10_000_000;
 
 impl Default for Effort {
@@ -17,12 +17,12 @@ impl Default for Effort {
 }
 
 impl Effort {
-    /// Takes note of work.
+    /// Charges work.
     pub fn spend(&mut self, units: usize) {
         self.left = self.left.saturating_sub(units);
     }
 
-    /// Whether no more should be begun.
+    /// Whether the budget is exhausted.
     pub fn is_spent(&self) -> bool {
         self.left == 0
     }

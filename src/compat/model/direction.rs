@@ -1,6 +1,6 @@
 //! Which schema reads and which writes, and the upgrade order that follows.
 
-/// Who reads whose data.
+/// The direction of a compatibility check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
     /// The new schema reads data of the old one.
@@ -9,21 +9,21 @@ pub enum Direction {
     Forward,
 }
 
-/// Who has to be upgraded first for a change.
+/// The order in which clients must be upgraded for a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpgradeOrder {
-    /// New readers read old and new data: they go first.
+    /// Upgrade consumers first: new readers read old data.
     ConsumersFirst,
-    /// Old readers read new data: producers go first, and old data must be gone before consumers drop what it needs.
+    /// Upgrade producers first, and consumers once old data is gone.
     ProducersFirst,
-    /// Either.
+    /// Any order is safe.
     AnyOrder,
-    /// Neither: all at once, or a new subject.
+    /// No order is safe: upgrade all at once, or use a new subject.
     Coordinated,
 }
 
 impl UpgradeOrder {
-    /// The word, as in status.
+    /// The name in status.
     pub fn as_str(self) -> &'static str {
         match self {
             UpgradeOrder::ConsumersFirst => "ConsumersFirst",
@@ -33,7 +33,7 @@ impl UpgradeOrder {
         }
     }
 
-    /// Whether readers take all data in a direction.
+    /// Whether all data is readable in a direction.
     pub fn reads(self, direction: Direction) -> bool {
         match direction {
             Direction::Backward => matches!(self, UpgradeOrder::ConsumersFirst | UpgradeOrder::AnyOrder),
@@ -41,14 +41,14 @@ impl UpgradeOrder {
         }
     }
 
-    /// The same change where some do not take the data of versions before.
+    /// Removes the directions that fail against earlier versions.
     pub fn unless(self, fails: impl Fn(Direction) -> bool) -> UpgradeOrder {
         let reads = |direction| self.reads(direction) && !fails(direction);
         upgrade_order(reads(Direction::Backward), reads(Direction::Forward))
     }
 }
 
-/// Who has to be upgraded first, from whether each direction holds.
+/// Derives the upgrade order from the compatibility of each direction.
 pub fn upgrade_order(backward: bool, forward: bool) -> UpgradeOrder {
     match (backward, forward) {
         (true, true) => UpgradeOrder::AnyOrder,

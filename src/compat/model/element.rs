@@ -89,11 +89,6 @@ impl Element {
         )
     }
 
-    /// `is` or `are`, to agree with this element.
-    pub fn verb(&self) -> &'static str {
-        if self.is_plural() { "are" } else { "is" }
-    }
-
     /// The approximate size when rendered, for output limits.
     pub fn bytes(&self) -> usize {
         self.0.iter().map(Segment::label).map(|(noun, name)| noun.len() + 1 + name.map_or(3, str::len)).sum()

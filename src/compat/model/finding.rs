@@ -5,43 +5,40 @@ use super::json_path::is_in_branch;
 use super::operands::Operands;
 use super::rule::{Rule, json};
 
-/// How a reader's schema differs from a writer's.
-///
-/// Checkers also name differences that break nothing; those are kept, since advice is made of them.
+/// A difference between a reader's and a writer's schema. Non-breaking ones are kept for advice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
     /// The rule that found it.
     pub rule: Rule,
     /// The registry's path to it.
     pub path: String,
-    /// Whether the reader cannot read what the writer wrote because of it.
+    /// Whether the registry rejects it.
     pub breaks: bool,
-    /// What a sentence about it is made of.
+    /// The arguments of its message.
     pub facts: Operands,
-    /// Why, where it is a whole that differs because of a part: the first such part, which has no reason itself.
+    /// The root cause, for a mismatch of unions or combinations.
     pub because: Option<Box<Finding>>,
-    /// What it is a part of, where two types differ altogether: a person is told that instead.
+    /// The replacement of unrelated types that this belongs to, which is reported instead.
     pub whole: Option<Box<Finding>>,
-    /// What it does to data, where it breaks.
+    /// The effect on data, if it is breaking.
     pub harm: Harm,
-    /// What the reader and the writer call the field, where it seems to be one under two names: it may be two.
+    /// The reader's and the writer's name for a field that may have been renamed.
     pub names: Option<Box<(String, String)>>,
-    /// `path` in the reader's text, where that is another one: names that hold a slash are written as in JSON pointers.
+    /// The JSON pointer in the reader's text, if it differs from `path`.
     pub reader_path: Option<Box<str>>,
-    /// The same in the writer's text: the two sides may number their branches each their way, too.
+    /// The JSON pointer in the writer's text, if it differs from `path`.
     pub writer_path: Option<Box<str>>,
-    /// In how many places of the schema it is met. None where another difference of the comparison has the same cause: a
-    /// person is told once.
+    /// The number of occurrences. Zero if another finding with the same cause is reported instead.
     pub places: u32,
-    /// The side that does not list the part (JSON Schema).
+    /// JSON Schema: the side that does not declare the property or item.
     pub unlisted: Option<Unlisted>,
-    /// Whether what the writer has is one of several that it may write there: a branch of its union.
+    /// Whether the writer's type is one branch of a union.
     pub is_one_of_several: bool,
-    /// Whether what it says is true also where all data is read in spite of it: that two limits differ (JSON Schema).
+    /// JSON Schema: whether the message is accurate even if no data is affected.
     pub holds_without_harm: bool,
 }
 
-/// Whose schema it is.
+/// The reader's or the writer's schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whose {
     /// The reader's.
@@ -50,16 +47,16 @@ pub enum Whose {
     Writer,
 }
 
-/// A part that one side does not list: what it says of all such parts was compared.
+/// A member that one side does not declare, and that was compared with that side's catch-all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unlisted {
     /// That side.
     pub by: Whose,
-    /// What they are.
+    /// The kind of member.
     pub others: Others,
 }
 
-/// What a side says something of without listing it.
+/// The kind of undeclared member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Others {
     /// Of an object.
@@ -68,12 +65,11 @@ pub enum Others {
     Items,
 }
 
-/// How many bytes all differences of one comparison have, about. Names may be long, paths repeat them, and some schemas
-/// differ in exponentially many places: this is far more than anybody reads.
+/// The approximate size limit for the findings of one comparison, whose number can be exponential.
 pub(crate) const MAX_TOLD: usize = 8 << 20;
 
 impl Finding {
-    /// One without a reason, which harms data if it breaks.
+    /// A finding without a cause. If it is breaking, it certainly affects data.
     pub(crate) fn new(rule: impl Into<Rule>, path: String, breaks: bool, facts: Operands) -> Finding {
         Finding {
             rule: rule.into(),
@@ -93,27 +89,26 @@ impl Finding {
         }
     }
 
-    /// Whether another difference with the same cause is told to a person instead.
+    /// Whether another finding with the same cause is reported instead.
     pub fn is_told_elsewhere(&self) -> bool {
         self.places == 0
     }
 
-    /// What a person is told of it.
+    /// The finding to report in place of this one.
     pub(crate) fn as_told(&self) -> &Finding {
         self.whole.as_deref().unwrap_or(self)
     }
 
-    /// Why, as a person is told it. Where the whole does no harm, a part that seems to do some has only moved.
+    /// The root cause to report. A harmless mismatch cannot have a harmful cause.
     pub(crate) fn reason(&self) -> Option<&Finding> {
         self.because.as_deref().filter(|reason| self.harm != Harm::None || reason.harm == Harm::None)
     }
 
-    /// Where it stands in the reader's text.
     pub(crate) fn path_in_reader(&self) -> &str {
         self.reader_path.as_deref().unwrap_or(&self.path)
     }
 
-    /// As it is told by what is known of all data.
+    /// Adjusts the data impact to what is known about the whole schema.
     pub fn knowing(self, taken: Taken) -> Finding {
         match (taken, self.rule) {
             (Taken::All, _) => self.without_harm(),
@@ -122,7 +117,7 @@ impl Finding {
         }
     }
 
-    /// The same, where it is known to do no harm to any data. What breaks nothing says nothing of data.
+    /// Marks a breaking finding as harmless to data.
     pub(crate) fn without_harm(self) -> Finding {
         if !self.breaks {
             return self;
@@ -131,18 +126,17 @@ impl Finding {
         Finding { harm: Harm::None, because, ..self }
     }
 
-    /// As the reason for a whole that does no harm: what one part lacks may stand in another one.
+    /// Adjusts a cause whose enclosing mismatch is harmless.
     pub(crate) fn within_harmless(self) -> Finding {
         let harm = if self.holds_without_harm { Harm::None } else { self.harm };
         Finding { harm, ..self }
     }
 
-    /// Where it stands in the writer's text.
     pub(crate) fn path_in_writer(&self) -> &str {
         self.writer_path.as_deref().unwrap_or(&self.path)
     }
 
-    /// How many bytes its words have.
+    /// The approximate rendered size.
     pub(crate) fn bytes(&self) -> usize {
         let others = self.because.iter().chain(&self.whole);
         self.path.len() + self.facts.bytes() + others.map(|other| other.bytes()).sum::<usize>()
@@ -153,15 +147,14 @@ impl Finding {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
     /// The real registry fails here (HTTP 500).
-    #[error("the registry fails over this pair: {0}")]
+    #[error("the registry fails on this pair: {0}")]
     RegistryError(String),
-    /// We cannot tell; the registry decides alone.
-    #[error("this cannot be told here: {0}")]
+    /// The engine cannot determine the verdict; the registry decides alone.
+    #[error("cannot determine compatibility: {0}")]
     Unsupported(String),
 }
 
-/// As a difference is told where nobody looked at all that the writer demands: what a part rules out may be ruled out
-/// before by what stands beside it.
+/// Downgrades the impact to "possible" if a sibling keyword of the writer may already exclude the data.
 pub fn in_doubt(difference: Finding) -> Finding {
     let is_in_branch = is_in_branch(difference.path_in_reader()) || is_in_branch(difference.path_in_writer());
     let is_in_doubt = is_in_branch || difference.rule.of_json().is_some_and(json::Rule::hangs_on_neighbours);

@@ -2,33 +2,31 @@
 
 use super::direction::{Direction, UpgradeOrder};
 
-/// What something that the registry refuses does to data: its checkers refuse some changes that all data survives.
-///
-/// The worst first.
+/// The effect of a rejected difference on data, worst first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Harm {
-    /// The reader cannot read some of what the writer may write.
+    /// Some data cannot be read.
     #[default]
     Certain,
-    /// That may be so.
+    /// Some data may be unreadable.
     Possible,
-    /// It certainly is not.
+    /// All data can be read.
     None,
 }
 
-/// Whether the reader takes all data of the writer's, as far as that is known.
+/// Whether the reader accepts all of the writer's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Taken {
-    /// It does.
+    /// All data is accepted.
     All,
-    /// Some may be refused.
+    /// Some data may be rejected.
     NotAll,
-    /// Nobody looked into that: for many pairs it takes too long.
+    /// It was not computed.
     Unknown,
 }
 
 impl Taken {
-    /// By who can be upgraded first; none where that is not known.
+    /// Derives the result for a direction from the upgrade order.
     pub fn by(order: Option<UpgradeOrder>, direction: Direction) -> Taken {
         match order.map(|order| order.reads(direction)) {
             Some(true) => Taken::All,

@@ -1,7 +1,6 @@
-//! Where a difference stands: the way to it, and what a person calls the part that it leads to.
+//! JSON Schema paths, and the element that a path leads to.
 //!
-//! Within this folder a path has names written as in a JSON pointer, so that one that holds a slash stays one. The
-//! registry writes them as they are.
+//! Internally, names are escaped as in a JSON pointer. The registry does not escape them.
 
 use std::borrow::Cow;
 
@@ -9,7 +8,7 @@ use super::element::{Element, Segment};
 
 /// Writes a name as a segment of a path.
 pub fn write_name(name: &str, path: &mut String) {
-    // Names may be long and are written often; one character at a time is sought much faster.
+    // Searching for a single character is much faster than for a set.
     if !name.contains('~') && !name.contains('/') {
         return path.push_str(name);
     }
@@ -29,7 +28,7 @@ pub fn as_segment(name: &str) -> String {
     segment
 }
 
-/// The name that a segment stands for. In a path, what is told of all of it.
+/// Unescapes a segment or a whole path.
 pub fn name(segment: &str) -> Cow<'_, str> {
     if segment.contains('~') { segment.replace("~1", "/").replace("~0", "~").into() } else { segment.into() }
 }
@@ -50,7 +49,7 @@ pub fn is_in_branch(path: &str) -> bool {
 /// The part that a path leads to: `property order.lines[].price`, `items of property tags`. Empty for the root.
 pub fn subject(path: &str) -> Element {
     let (mut place, mut last, mut condition) = (String::new(), None, None);
-    // What of the schema itself it is in, where that is a list: names begin there.
+    // The leading segments for a root array.
     let mut list = Vec::new();
     let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
     while let Some(segment) = segments.next() {
@@ -66,7 +65,7 @@ pub fn subject(path: &str) -> Element {
                 if segments.peek().is_none() {
                     (place, last) = (property, Some(Last::Property));
                 } else {
-                    // What follows is about the object that has the property.
+                    // The rest of the path concerns the object that has this property.
                     condition = Some(property);
                 }
             }

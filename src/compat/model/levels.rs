@@ -1,8 +1,7 @@
-//! From pairs to levels: which versions a level names, in which order they are compared, and what follows from it.
+//! Combines pairwise comparisons into the verdict for a level.
 //!
-//! The registry compares with live versions only, newest first: the latest, or every one under a transitive level
-//! (compat.md §4.1). BACKWARD: the new schema reads what the old one wrote; FORWARD: the old one reads what the new one
-//! writes; FULL: both, forward told first. NONE compares nothing.
+//! The registry compares with live versions, newest first: the latest, or all under a transitive level. FULL checks
+//! forward first. See docs/compatibility-rules.md.
 
 use super::direction::Direction;
 use super::finding::{Failure, Finding};
@@ -14,26 +13,23 @@ use crate::schema::Version;
 pub struct Violation {
     /// The version that the candidate was compared with.
     pub version: Version,
-    /// Who cannot read whose data.
     pub direction: Direction,
-    /// What breaks it.
     pub difference: Finding,
 }
 
-/// What the registry would answer to a candidate under a level.
+/// The registry's verdict on a candidate under a level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It would take it.
     Compatible,
-    /// It would refuse it. All versions' violations, newest version first.
+    /// The violations against all versions, newest first.
     Incompatible(Vec<Violation>),
     /// It would fail (HTTP 500).
     RegistryError(String),
-    /// We cannot tell.
+    /// The engine cannot determine the verdict.
     Unsupported(String),
 }
 
-/// The versions that a level names among the live ones, newest first.
+/// The live versions that a level compares with, newest first.
 pub fn compared(level: Level, live: &[Version]) -> Vec<Version> {
     let mut newest_first = live.to_vec();
     newest_first.sort_by(|a, b| b.cmp(a));
@@ -45,7 +41,7 @@ pub fn compared(level: Level, live: &[Version]) -> Vec<Version> {
     newest_first
 }
 
-/// The directions that a level asks for, in the order in which registries tell them.
+/// The directions that a level checks, in the registry's order.
 pub fn directions(level: Level) -> &'static [Direction] {
     match level {
         Level::None => &[],
@@ -55,7 +51,7 @@ pub fn directions(level: Level) -> &'static [Direction] {
     }
 }
 
-/// What the registry would answer under one level. `differences` compares the candidate with one version.
+/// Computes the verdict for one level. `differences` compares the candidate with one version.
 pub fn judge<F: AsRef<[Finding]>>(
     level: Level,
     live: &[Version],
@@ -64,13 +60,12 @@ pub fn judge<F: AsRef<[Finding]>>(
     let mut violations = Vec::new();
     let mut unsupported = None;
     for version in compared(level, live) {
-        // The registry stops at the first version that breaks, or that may: whether it comes to fail on this one is known
-        // only where all before pass.
+        // The registry stops at the first incompatible version, so it reaches this one only if all newer ones pass.
         let comes_here = violations.is_empty() && unsupported.is_none();
         for &direction in directions(level) {
             match differences(direction, version) {
                 Ok(all) => violations.extend(broken(all.as_ref(), version, direction)),
-                // It looks both ways before it answers.
+                // It checks both directions before it responds.
                 Err(Failure::RegistryError(why)) if comes_here => return Verdict::RegistryError(why),
                 Err(Failure::RegistryError(_)) => {}
                 Err(Failure::Unsupported(why)) => unsupported = unsupported.or(Some(why)),
@@ -105,7 +100,7 @@ mod tests {
         vec![Finding::new(rule::avro::Rule::TypeMismatch, "/".into(), true, Operands::default())]
     }
 
-    /// Who breaks in a history of three versions: (direction, version).
+    /// The verdict for three versions, given the breaking (direction, version) pairs.
     fn verdict(level: Level, broken: &[(Direction, i64)]) -> Verdict {
         let found = breaks();
         judge::<&[Finding]>(level, &[v(1), v(2), v(3)], |direction, version| {

@@ -9,12 +9,12 @@ pub(crate) fn listed<S: AsRef<str>>(items: &[S]) -> String {
     }
 }
 
-/// The first, each once, and how many more there are: `a or b or 7 more`.
+/// Joins the first distinct items and counts the rest: `a or b or 7 more`.
 pub(crate) fn first(most: usize, items: impl ExactSizeIterator<Item: Into<String>>, between: &str) -> String {
     cut(most, items.map(|item| [item.into()])).join(between)
 }
 
-/// The first, each once, and how many more there are: `7 more`. Each of them may be several items.
+/// Truncates to the first distinct items, plus an entry such as `7 more`.
 pub(crate) fn cut(most: usize, mut all: impl ExactSizeIterator<Item: IntoIterator<Item = String>>) -> Vec<String> {
     let mut listed: Vec<String> = Vec::new();
     while let Some(items) = all.next() {

@@ -2,8 +2,8 @@
 
 use std::collections::HashSet;
 
-/// How many words two names share, some of them cut short: `curr` and `currency`. None where they only begin alike: the
-/// last word is what a thing is, and those before tell whose.
+/// Counts the words that two names share, including abbreviations. Zero if they share only a prefix, because the last
+/// word names the thing.
 pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
     let is_cut = |(one, other): (&String, &String)| {
         one == other
@@ -18,7 +18,7 @@ pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
     if is_the_same_thing { words.intersection(&others).count() } else { 0 }
 }
 
-/// Fewer letters are short for too much.
+/// The shortest abbreviation.
 const SHORTEST: usize = 3;
 
 /// `order` and `id` of `order_id`, `orderId` and `OrderID`.

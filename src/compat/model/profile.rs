@@ -1,5 +1,4 @@
-//! Which rules a registry goes by. Verdicts differ between implementations and releases (compat.md §4.5); what differs
-//! is a field here, asked at the one place where it matters.
+//! The rule sets of registry products and releases. Each difference between them is one field.
 
 use crate::api::SchemaType;
 use crate::schema::avro::{Checks, Letters, Library, ParsingRules};
@@ -17,33 +16,33 @@ pub struct Profile {
     pub protobuf: Option<ProtobufRules>,
 }
 
-/// What differs between the Avro checkers of registries.
+/// The behaviour of a registry's Avro checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AvroRules {
-    /// How texts are read.
+    /// The parser's behaviour.
     pub parsing: ParsingRules,
-    /// Paths tell which branch of a writer's union is meant (Java from 1.12 on).
+    /// Paths include the branch of a writer's union (Java 1.12 and later).
     pub paths_tell_branches: bool,
-    /// What comes of a reader's field that more than one field of the writer matches.
+    /// The handling of a reader's field that matches several writer's fields.
     pub ambiguous_field: AmbiguousField,
-    /// An error is a record. To Python it is not: no error reads anything.
+    /// An error type is treated as a record. Python cannot read with one.
     pub errors_are_records: bool,
     /// A stored schema is read with the references of the candidate that it is compared with instead of its own.
     pub lends_references: bool,
 }
 
-/// What comes of a field that its name and its aliases find in more than one place, or in one place twice.
+/// The handling of a field whose name and aliases match more than once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AmbiguousField {
-    /// Java throws, which the registry takes as incompatible.
+    /// Java throws, and the registry reports an incompatibility.
     Breaks,
     /// Java throws, and so the registry fails.
     Fails,
-    /// Python takes the first.
+    /// Python uses the first match.
     TakesFirst,
 }
 
-/// What differs between releases of Confluent's JSON Schema checker.
+/// The behaviour of a release of Confluent's JSON Schema checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JsonRules {
     /// `multipleOf` is compared as whole numbers, and fails below 1 (final releases up to 8.3.1).
@@ -52,27 +51,27 @@ pub struct JsonRules {
     pub memoizes_recursion: bool,
     /// unevaluatedProperties, unevaluatedItems, minContains and maxContains are compared (from 8.0.6, 8.2.2, 8.3.0).
     pub compares_unevaluated: bool,
-    /// An added property is told by whether it is required and has a default (from 8.0.6); before, by one name.
+    /// Added properties have separate rules for required and default (from 8.0.6).
     pub splits_added_properties: bool,
-    /// There is a policy LENIENT (from 8.0.3); before, all is STRICT, whatever is asked for.
+    /// The policy LENIENT exists (from 8.0.3).
     pub has_lenient: bool,
 }
 
 impl JsonRules {
-    /// The policy in force where one is asked for.
+    /// The effective policy for a requested one.
     pub fn policy(&self, asked: Policy) -> Policy {
         if self.has_lenient { asked } else { Policy::Strict }
     }
 }
 
-/// What differs between releases of Confluent's Protobuf checker.
+/// The behaviour of a release of Confluent's Protobuf checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProtobufRules {
     /// How the members of oneofs are matched.
     pub oneof: Oneof,
 }
 
-/// How the members of oneofs are matched (compat.md §2.2).
+/// The way in which oneof members are matched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Oneof {
     /// By the oneof's name: final releases up to 8.3.1.
@@ -113,7 +112,7 @@ const APICURIO_AVRO: AvroRules = AvroRules {
     ..JAVA_1_12
 };
 
-/// Karapace refuses the same names in old schemas as in new ones; it looks at no default.
+/// Karapace validates names in stored schemas too, and never validates defaults.
 const KARAPACE_AVRO: AvroRules = AvroRules {
     parsing: ParsingRules {
         library: Library::Python1_12,
@@ -163,7 +162,7 @@ pub const CONFLUENT_NEXT: Profile = Profile {
     protobuf: Some(ProtobufRules { oneof: Oneof::ByOrigin }),
 };
 
-/// Whether a policy lets more pass than STRICT does.
+/// Confluent's `compatibilityPolicy`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Policy {
     /// The default.
@@ -191,14 +190,13 @@ impl Policy {
     }
 }
 
-/// Karapace 6. Its Avro checker is Python's; its JSON Schema and Protobuf checkers are its own (karapace-measured.md).
+/// Karapace 6. It uses Python's Avro checker; its JSON Schema and Protobuf checkers are not reproduced.
 pub const KARAPACE_6: Profile = Profile { name: "karapace-6", avro: Some(KARAPACE_AVRO), json: None, protobuf: None };
 
-/// The registry of Redpanda 25, whose checkers are all its own.
+/// Redpanda 25, whose checkers are not reproduced.
 pub const REDPANDA_25: Profile = Profile { name: "redpanda-25", avro: None, json: None, protobuf: None };
 
-/// Apicurio Registry 3. Its Avro checker is Java's; its JSON Schema and Protobuf checkers are its own
-/// (real-registries.md).
+/// Apicurio Registry 3. It uses Java's Avro checker; its JSON Schema and Protobuf checkers are not reproduced.
 pub const APICURIO_3: Profile = Profile { name: "apicurio-3", avro: Some(APICURIO_AVRO), json: None, protobuf: None };
 
 /// Every profile, the default of the command line first.

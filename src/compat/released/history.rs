@@ -12,14 +12,14 @@ use crate::schema::Version;
 
 pub use crate::compat::verdicts::{Answer, Past};
 
-/// What the engine says to a candidate.
+/// The verdicts on a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
-    /// Under the level in force.
+    /// Under the requested level.
     pub verdict: Verdict,
     /// Under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
-    /// What is left of the effort that one candidate is worth, for hints.
+    /// The remaining work budget, for hints.
     pub effort: Effort,
 }
 

@@ -11,18 +11,16 @@ use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::released::Difference;
 use crate::schema::json::Schema;
 
-/// What a comparison brought out.
+/// The result of a comparison.
 #[derive(Clone, Debug)]
 pub struct Compared {
     /// All differences.
     pub differences: Vec<Difference>,
-    /// Branches of a combination can be matched in several ways: which harmless differences the registry lists for
-    /// them, and in which order, varies there from run to run. What breaks does not.
+    /// The registry's non-breaking differences vary between runs, because branches can be matched in several ways.
     pub is_unsettled: bool,
-    /// The registry's own checker goes on for long over this pair.
+    /// The registry's own check of this pair is very slow.
     pub is_slow: bool,
-    /// Something was taken to be compatible, or compared as something else than it is: [`without_shortcuts`] may find
-    /// more.
+    /// The checker skipped or approximated something; [`without_shortcuts`] may find more.
     pub took_shortcut: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Finds in a schema's text what a difference names.
+//! Finds an element in the text of an Avro schema.
 
 use crate::compat::model::element::{Element, Segment};
 use crate::compat::model::finding::Finding;
@@ -15,18 +15,17 @@ impl<'t> Source<'t> {
         Json::read(text).ok().map(|json| Source { json })
     }
 
-    /// The field that a subject names.
     pub(crate) fn field(&self, subject: &Element) -> Option<&Json<'t>> {
         field_of(self.record_of(subject)?, subject.field_name()?)
     }
 
-    /// The record that a field is of, whether it has it or not.
+    /// The record that a field belongs to, even if it lacks the field.
     pub(crate) fn record_of(&self, subject: &Element) -> Option<&Json<'t>> {
         subject.field_name()?;
         subject.parent().map_or(Some(&self.json), |record| self.definition(record))
     }
 
-    /// The type that a subject names, or that it speaks of.
+    /// The type that an element names or has.
     pub(crate) fn type_of(&self, subject: &Element) -> Option<&Json<'t>> {
         let container = subject.container();
         let outer = match container.as_type() {
@@ -41,7 +40,7 @@ impl<'t> Source<'t> {
         })
     }
 
-    /// What a difference speaks of, by its name: a field that is missing, the symbols of an enum, a branch, or a type.
+    /// The node of a finding, by name: a field, an enum's symbols, a branch or a type.
     pub(crate) fn part(&self, Finding { rule, facts, path, .. }: &Finding) -> Option<&Json<'t>> {
         let subject = &facts.subject;
         match rule.of_avro()? {
@@ -65,7 +64,7 @@ impl<'t> Source<'t> {
         found.next().filter(|_| found.next().is_none())
     }
 
-    /// Where a type stands by its full name, or by its short one in its own namespace.
+    /// All references to a type by name.
     pub(crate) fn uses(&self, name: &str) -> Vec<&Json<'t>> {
         let (namespace, short) = split(name);
         let is_it = |json: &Json, enclosing: &str| {
@@ -75,7 +74,7 @@ impl<'t> Source<'t> {
         self.types().into_iter().filter(|(json, enclosing)| is_it(json, enclosing)).map(|(json, _)| json).collect()
     }
 
-    /// All types, and the namespaces that they stand in.
+    /// All types, with their enclosing namespaces.
     fn types(&self) -> Vec<(&Json<'t>, &str)> {
         let mut types = vec![(&self.json, "")];
         let mut at = 0;
@@ -94,12 +93,12 @@ impl<'t> Source<'t> {
     }
 }
 
-/// The namespace of a name, if it tells one, and the short name.
+/// Splits a name into its namespace, if any, and its short name.
 fn split(name: &str) -> (Option<&str>, &str) {
     name.rsplit_once('.').map_or((None, name), |(namespace, short)| (Some(namespace), short))
 }
 
-/// The namespace and the short name of what is defined somewhere.
+/// The namespace and short name of a definition.
 fn named<'j>(json: &'j Json, enclosing: &'j str) -> (&'j str, Option<&'j str>) {
     match json.get_text("name") {
         Some(name) => match name.rsplit_once('.') {

@@ -21,13 +21,13 @@ pub(crate) fn part<'v>(root: &'v mut Value, path: &str) -> Option<&'v mut Map<St
     root.pointer_mut(&pointer)?.as_object_mut()
 }
 
-/// A pointer to where a path leads to. What stands there may be a reference.
+/// The JSON pointer for a path. Its target may be a `$ref`.
 pub(crate) fn reached(root: &Value, path: &str) -> Option<String> {
     let mut pointer = String::new();
     let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
     while let Some(segment) = segments.next() {
         pointer = referred(root, pointer)?;
-        // Places of a tuple stand in prefixItems in later drafts.
+        // Later drafts keep tuples in `prefixItems`.
         let is_tuple = segment == "items" && segments.peek().is_some_and(|next| next.parse::<usize>().is_ok());
         let later = format!("{pointer}/prefixItems");
         pointer = if is_tuple && root.pointer(&later).is_some() { later } else { format!("{pointer}/{segment}") };
@@ -35,7 +35,7 @@ pub(crate) fn reached(root: &Value, path: &str) -> Option<String> {
     Some(pointer)
 }
 
-/// Where the `$ref`s at a place lead in the end.
+/// Follows the `$ref` chain at a pointer.
 pub(crate) fn referred(root: &Value, mut pointer: String) -> Option<String> {
     for _ in 0..MAX_REFERENCES {
         match root.pointer(&pointer)?.get("$ref").and_then(Value::as_str) {

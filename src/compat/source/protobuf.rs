@@ -1,11 +1,10 @@
-//! What a difference's path leads to in a schema's text.
+//! Follows a finding's path through a Protobuf schema.
 
 use std::ops::Range;
 
 use crate::schema::protobuf::{Body, Definition, Field, Message, Oneof, Schema};
 
-/// The innermost type that is there, and the steps that lead on. A step may go through several types at once, with
-/// dots: so does the path of what is compared because a field refers to it.
+/// The innermost existing type on a path, and the remaining steps. One step may name nested types with dots.
 pub(crate) struct Place<'a> {
     pub definition: Option<&'a Definition>,
     pub rest: Vec<&'a str>,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-/// What the reader's and the writer's text have of that which a difference speaks of, in bytes.
+/// The byte ranges of a finding's element in both texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Spans {
     pub(crate) reader: Option<Range<usize>>,

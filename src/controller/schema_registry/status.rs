@@ -66,9 +66,12 @@ pub fn verdict(registry: &SchemaRegistry, seen: &Seen) -> Verdict {
             Progress::Settled,
             Reason::Paused,
             "paused: nothing in this registry is reconciled until the annotation schemaregistrar.dev/paused is \
-             removed".to_owned(),
+             removed"
+                .to_owned(),
         ),
-        Seen::Connected { facts, .. } => (Truth::True, Progress::Settled, Reason::Connected, connected(registry, facts)),
+        Seen::Connected { facts, .. } => {
+            (Truth::True, Progress::Settled, Reason::Connected, connected(registry, facts))
+        }
         Seen::Trouble(trouble) if trouble.passes => {
             (Truth::False, Progress::Reconciling, trouble.reason, format!("{}; retrying", trouble.message))
         }

@@ -34,9 +34,7 @@ pub enum Unresolved {
         version: String,
     },
     #[error("the version refers to another one: {why}")]
-    Unreadable {
-        why: String,
-    },
+    Unreadable { why: String },
     #[error("the version refers to more than {MAX_REFERENCES} others")]
     TooMany,
 }

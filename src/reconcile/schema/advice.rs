@@ -101,8 +101,7 @@ fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
     let is_known =
         DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
-    let message =
-        || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
+    let message = || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
 }
 

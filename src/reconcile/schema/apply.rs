@@ -265,9 +265,9 @@ async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> 
 async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
         Some(ours) => format!("{}; registry message: {message}", one_line(&ours, 400)),
-        None if is_unrecognised(target) => format!(
-            "it detects JSON Schema by \"$schema\", so add that keyword; registry message: {message}"
-        ),
+        None if is_unrecognised(target) => {
+            format!("it detects JSON Schema by \"$schema\", so add that keyword; registry message: {message}")
+        }
         None => message,
     };
     Answer::Invalid { message }

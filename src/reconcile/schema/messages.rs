@@ -41,7 +41,9 @@ pub fn compatible(seen: &Observed, plan: &Plan) -> String {
         Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
         Plan::InSync(_) => "this schema is the latest version".to_owned(),
         Plan::Refused(Refused::Incompatible { compared, .. }) => format!("not {level} compatible{}", against(compared)),
-        Plan::Refused(Refused::ByEngine) => format!("not {} compatible, according to the operator's check", judged_level(seen)),
+        Plan::Refused(Refused::ByEngine) => {
+            format!("not {} compatible, according to the operator's check", judged_level(seen))
+        }
         Plan::Planned(_) if seen.has_planned_level() => {
             format!("no known violation of {level}, which would be set first; nothing was written")
         }
@@ -69,9 +71,7 @@ pub fn done(seen: &Observed, change: Change) -> String {
             format!("rolled back subject {subject}: re-registered version {version} as {latest}")
         }
         Change::Revert(version) => {
-            format!(
-                "reverted an external change to subject {subject}: re-registered version {version} as {latest}"
-            )
+            format!("reverted an external change to subject {subject}: re-registered version {version} as {latest}")
         }
     }
 }
@@ -294,14 +294,12 @@ fn judged_level(seen: &Observed) -> String {
     seen.judged_level().map(|level| level.to_string()).unwrap_or_default()
 }
 
-
-
 /// The first violation with its hint, and the number of others.
 fn first_told(all: &[Explained]) -> String {
     let Some(first) = all.first() else { return String::new() };
     let hint = first.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
     let more = if all.len() > 1 { format!(" (and {} more)", all.len() - 1) } else { String::new() };
-format!(": {}{hint}{more}", first.message)
+    format!(": {}{hint}{more}", first.message)
 }
 
 fn against(compared: &[Version]) -> String {
@@ -384,8 +382,7 @@ fn blocked(seen: &Observed, blocked: &Blocked) -> String {
 fn from_latest(seen: &Observed) -> String {
     let Some(changes) = seen.reading().and_then(|reading| reading.from_latest.as_ref()) else { return String::new() };
     let part = |verb: &str, parts: &[String]| (!parts.is_empty()).then(|| format!("{verb} {}", listed(parts)));
-    let parts =
-        [part("adds", &changes.added), part("removes", &changes.removed), part("changes", &changes.changed)];
+    let parts = [part("adds", &changes.added), part("removes", &changes.removed), part("changes", &changes.changed)];
     let told: Vec<String> = parts.into_iter().flatten().collect();
     if told.is_empty() { String::new() } else { format!(" (it {})", told.join("; ")) }
 }
@@ -437,9 +434,7 @@ fn not_latest(seen: &Observed, spec_at: Version, latest: Version, can_make_lates
     if seen.last_applied.is_none() {
         format!("{what}; a new resource never rolls a subject back, so {put_latest}")
     } else if can_make_latest {
-        format!(
-            "{what}; another client registered both, so {put_latest}"
-        )
+        format!("{what}; another client registered both, so {put_latest}")
     } else {
         format!(
             "{what}; registry {:?} cannot make an older version the latest again, so {put_latest}, or a schema \

@@ -308,7 +308,8 @@ async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Resul
     let undefined = evaluate::undefined(target, referring.is_some()).await?;
     // Registering the same text again would only drop its references.
     let again = referring.filter(|latest| latest.has_same_text);
-    Ok(undefined.or_else(|| again.map(|latest| format!("version {} has the same text with references", latest.version))))
+    Ok(undefined
+        .or_else(|| again.map(|latest| format!("version {} has the same text with references", latest.version))))
 }
 
 fn spec(spec: &SchemaSpec, name: &str, form: &ReadForm) -> Spec {

@@ -37,8 +37,7 @@ fn read(path: Option<&str>, message: &str) -> Option<(&'static str, String)> {
         return Some(("MISSING_ENUM_SYMBOLS", sentence));
     }
     if is_name(message) && path.is_none_or(is_field) {
-        let sentence =
-            format!("field \"{message}\" has no default and is missing from the writer's schema");
+        let sentence = format!("field \"{message}\" has no default and is missing from the writer's schema");
         return Some(("READER_FIELD_MISSING_DEFAULT_VALUE", sentence));
     }
     None

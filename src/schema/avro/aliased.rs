@@ -1,6 +1,5 @@
-//! What a writer's schema is to a reader that has aliases. Before Java's library reads anything it gives the writer's
-//! types and fields the names that the reader has for them (`Schema.applyAliases`): wherever they stand, whether or not
-//! the reader still has the old name as well, and twice in a row.
+//! Applies a reader's aliases to a writer's schema, as Java's `Schema.applyAliases` does: everywhere, even if the
+//! reader also has the old name, and twice.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::OnceLock;
@@ -10,18 +9,18 @@ use super::graph::{Index, Kind, Schema, TypeId};
 use super::name::Name;
 use super::repeated;
 
-/// Why the library fails over a writer's schema under the reader's names: no data of it is read at all.
+/// A conflict caused by applying aliases. The library then reads no data at all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Clash {
-    /// A record has two fields of one name: the place of the second.
+    /// Two fields get the same name; holds the index of the second.
     Fields(TypeId, usize),
-    /// A union has two branches of one name: the place of the second.
+    /// Two union branches get the same name; holds the index of the second.
     Branches(TypeId, usize),
-    /// A field's default is no value of its type any more.
+    /// A field's default becomes invalid.
     Default(TypeId, usize),
 }
 
-/// What a reader calls what has other names elsewhere.
+/// A reader's aliases.
 struct Aliases<'r> {
     /// Types by their aliases.
     types: HashMap<&'r str, &'r Name>,
@@ -30,8 +29,8 @@ struct Aliases<'r> {
 }
 
 impl Schema {
-    /// This schema as a reader with aliases sees it; none where nothing changes. Types keep their places. `any_branch`:
-    /// a union's default may be of any branch, as since 1.12.
+    /// Applies the reader's aliases, keeping type ids. None if nothing changes. `any_branch` allows a union's default
+    /// to match any branch, as in Avro 1.12.
     pub fn seen_by(&self, reader: &Schema, any_branch: bool) -> Result<Option<Schema>, Clash> {
         let aliases = Aliases::of(reader);
         if aliases.types.is_empty() && aliases.fields.is_empty() {
@@ -42,7 +41,7 @@ impl Schema {
         Ok(twice.or(once))
     }
 
-    /// All that the schema is made of, as it is met. What several places lead to is met again, but not gone into.
+    /// All types in traversal order. A shared type is yielded again but not entered.
     fn met(&self) -> impl Iterator<Item = TypeId> {
         let (mut next, mut seen) = (vec![self.root], HashSet::new());
         std::iter::from_fn(move || {
@@ -61,11 +60,11 @@ impl Schema {
 }
 
 impl<'r> Aliases<'r> {
-    /// The last one to claim a name has it.
+    /// The last definition of an alias wins.
     fn of(reader: &'r Schema) -> Aliases<'r> {
         let (mut types, mut fields) = (HashMap::new(), HashMap::new());
         let (met, mut seen): (Vec<TypeId>, _) = (reader.met().collect(), HashSet::new());
-        // From the last one, so that each type is looked at once.
+        // In reverse, so that each type is visited once.
         for id in met.into_iter().rev().filter(|id| seen.insert(*id)) {
             let kind = reader.kind(id);
             if let Some((name, aliases)) = kind.names() {
@@ -86,7 +85,7 @@ impl<'r> Aliases<'r> {
         Aliases { types, fields }
     }
 
-    /// None where it is what the reader has itself: then nobody looks for aliases.
+    /// None if the schemas are equal, in which case the library ignores aliases.
     fn applied(&self, writer: &Schema, reader: &Schema, any_branch: bool) -> Result<Option<Schema>, Clash> {
         if repeated::equal((&writer.types, writer.root), (&reader.types, reader.root)) {
             return Ok(None);

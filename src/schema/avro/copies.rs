@@ -1,6 +1,5 @@
-//! Whether Java 1.12 can copy the types that it has read. It does so after each text, and looks at each default again:
-//! one that holds a record is refused while the copy of that record has no fields. So the order counts, which is that of
-//! `SchemaResolver.ResolvingVisitor`.
+//! Reproduces the copy pass of Java 1.12 (`SchemaResolver.ResolvingVisitor`). It validates defaults again, and rejects
+//! one that contains a record whose copy has no fields yet.
 
 use std::collections::{HashMap, HashSet};
 
@@ -14,17 +13,17 @@ use crate::schema::json_text::Json;
 /// The copies that are made after one text.
 pub(super) struct Copies<'p> {
     pub(super) parser: &'p Parser,
-    /// What the names mean that were not known where they stand.
+    /// The targets of forward references.
     meant: &'p HashMap<TypeId, TypeId>,
     /// The records whose copy is begun, and whether it has its fields.
     begun: HashMap<TypeId, bool>,
     pub(super) steps_left: u32,
 }
 
-/// One walk through all that a type is made of.
+/// One traversal of a type.
 struct Walk {
     met: HashSet<TypeId>,
-    /// The last comes next.
+    /// A stack.
     left: Vec<Step>,
 }
 
@@ -34,8 +33,7 @@ enum Step {
     Fill(TypeId),
 }
 
-/// Copies all known types, where the text has defined one, and the text's own type, where that has no name. Gives the
-/// steps that are left.
+/// Copies all known types if the text defined one, and an unnamed root. Returns the remaining steps.
 pub(super) fn check(
     parser: &Parser,
     root: TypeId,
@@ -72,8 +70,7 @@ impl Copies<'_> {
         Ok(())
     }
 
-    /// Leaves what is next. What a name means that came later is copied first, by a walk of its own: that meets again
-    /// what is begun already, and may fill it before its turn.
+    /// Queues a type's children. A forward reference starts its own traversal, which may complete a record early.
     fn begin(&mut self, id: TypeId, left: &mut Vec<Step>) -> Result<Option<Walk>, ParseError> {
         self.steps_left = self.steps_left.checked_sub(1).ok_or(ParseError::TooCostly)?;
         match self.parser.kind(id) {
@@ -113,7 +110,7 @@ impl Copies<'_> {
         Ok(())
     }
 
-    /// The type itself, or what it means as a name.
+    /// Resolves a forward reference.
     pub(super) fn meant(&self, id: TypeId) -> TypeId {
         self.meant.get(&id).copied().unwrap_or(id)
     }

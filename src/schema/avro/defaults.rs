@@ -1,5 +1,5 @@
-//! Whether a default is a value of its field's type, as the library checks it: textual for bytes, enums and fixed types
-//! (neither symbols nor sizes are looked at), in range for int and long, complete for records.
+//! Validates defaults as the library does: any string for bytes, enums and fixed types, a range for int and long, and
+//! all fields for records.
 
 use super::copies::Copies;
 use super::error::ParseError;
@@ -18,7 +18,7 @@ pub(super) struct Defaults<'s> {
     /// Where the types are copied.
     copies: Option<&'s Copies<'s>>,
     pub(super) steps_left: u32,
-    /// Whether an object was compared with a record, or with a type that is not known yet: it fits that for now.
+    /// Whether an object was checked against a record or an unresolved type.
     pub(super) met_record: bool,
 }
 
@@ -51,7 +51,7 @@ impl<'s> Defaults<'s> {
         Defaults { types, any_branch: true, copies: Some(copies), steps_left, met_record: false }
     }
 
-    /// Whether a value is one of a type. No deeper than the value nests.
+    /// Whether a value is valid for a type. Recursion is bounded by the value's depth.
     pub(super) fn fit(&mut self, id: TypeId, json: &Json) -> Result<bool, Trouble> {
         self.spend(1)?;
         let id = self.copies.map_or(id, |copies| copies.meant(id));
@@ -73,7 +73,7 @@ impl<'s> Defaults<'s> {
         }
     }
 
-    /// Whether a text is a value of a type that somebody put in quotes: `"null"`, `"0"`.
+    /// Whether a string such as `"null"` or `"0"` would be valid without its quotes.
     pub(super) fn fits_without_quotes(&mut self, id: TypeId, text: &str) -> bool {
         Json::read(text).is_ok_and(|value| matches!(self.fit(id, &value), Ok(true)))
     }
@@ -97,7 +97,7 @@ impl<'s> Defaults<'s> {
         Ok(false)
     }
 
-    /// A field that the value lacks takes its own default, which was checked where it stands.
+    /// A missing field uses its own default, which was validated separately.
     fn record_fits(&mut self, id: TypeId, record: &Record, json: &Json) -> Result<bool, Trouble> {
         self.met_record = true;
         if self.copies.is_some_and(|copies| !copies.has_fields(id)) {
@@ -123,24 +123,23 @@ impl<'s> Defaults<'s> {
     }
 }
 
-/// How a default stands to its field's type.
+/// The validity of a default for its field's type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DefaultFit {
     /// It is a value of the type, or of a union's first branch.
     Fits,
     /// It is a value of another branch of a union.
     OtherBranch,
-    /// It is a text, and none of the enum's symbols.
+    /// It is a string, but not a symbol of the enum.
     NoSymbol,
-    /// It is no value of the type.
+    /// It is invalid for the type.
     Misfit,
-    /// It is neither, and would be the first without its quotes.
+    /// It would be valid without its quotes.
     Quoted,
 }
 
 impl Schema {
-    /// How a field's default fits, as the specification has it. None without a default, and where telling takes too
-    /// long; `steps_left` is what may be spent on it.
+    /// Validates a field's default by the specification. None without a default, or if `steps_left` runs out.
     pub fn default_fit(&self, field: &Field, steps_left: &mut u32) -> Option<DefaultFit> {
         let json = Json::read(field.default.as_deref()?).ok()?;
         Some(match (self.kind(field.kind), &json.value) {

@@ -1,14 +1,14 @@
-//! Why a text is no Avro schema to a registry.
+//! Avro parse errors.
 
 use crate::schema::json_text::reader::JsonError;
 
-/// Why a text could not be read.
+/// An Avro parse error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseError {
     /// Not JSON with comments.
     #[error("the schema is not JSON: {what} at line {line}, column {column}")]
     NotJson {
-        /// What is wrong.
+        /// The syntax error.
         what: &'static str,
         /// From 1.
         line: usize,
@@ -18,22 +18,22 @@ pub enum ParseError {
     /// Nothing but white space and comments.
     #[error("the schema is blank; write its text")]
     Blank,
-    /// Deeper than is read here, though a registry may read it.
+    /// Nested deeper than this parser supports. A registry may accept it.
     #[error("the schema nests deeper than {levels} levels; flatten it or name its parts")]
     TooDeep {
-        /// How deep is read.
+        /// The depth limit.
         levels: usize,
     },
-    /// The registry takes it by accident, in a way that is not reproduced here.
+    /// The registry accepts it by accident, in a way that is not reproduced.
     #[error("{what}; write it as Avro's specification says")]
     Accident {
-        /// What was found, in one clause.
+        /// The construct.
         what: String,
     },
-    /// Checking the defaults takes more than is spent on it here, though a registry may do it.
+    /// Validating the defaults exceeds the work limit. A registry may accept them.
     #[error("the defaults of the schema take too long to check")]
     TooCostly,
-    /// The full names are more than is held here, though a registry may hold them.
+    /// The full names exceed the size limit. A registry may accept them.
     #[error("the names of the schema's types are too long to be compared; shorten their namespace")]
     NamesTooLong,
     /// Neither a name, nor a definition, nor a union.
@@ -42,34 +42,34 @@ pub enum ParseError {
         /// The text found.
         found: String,
     },
-    /// A definition without `type`, or with one that is no text.
+    /// A definition whose `type` is missing or not a string.
     #[error("a type without \"type\": {found}")]
     NoType {
         /// The text found.
         found: String,
     },
     /// A name that nothing defines.
-    #[error("unknown type {name}")]
+    #[error("unknown type \"{name}\"")]
     Undefined {
         /// The full name that was looked for.
         name: String,
     },
-    /// A word that is no type's name, such as `enum` or `String`.
-    #[error("{word} is not the name of a type: write {write} in its place")]
+    /// A common mistake for a type name, such as `enum` or `String`.
+    #[error("\"{word}\" is not a type name; write {write} instead")]
     Misnamed {
         /// The word.
         word: String,
-        /// What to write in its place.
+        /// The suggested replacement.
         write: String,
     },
-    /// A definition whose `type` is a name, where the registry looks no name up.
+    /// `{"type": "Name"}`, on a registry that does not resolve it.
     #[error("a definition cannot have type {name}: write {name} alone, without \"type\"")]
     WrappedName {
         /// The name.
         name: String,
     },
     /// Two definitions of one name that differ.
-    #[error("{name} is defined twice")]
+    #[error("\"{name}\" is defined twice")]
     Redefined {
         /// The full name.
         name: String,
@@ -80,8 +80,8 @@ pub enum ParseError {
         /// "a record", "an enum", "a fixed", "a field".
         kind: &'static str,
     },
-    /// A name with a letter that the registry refuses.
-    #[error("{what} {name:?} is no name: use letters, digits and underscores, and begin with none of the digits")]
+    /// A name with an invalid character.
+    #[error("invalid {what} {name:?}; use letters, digits and underscores, and do not start with a digit")]
     BadName {
         /// "name", "symbol", "namespace", "namespace part".
         what: &'static str,
@@ -89,29 +89,29 @@ pub enum ParseError {
         name: String,
     },
     /// A type with the name of a primitive.
-    #[error("no type can be named {name}: that is a primitive")]
+    #[error("\"{name}\" is a primitive and cannot name a type")]
     NamedAsPrimitive {
         /// The name.
         name: String,
     },
-    /// A record, array, map, enum or fixed without what it is made of.
+    /// A definition without a required key.
     #[error("{kind} {name} without \"{key}\"")]
     Missing {
         /// "record", "array" and so on.
         kind: &'static str,
         /// The full name, or nothing.
         name: String,
-        /// The key that is missing, or whose value is no such thing.
+        /// The key that is missing or has the wrong type.
         key: &'static str,
     },
     /// A field without a type.
-    #[error("field {field} without a type")]
+    #[error("field \"{field}\" has no type")]
     NoFieldType {
         /// The field.
         field: String,
     },
     /// Two fields of one name.
-    #[error("record {record} has two fields {field}")]
+    #[error("record \"{record}\" has two fields named \"{field}\"")]
     DuplicateField {
         /// The record's full name.
         record: String,
@@ -119,7 +119,7 @@ pub enum ParseError {
         field: String,
     },
     /// Two symbols of one spelling.
-    #[error("enum {name} has symbol {symbol} twice")]
+    #[error("enum \"{name}\" has symbol \"{symbol}\" twice")]
     DuplicateSymbol {
         /// The enum's full name.
         name: String,
@@ -127,7 +127,7 @@ pub enum ParseError {
         symbol: String,
     },
     /// An enum whose default is none of its symbols.
-    #[error("enum {name} has default {default}, which is none of its symbols")]
+    #[error("the default \"{default}\" of enum \"{name}\" is not one of its symbols")]
     BadEnumDefault {
         /// The enum's full name.
         name: String,
@@ -135,7 +135,7 @@ pub enum ParseError {
         default: String,
     },
     /// A negative size, or one beyond what the library allocates.
-    #[error("fixed {name} cannot have size {size}")]
+    #[error("fixed \"{name}\" cannot have size {size}")]
     BadSize {
         /// The full name.
         name: String,
@@ -143,78 +143,79 @@ pub enum ParseError {
         size: i128,
     },
     /// A union directly in a union.
-    #[error("a union directly in a union")]
+    #[error("a union cannot directly contain a union")]
     NestedUnion,
-    /// Two branches that cannot be told apart.
-    #[error("a union with {name} twice")]
+    /// Two union branches of the same kind or name.
+    #[error("a union contains {name} twice")]
     DuplicateBranch {
         /// The kind or full name.
         name: String,
     },
-    /// Aliases that are no list of texts.
-    #[error("aliases are a list of names, found {found}")]
+    /// Aliases that are not a list of strings.
+    #[error("aliases must be a list of names, found {found}")]
     BadAliases {
         /// The text found.
         found: String,
     },
     /// None of ascending, descending, ignore.
-    #[error("field {field} has an order that is none of ascending, descending, ignore")]
+    #[error("the order of field \"{field}\" must be ascending, descending or ignore")]
     BadOrder {
         /// The field.
         field: String,
     },
-    /// An attribute of a record, array or map with a whole number that the registry loses.
+    /// An attribute with an integer that the registry cannot parse.
     #[error(
-        "attribute {attribute} has a whole number beyond 64 bits, which the registry cannot read; write it in quotes"
+        "attribute \"{attribute}\" has an integer beyond 64 bits, which the registry cannot read; write it in \
+         quotes"
     )]
     HugeNumber {
         /// Its key.
         attribute: String,
     },
-    /// A default that is no value of the field's type.
-    #[error("the default of field {field} is {default}, which is no {kind}")]
+    /// A default that is invalid for the field's type.
+    #[error("the default {default} of field \"{field}\" is not a valid {kind}")]
     BadDefault {
         /// The field.
         field: String,
         /// The default as JSON text.
         default: String,
-        /// The type's word, or what it is of a union.
+        /// The expected type.
         kind: String,
     },
-    /// The same, where it would be one without quotes.
-    #[error("the default of field {field} is the text \"{value}\": write {value} without quotes")]
+    /// A default that would be valid without its quotes.
+    #[error("the default of field \"{field}\" is the string \"{value}\"; write {value} without quotes")]
     QuotedDefault {
         /// The field.
         field: String,
-        /// What stands in the quotes.
+        /// The content of the string.
         value: String,
     },
-    /// A default that the registry looks at before it knows the fields of a record in it.
-    #[error("the default of field {field} holds a record that the field itself is a part of; leave that default out")]
+    /// A default that contains a record whose fields the registry has not parsed yet.
+    #[error("the default of field \"{field}\" contains its own enclosing record; remove that default")]
     DefaultWithinItself {
         /// The field.
         field: String,
     },
-    /// Something in the type of a field.
-    #[error("in field {field}, {error}")]
+    /// An error in the type of a field.
+    #[error("in field \"{field}\", {error}")]
     InField {
         /// The innermost one.
         field: String,
-        /// What is wrong there.
+        /// The nested error.
         error: Box<ParseError>,
     },
-    /// The same of a schema that this one refers to.
-    #[error("in the referenced schema {reference}: {error}")]
+    /// An error in a referenced schema.
+    #[error("in the referenced schema \"{reference}\": {error}")]
     InReference {
         /// The reference's name.
         reference: String,
-        /// What is wrong there.
+        /// The nested error.
         error: Box<ParseError>,
     },
 }
 
 impl ParseError {
-    /// Whether a registry refuses the text as invalid (42201). Otherwise this cannot be told here.
+    /// Whether a registry rejects the text too (42201).
     pub fn is_refusal(&self) -> bool {
         match self {
             ParseError::TooDeep { .. }
@@ -226,7 +227,7 @@ impl ParseError {
         }
     }
 
-    /// Whether it names what another text may define.
+    /// Whether a reference could define the missing name.
     pub fn is_undefined(&self) -> bool {
         match self {
             ParseError::Undefined { .. } => true,
@@ -235,7 +236,7 @@ impl ParseError {
         }
     }
 
-    /// The same with the field in whose type it is, where it does not say itself what it is about.
+    /// Adds the enclosing field, unless the error already names its element.
     pub(super) fn in_field(self, field: &str) -> ParseError {
         let is_anywhere = match &self {
             ParseError::NotAType { .. }

@@ -1,5 +1,5 @@
-//! The resolved graph: each place where a schema's text writes a type is a node, and a name stands for the node that
-//! defines it. Two types are the same object to the registry's checker exactly when they are the same node here.
+//! The resolved type graph. A name resolves to its defining node, so node identity equals object identity in the
+//! registry's checker.
 
 use std::collections::{HashMap, HashSet};
 use std::fmt;
@@ -14,7 +14,7 @@ pub struct Schema {
     pub(super) root: TypeId,
     pub(super) has_field_aliases: bool,
     pub(super) has_errors: bool,
-    /// The short names that several full names have, once someone asks.
+    /// The short names shared by several types, computed on demand.
     pub(super) ambiguous: OnceLock<HashSet<Box<str>>>,
 }
 
@@ -22,38 +22,38 @@ pub struct Schema {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct TypeId(pub(super) u32);
 
-/// A node: what it is, and what else was written about it.
+/// A node and its extra properties.
 #[derive(Clone, Debug)]
 pub(super) struct Type {
     pub(super) kind: Kind,
     pub(super) properties: Box<[Property]>,
-    /// Whether more than one place leads here.
+    /// Whether it is referenced more than once.
     pub(super) shared: bool,
 }
 
-/// What a type is.
+/// The kind and content of a type.
 #[derive(Clone, Debug)]
 pub enum Kind {
-    /// One of the eight.
+    /// A primitive type.
     Primitive(Primitive),
-    /// An array of this.
+    /// An array, with its item type.
     Array(TypeId),
-    /// A map of strings to this.
+    /// A map, with its value type.
     Map(TypeId),
-    /// One of these.
+    /// A union, with its branches.
     Union(Box<[TypeId]>),
-    /// A record; an error is one.
+    /// A record or error.
     Record(Box<Record>),
     /// An enum.
     Enum(Box<Enum>),
-    /// So many bytes.
+    /// A fixed number of bytes.
     Fixed(Box<Fixed>),
     /// A full name that nothing has defined yet. No schema that [`crate::schema::avro::parse`] returns has one.
     #[doc(hidden)]
     Unresolved(Box<str>),
 }
 
-/// A type without parts.
+/// A primitive type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Primitive {
     /// Nothing.
@@ -79,7 +79,7 @@ pub enum Primitive {
 pub struct Record {
     /// Its name.
     pub name: Name,
-    /// What it may be called in a writer's schema, as the library lists them.
+    /// Its aliases, as the library lists them.
     pub aliases: Aliases,
     /// In the order of the text.
     pub fields: Box<[Field]>,
@@ -93,7 +93,7 @@ pub struct Record {
 pub struct Field {
     /// Its name.
     pub name: Box<str>,
-    /// What it may be called in a writer's schema.
+    /// Its aliases.
     pub aliases: Box<[Box<str>]>,
     /// Its type.
     pub kind: TypeId,
@@ -103,7 +103,7 @@ pub struct Field {
     pub(super) properties: Box<[Property]>,
 }
 
-/// How a field counts when records are sorted. Tells two definitions apart, nothing else.
+/// A field's sort order. Only affects the equality of definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Order {
     Ascending,
@@ -116,11 +116,11 @@ pub(super) enum Order {
 pub struct Enum {
     /// Its name.
     pub name: Name,
-    /// What it may be called in a writer's schema, as the library lists them.
+    /// Its aliases, as the library lists them.
     pub aliases: Aliases,
     /// In the order of the text.
     pub symbols: Box<[Box<str>]>,
-    /// What unknown symbols are read as; one of the symbols.
+    /// The symbol that replaces unknown ones.
     pub default: Option<Box<str>>,
     pub(super) index: Index,
 }
@@ -130,13 +130,13 @@ pub struct Enum {
 pub struct Fixed {
     /// Its name.
     pub name: Name,
-    /// What it may be called in a writer's schema, as the library lists them.
+    /// Its aliases, as the library lists them.
     pub aliases: Aliases,
     /// In bytes, not negative.
     pub size: i32,
 }
 
-/// The aliases of a definition: there may be thousands, of which each type of a large union looks for its name.
+/// The aliases of a definition, sorted for fast lookup.
 #[derive(Clone, Debug, Default)]
 pub struct Aliases(Box<[Box<str>]>);
 
@@ -147,7 +147,7 @@ impl Aliases {
         Aliases(names.into())
     }
 
-    /// Whether this is one.
+    /// Whether the name is an alias.
     pub fn hold(&self, name: &str) -> bool {
         self.0.binary_search_by(|alias| (**alias).cmp(name)).is_ok()
     }
@@ -158,7 +158,7 @@ impl Aliases {
     }
 }
 
-/// What else the text says of a type, such as `logicalType`.
+/// An extra attribute of a type, such as `logicalType`.
 #[derive(Clone, Debug)]
 pub struct Property {
     /// The key.
@@ -167,7 +167,7 @@ pub struct Property {
     pub value: Box<str>,
 }
 
-/// Where the names of a list are; small lists are searched as they are.
+/// A sorted index into a list of names. Empty for small lists.
 #[derive(Clone, Debug)]
 pub(super) struct Index(Box<[u32]>);
 
@@ -175,17 +175,17 @@ pub(super) struct Index(Box<[u32]>);
 const SMALL: usize = 8;
 
 impl Schema {
-    /// Where the schema begins.
+    /// The root type.
     pub fn root(&self) -> TypeId {
         self.root
     }
 
-    /// What a node is.
+    /// The kind and content of a node.
     pub fn kind(&self, id: TypeId) -> &Kind {
         &self.types[id.0 as usize].kind
     }
 
-    /// Whether more than one place of the text means this node: by name, or from within itself.
+    /// Whether the node is referenced more than once, including recursively.
     pub fn is_shared(&self, id: TypeId) -> bool {
         self.types[id.0 as usize].shared
     }
@@ -211,19 +211,19 @@ impl Schema {
         self.types.iter().filter_map(|node| node.kind.names()).map(|(name, _)| name.full()).collect()
     }
 
-    /// What a person calls a type: its name without the namespace, unless the schema has another one of that name.
+    /// A type's name for messages: the short name, unless that is ambiguous.
     pub fn called<'n>(&self, name: &'n Name) -> &'n str {
         let ambiguous = self.ambiguous.get_or_init(|| ambiguous(&self.types));
         if ambiguous.contains(name.short()) { name.full() } else { name.short() }
     }
 
-    /// What else the text says of a node, as JSON text.
+    /// An extra attribute of a node, as JSON text.
     pub fn property(&self, id: TypeId, key: &str) -> Option<&str> {
         let properties = &self.types[id.0 as usize].properties;
         properties.iter().rev().find(|property| &*property.key == key).map(|property| &*property.value)
     }
 
-    /// All that the text says of a node besides what Avro defines.
+    /// All extra attributes of a node.
     pub fn properties(&self, id: TypeId) -> &[Property] {
         &self.types[id.0 as usize].properties
     }
@@ -238,7 +238,7 @@ fn ambiguous(types: &[Type]) -> HashSet<Box<str>> {
 }
 
 impl TypeId {
-    /// Its place among the nodes of its schema, from 0.
+    /// The node's index, from 0.
     pub fn index(self) -> usize {
         self.0 as usize
     }
@@ -255,7 +255,7 @@ impl Kind {
         }
     }
 
-    /// The word for the kind in a schema's text.
+    /// The keyword of the kind, such as `record`.
     pub fn word(&self) -> &'static str {
         match self {
             Kind::Primitive(primitive) => primitive.word(),
@@ -268,12 +268,12 @@ impl Kind {
         }
     }
 
-    /// Whether another union's branch is the same one by all that tells branches apart: its kind and its full name.
+    /// Whether two union branches have the same kind and full name.
     pub fn is_same_branch(&self, other: &Kind) -> bool {
         self.word() == other.word() && self.branch_name() == other.branch_name()
     }
 
-    /// What branches of one union differ by.
+    /// The name that must be unique within a union.
     pub fn branch_name(&self) -> &str {
         match (self, self.names()) {
             (Kind::Unresolved(full), _) => full,
@@ -284,7 +284,7 @@ impl Kind {
 }
 
 impl Primitive {
-    /// The primitive that a word means.
+    /// Parses a primitive's keyword.
     pub fn from_word(word: &str) -> Option<Primitive> {
         Some(match word {
             "null" => Primitive::Null,
@@ -299,7 +299,7 @@ impl Primitive {
         })
     }
 
-    /// Its word in a schema's text.
+    /// The primitive's keyword.
     pub fn word(self) -> &'static str {
         match self {
             Primitive::Null => "null",
@@ -321,7 +321,7 @@ impl fmt::Display for Primitive {
 }
 
 impl Record {
-    /// The place of the field with this name.
+    /// The index of the field with this name.
     pub fn position(&self, name: &str) -> Option<usize> {
         self.index.find(name, |at| &self.fields[at].name, self.fields.len())
     }
@@ -340,13 +340,13 @@ impl Enum {
 }
 
 impl Index {
-    /// An index of names, or the place of a name that stands in the list a second time.
+    /// Builds the index, or returns the position of a duplicate name.
     pub(super) fn of<'n>(names: impl Fn(usize) -> &'n str, length: usize) -> Result<Index, usize> {
         if length <= SMALL {
             let twice = (1..length).find(|&at| (0..at).any(|before| names(before) == names(at)));
             return twice.map_or_else(|| Ok(Index(Box::default())), Err);
         }
-        // A text of 4 GiB is refused before this.
+        // The reader rejects texts of 4 GiB.
         let mut order: Vec<u32> = (0..length as u32).collect();
         order.sort_unstable_by(|&a, &b| names(a as usize).cmp(names(b as usize)).then(a.cmp(&b)));
         let twice = order.windows(2).filter(|pair| names(pair[0] as usize) == names(pair[1] as usize));

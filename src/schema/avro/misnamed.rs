@@ -1,9 +1,9 @@
-//! What was meant by a word that stands where a type's name does, and is none. Asked only once a name was not found.
+//! Suggests a correction for an unknown type name.
 
 use super::error::ParseError;
 use super::graph::Primitive;
 
-/// Why a name stands for nothing.
+/// The error for an unresolved name.
 pub(super) fn undefined(name: &str) -> ParseError {
     let word = name.rsplit('.').next().unwrap_or(name);
     match meant(word) {
@@ -12,7 +12,7 @@ pub(super) fn undefined(name: &str) -> ParseError {
     }
 }
 
-/// What to write in place of a word; none where another text may define a type of that name.
+/// The replacement for a common mistake. None if a reference could define the name.
 fn meant(word: &str) -> Option<String> {
     let logical = |primitive: &str| format!(r#"{{"type": "{primitive}", "logicalType": "{word}"}}"#);
     let complex = |rest: &str| format!(r#"{{"type": "{word}", {rest}}}"#);

@@ -1,5 +1,4 @@
-//! Avro schemas as the libraries of registries read them: text to a graph with its names resolved, references
-//! included. Uses JSON text and the rules of a registry's release, nothing else.
+//! Parses Avro schemas and their references into a resolved graph, as the registries' libraries do.
 
 mod aliased;
 mod copies;
@@ -26,7 +25,7 @@ pub use name::{Name, is_plain};
 pub use parse::parse;
 pub use rules::{Checks, Letters, Library, ParsingRules};
 
-/// What kind of Avro schema a text holds that nobody would write into a JSON Schema; none where it is no such thing.
+/// The kind of Avro schema in a text, if it cannot be a JSON Schema.
 pub fn looks_like(text: &str) -> Option<&'static str> {
     let json = crate::schema::json_text::Json::read(text).ok()?;
     if json.as_list().is_some() {

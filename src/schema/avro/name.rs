@@ -1,4 +1,4 @@
-//! Full names, and which names a registry's release takes.
+//! Full names and their validation.
 
 use std::fmt;
 
@@ -16,8 +16,7 @@ pub struct Name {
 }
 
 impl Name {
-    /// The name as written somewhere inside a namespace. A dot in it overrides that namespace; what stands before the
-    /// last dot may be empty, which is no namespace at all.
+    /// Resolves a name within a namespace. A dot in the name overrides the namespace, and a leading dot means none.
     pub(crate) fn resolve(written: &str, enclosing: &str) -> Name {
         let (namespace, short) = written.rsplit_once('.').unwrap_or((enclosing, written));
         if namespace.is_empty() {
@@ -48,7 +47,7 @@ impl fmt::Display for Name {
     }
 }
 
-/// Whether a name, or one part of a namespace, is one that every client of Avro takes.
+/// Whether every Avro client accepts this name or namespace part.
 pub fn is_plain(name: &str) -> bool {
     Letters::Ascii.make(name)
 }
@@ -76,7 +75,7 @@ impl Letters {
     }
 }
 
-/// Whether a character is one of those, and none beyond what Java's `char` holds.
+/// Whether a character is in a category and fits Java's `char`.
 fn is_of(character: char, group: GeneralCategoryGroup) -> bool {
     u32::from(character) <= 0xffff && group.contains(CodePointMapData::<GeneralCategory>::new().get(character))
 }

@@ -1,8 +1,7 @@
-//! Text to graph, as a library's parser does it: references first, by the same parser, then the schema itself.
+//! Parses references and then the schema into one graph.
 //!
-//! Libraries differ in when a name is known: Java 1.11 and Python know a record from its first brace on and refuse a
-//! name that comes later; Java 1.12 knows it after its last brace, and looks again at the end of the text for names
-//! that were not known when they stood there.
+//! Java 1.11 and Python define a record at its opening brace and reject forward references. Java 1.12 defines it at its
+//! closing brace, and resolves forward references at the end of the text.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::OnceLock;
@@ -16,16 +15,13 @@ use super::{copies, defaults, misnamed, python, repeated};
 use crate::schema::json_text::Json;
 use crate::schema::reference::{Reading, Reference};
 
-/// How many bytes the full names and aliases of all types have, at most: each repeats the namespace that it is in,
-/// which makes of one long namespace any number of long names. Real schemas have some hundred KiB of them.
+/// The size limit for full names and aliases, each of which repeats its namespace. Real schemas have a few hundred KiB.
 const MAX_NAME_BYTES: usize = 4 << 20;
 /// How many bytes of full names are looked up, at most.
 const MAX_LOOKED_UP: usize = 64 << 20;
 
-/// Reads a schema's text, references first and in the order given: each may use the ones before it.
-///
-/// Where the registry checks new schemas, names, namespaces and defaults of a new one are checked, those of its
-/// references too (compat.md §1.4).
+/// Parses a schema after its references, each of which may use earlier ones. A new schema gets the registry's stricter
+/// validation, as do its references.
 pub fn parse(
     text: &str,
     references: &[Reference],
@@ -42,7 +38,6 @@ pub fn parse(
     Ok(parser.finish(root))
 }
 
-/// What is known while texts are read.
 pub(super) struct Parser {
     pub(super) types: Vec<Type>,
     pub(super) known: HashMap<Box<str>, TypeId>,
@@ -51,12 +46,12 @@ pub(super) struct Parser {
     pub(super) checks: Checks,
     pub(super) has_field_aliases: bool,
     pub(super) has_errors: bool,
-    /// What may still be spent on checking defaults.
+    /// The remaining budget for validating defaults.
     pub(super) steps_left: u32,
     /// How many bytes of names are kept and were looked up.
     name_bytes: usize,
     looked_up: usize,
-    /// Nodes of the present text whose names were not known.
+    /// The forward references of the current text.
     pub(super) unresolved: Vec<TypeId>,
     /// The defaults that hold a record, by record and place of their field.
     pub(super) record_defaults: HashSet<(TypeId, usize)>,
@@ -100,7 +95,7 @@ impl Parser {
         Ok(self.known_as(root).unwrap_or(root))
     }
 
-    /// The node that is known by a definition's name: another one where the definition was repeated.
+    /// The node registered for a definition's name, which differs for a repeated definition.
     fn known_as(&self, id: TypeId) -> Option<TypeId> {
         let (name, _) = self.kind(id).names()?;
         self.known.get(name.full()).copied()
@@ -112,7 +107,7 @@ impl Parser {
 
     pub(super) fn add(&mut self, kind: Kind, properties: Box<[Property]>) -> TypeId {
         self.types.push(Type { kind, properties, shared: false });
-        // A text of 4 GiB is refused before this.
+        // The reader rejects texts of 4 GiB.
         TypeId(self.types.len() as u32 - 1)
     }
 
@@ -128,7 +123,7 @@ impl Parser {
         if self.looked_up > MAX_LOOKED_UP { Err(ParseError::NamesTooLong) } else { Ok(()) }
     }
 
-    /// What the names mean that were not known where they stand.
+    /// Resolves the forward references.
     fn meant(&mut self) -> Result<HashMap<TypeId, TypeId>, ParseError> {
         let mut meant = HashMap::new();
         for id in std::mem::take(&mut self.unresolved) {
@@ -139,7 +134,7 @@ impl Parser {
         Ok(meant)
     }
 
-    /// Puts the definitions in the place of the names that were not known.
+    /// Replaces forward references with their definitions.
     fn resolve(&mut self, first: usize, meant: &HashMap<TypeId, TypeId>) -> Result<(), ParseError> {
         if meant.is_empty() {
             return Ok(());
@@ -155,7 +150,7 @@ impl Parser {
         Ok(())
     }
 
-    /// The same with the field whose type the error is in. What is made of a type stands behind it.
+    /// Adds the enclosing field to an error. Parents come after their children.
     fn with_field(&self, error: ParseError, part: TypeId) -> ParseError {
         let mut part = part;
         for (at, node) in self.types.iter().enumerate().skip(part.index() + 1) {
@@ -178,9 +173,9 @@ impl Parser {
             return Err(ParseError::NestedUnion);
         }
         let name = |at: usize| match self.kind(branches[at]) {
-            // Not known yet, so it differs from all others; looked at again when it is.
+            // Checked again once it is resolved.
             Kind::Unresolved(_) if self.library == Library::Java1_12 => None,
-            // Python takes a named type twice.
+            // Python accepts a duplicate named type.
             Kind::Record(_) | Kind::Enum(_) | Kind::Fixed(_) | Kind::Unresolved(_)
                 if self.library == Library::Python1_12 =>
             {
@@ -223,7 +218,7 @@ impl Parser {
             self.known.insert(name.full().into(), id);
             return Ok(());
         };
-        // Java 1.12 takes a second definition that is equal, the others none.
+        // Only Java 1.12 accepts an equal redefinition.
         if self.library == Library::Java1_12 && repeated::equal((&self.types, known), (&self.types, id)) {
             return Ok(());
         }

@@ -1,5 +1,4 @@
-//! What registries take and refuse, by release and by whether the schema is new. Answers of Confluent 8.3.1 where it was
-//! asked, else of the library that a release uses.
+//! The schemas that each release accepts, as measured on Confluent 8.3.1 or on the release's library.
 
 use rstest::rstest;
 
@@ -289,7 +288,7 @@ fn nested(levels: usize) -> String {
 
 #[test]
 fn nesting_is_bounded_and_what_is_deeper_is_not_called_invalid() {
-    // Two MiB, what a thread of the operator has.
+    // The stack size of an operator thread.
     let thread = std::thread::Builder::new().stack_size(2 << 20);
     let parse_all = || {
         read(&nested(MAX_DEPTH), Reading::New, new_rules()).unwrap();

@@ -1,5 +1,4 @@
-//! What Python's library makes of values that Java's refuses: it checks less of what a key holds than Java does, and
-//! looks names up in whatever it finds there.
+//! The leniencies of Python's Avro library, which validates fewer value types than Java's.
 
 use super::error::ParseError;
 use super::graph::Aliases;
@@ -7,11 +6,10 @@ use super::name::Name;
 use super::rules::Letters;
 use crate::schema::json_text::{Json, Value};
 
-/// How deep a text may nest. Python's stack ends somewhere beyond, depending on what nests in what.
+/// The depth limit. Python's stack overflows somewhere beyond it.
 pub(super) const MAX_LEVELS: usize = 100;
 
-/// The namespace that a definition's own name is in where it says none: that of what encloses it, also where it says
-/// an empty one.
+/// The namespace of a definition's name. An absent or empty one is inherited.
 pub(super) fn own_namespace<'j>(json: &'j Json, enclosing: &'j str, text: &str) -> Result<&'j str, ParseError> {
     match json.get("namespace").map(|namespace| (&namespace.value, namespace.span())) {
         None | Some((Value::Null, _)) => Ok(enclosing),
@@ -21,8 +19,7 @@ pub(super) fn own_namespace<'j>(json: &'j Json, enclosing: &'j str, text: &str) 
     }
 }
 
-/// The namespace of a record's fields: its own, but none where it says an empty one. An error's fields are in the
-/// namespace of what encloses it.
+/// The namespace of a record's fields. An empty one is not inherited, and an error uses the enclosing one.
 pub(super) fn namespace_within<'n>(json: &Json, name: &'n Name, enclosing: &'n str) -> &'n str {
     let says = |key: &str| json.get_text(key).unwrap_or_default();
     let says_none = json.get_text("namespace") == Some("") && !says("name").contains('.');
@@ -40,8 +37,8 @@ pub(super) fn aliases(json: &Json, name: &Name) -> Result<Aliases, ParseError> {
         Some(Value::Object(members)) => {
             Ok(Aliases::of(members.iter().map(|member| member.key.as_ref().into()).collect()))
         }
-        // Any part of that text would be an alias.
-        Some(Value::Text(_)) => Err(accident(format!("the aliases of {name} are one text instead of a list"))),
+        // Any substring would count as an alias.
+        Some(Value::Text(_)) => Err(accident(format!("the aliases of \"{name}\" are a string instead of a list"))),
         _ => Ok(Aliases::default()),
     }
 }
@@ -52,7 +49,7 @@ pub(super) fn field_aliases(json: &Json, field: &str) -> Result<Vec<Box<str>>, P
         Some(Value::List(items))
             if items.iter().any(|item| matches!(item.value, Value::List(_) | Value::Object(_))) =>
         {
-            Err(accident(format!("the aliases of field {field} are no names")))
+            Err(accident(format!("the aliases of field \"{field}\" are not names")))
         }
         Some(Value::List(items)) => Ok(items.iter().filter_map(Json::as_text).map(Into::into).collect()),
         Some(Value::Object(members)) => Ok(members.iter().map(|member| member.key.as_ref().into()).collect()),
@@ -62,7 +59,7 @@ pub(super) fn field_aliases(json: &Json, field: &str) -> Result<Vec<Box<str>>, P
     }
 }
 
-/// Whether a symbol is taken: what stands before its last dot is not looked at.
+/// Validates only the part after the last dot.
 pub(super) fn is_good_symbol(symbol: &str, letters: Letters) -> bool {
     letters.make(symbol.rsplit('.').next().unwrap_or_default())
 }

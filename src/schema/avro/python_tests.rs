@@ -1,5 +1,4 @@
-//! What Karapace takes and refuses by Python's library, row by row where it differs from Java's. Answers of Karapace
-//! 6.2.0 where it was asked (karapace-measured.md), else of that library.
+//! Differences between Python's and Java's parser, as measured on Karapace 6.2.0 or on its library.
 
 use rstest::rstest;
 
@@ -57,7 +56,7 @@ fn taken(#[case] text: &str) {
     read(text, &[]).unwrap();
 }
 
-/// Taken, but to what effect is not reproduced here: the registry decides alone.
+/// Accepted with an effect that is not reproduced, so the registry decides alone.
 #[rstest]
 #[case::aliases_in_one_text(r#"{"type":"record","name":"A","aliases":"B","fields":[]}"#)]
 #[case::aliases_that_are_no_names(&fields(&[r#""type":"int","aliases":[["a"]]"#]))]

@@ -1,5 +1,5 @@
-//! Whether two types are equal to the library. Docs and aliases do not count. 1.12 takes a definition that stands in a
-//! text again if it is, and no aliases are looked at where reader and writer are.
+//! The library's type equality, which ignores docs and aliases. It allows redefinitions in 1.12, and skips alias
+//! resolution.
 
 use std::collections::{HashMap, HashSet};
 
@@ -26,7 +26,7 @@ pub(super) fn equal((types, one): (&[Type], TypeId), (others, other): (&[Type], 
     true
 }
 
-/// Leaves the pairs of parts that have to be equal, too.
+/// Compares one level, and queues the children.
 fn kinds_equal((types, one): (&[Type], &Kind), other: &Kind, pairs: &mut Vec<(TypeId, TypeId)>) -> bool {
     match (one, other) {
         (Kind::Primitive(one), Kind::Primitive(other)) => one == other,

@@ -1,47 +1,47 @@
-//! What differs between registries in how they parse Avro; each is asked at the one place where it matters.
+//! The differences between registries' Avro parsers.
 
-/// How a registry parses.
+/// The behaviour of a registry's Avro parser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ParsingRules {
     /// The library that parses.
     pub library: Library,
-    /// `{"type": "Name"}` is the type of that name (Java up to 1.12.1); elsewhere it is refused.
+    /// `{"type": "Name"}` resolves to that type (Java up to 1.12.1).
     pub unwraps_names: bool,
-    /// What is checked of a newly registered schema, and of what it refers to.
+    /// The validation of a new schema and its references.
     pub new: Checks,
-    /// What is checked of a schema that the registry holds.
+    /// The validation of a stored schema.
     pub stored: Checks,
 }
 
 /// The libraries that registries parse with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Library {
-    /// Java 1.11: a record is known from its first brace on, and a name that comes later is refused.
+    /// Java 1.11: rejects forward references.
     Java1_11,
     /// Java 1.12: names may come later, and an equal definition may be repeated.
     Java1_12,
-    /// Python 1.12: like Java 1.11, but names are looked up in their namespace alone, aliases are taken as written,
-    /// defaults and the names of fields as they come, and a text is JSON without comments.
+    /// Python 1.12: like Java 1.11, but with namespace-only lookup, literal aliases, no comments, and no validation of
+    /// defaults or field names.
     Python1_12,
 }
 
-/// What is checked beyond what no library reads.
+/// The optional validations of a parser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Checks {
-    /// What names are made of.
+    /// The letters allowed in names.
     pub letters: Letters,
-    /// An alias of a type is a name, too.
+    /// Type aliases must be valid names.
     pub aliases: bool,
-    /// The parts of a namespace are names, too.
+    /// Namespace parts must be valid names.
     pub namespaces: bool,
-    /// A default is a value of its field's type.
+    /// Defaults must be valid for their types.
     pub defaults: bool,
 }
 
 impl Checks {
-    /// Only the letters of names, of whatever script.
+    /// Validates only names, in any script.
     pub const FEWEST: Checks = Checks { letters: Letters::Any, aliases: false, namespaces: false, defaults: false };
-    /// All that there are.
+    /// All validations.
     pub const ALL: Checks = Checks { letters: Letters::Ascii, aliases: true, namespaces: true, defaults: true };
 }
 

@@ -1,4 +1,4 @@
-//! Reads the types that one text writes down, innermost first.
+//! Parses the type definitions of one text, innermost first.
 
 use std::collections::HashSet;
 
@@ -28,7 +28,7 @@ pub(super) struct Reader<'p, 't> {
 }
 
 impl Reader<'_, '_> {
-    /// What a whole text is. Python looks no name up here.
+    /// Parses the root. Python resolves no name here.
     pub(super) fn root(&mut self, json: &Json) -> Result<TypeId, ParseError> {
         match json.as_text() {
             Some(name) if self.is_python() && Primitive::from_word(name).is_none() => Err(misnamed::undefined(name)),
@@ -69,7 +69,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// A primitive, or what a name means here: a type of the enclosing namespace first, then one without namespace.
+    /// Resolves a primitive or a name, first in the enclosing namespace and then in none.
     fn named(&mut self, name: &str, enclosing: &str, or_without_namespace: bool) -> Result<TypeId, ParseError> {
         let primitive = Primitive::from_word(name);
         // Inside a namespace Python has types of a primitive's name.
@@ -206,7 +206,7 @@ impl Reader<'_, '_> {
         Ok((field, has_record))
     }
 
-    /// Refuses a bad default. Whether a good one holds a record, or what may become one.
+    /// Validates a default. Returns whether it contains a record or an unresolved type.
     fn check_default(&mut self, field: &str, kind: TypeId, default: &Json) -> Result<bool, ParseError> {
         if self.is_python() {
             return Ok(false);
@@ -220,7 +220,7 @@ impl Reader<'_, '_> {
         if let (Kind::Primitive(Primitive::Float | Primitive::Double), Some(text)) =
             (self.parser.kind(kind), default.as_text())
         {
-            // Read as a number by every release of Java's and for every schema: "NaN" is a default, "oops" is none.
+            // Java always parses this string as a number: "NaN" is valid, "oops" is not.
             return if defaults::is_java_double(text) { Ok(false) } else { Err(bad()) };
         }
         if !self.parser.checks.defaults {
@@ -257,7 +257,7 @@ impl Reader<'_, '_> {
     fn symbols(&mut self, json: &Json, enclosing: &str) -> Result<TypeId, ParseError> {
         let name = self.name(json, enclosing, "an enum")?;
         if let (Some(_), true) = (json.get_text("symbols"), self.is_python()) {
-            return Err(python::accident(format!("the symbols of {name} are one text instead of a list")));
+            return Err(python::accident(format!("the symbols of \"{name}\" are a string instead of a list")));
         }
         let missing = || ParseError::Missing { kind: "enum", name: name.to_string(), key: "symbols" };
         let written = json.get("symbols").and_then(Json::as_list).ok_or_else(missing)?;
@@ -294,7 +294,7 @@ impl Reader<'_, '_> {
         let is_odd = size.is_some_and(|size| size > MAX_SIZE.into())
             || matches!(json.get("size").map(|size| &size.value), Some(Value::Bool(_)));
         if self.is_python() && is_odd {
-            return Err(python::accident(format!("fixed {name} has a size that is no 32-bit number")));
+            return Err(python::accident(format!("the size of fixed \"{name}\" is not a 32-bit integer")));
         }
         let size = size.ok_or_else(missing)?;
         let bytes = i32::try_from(size).ok().filter(|bytes| (0..=MAX_SIZE).contains(bytes));
@@ -346,7 +346,7 @@ impl Reader<'_, '_> {
         Ok(Aliases::of(aliases))
     }
 
-    /// Java 1.12 copies records, arrays and maps once they are read, and fails over a whole number beyond 64 bits there.
+    /// Java 1.12 fails on integers beyond 64 bits when it copies records, arrays and maps.
     fn refuse_huge_number(&self, json: &Json) -> Result<(), ParseError> {
         if self.parser.library != Library::Java1_12 {
             return Ok(());
@@ -369,7 +369,7 @@ impl Reader<'_, '_> {
     }
 }
 
-/// A value as it is written, but on one line: messages tell it.
+/// A value as written, on one line.
 fn in_a_line(json: &Json, text: &str) -> String {
     compact(&text[json.span()])
 }

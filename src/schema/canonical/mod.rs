@@ -1,7 +1,7 @@
-//! What makes two texts the same schema.
+//! The canonical form, which decides whether two texts are the same schema.
 //!
-//! Avro and JSON Schema are compared as parsed values, key order ignored; Avro with redundant spellings folded;
-//! Protobuf as parsed statements. A registry may see more texts as the same: its lookup is asked as well.
+//! Avro and JSON Schema are compared as parsed values without key order, and Protobuf as parsed statements. A registry
+//! may treat more texts as equal, so its lookup is used too.
 
 pub(crate) mod avro;
 pub(crate) mod json;
@@ -19,11 +19,10 @@ use super::text::{TextError, refuse_blank};
 use crate::api::SchemaType;
 use json::parse_json;
 
-/// The number of the algorithm below. A fingerprint with another number is computed anew from the version that it
-/// stands for, so that an improved form never looks like a change.
+/// The version of the canonical form. A fingerprint with another number is recomputed from the stored schema.
 const ALGORITHM: u32 = 2;
 
-/// A schema without what does not matter about its text. Equal forms are the same schema.
+/// A schema without its formatting. Equal forms are the same schema.
 #[derive(Clone, Debug, Eq)]
 pub struct Form {
     /// Protobuf only: replaces `text` in comparisons. Algorithm 1 did not have it.
@@ -34,12 +33,12 @@ pub struct Form {
     references: BTreeSet<(String, String, i64)>,
 }
 
-/// Says whether another text is the same schema, in status: `2:sha256:…`.
+/// The hash of a canonical form, as in status: `2:sha256:…`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fingerprint(String);
 
 impl Form {
-    /// Reads a text within bounds. Says nothing of whether the registry takes it.
+    /// Canonicalizes a text. Does not validate it as a schema.
     pub fn read(schema_type: SchemaType, text: &str) -> Result<Form, TextError> {
         let text = text.trim_start_matches('\u{feff}');
         refuse_blank(text)?;
@@ -128,17 +127,17 @@ impl PartialEq for Form {
 }
 
 impl Fingerprint {
-    /// The fingerprint that a status holds.
+    /// Wraps a fingerprint from a status.
     pub fn from_status(written: &str) -> Fingerprint {
         Fingerprint(written.to_owned())
     }
 
-    /// Whether the present algorithm made it: only then does it say anything about equality.
+    /// Whether the current algorithm produced it. Others cannot be compared.
     pub fn is_of_present_algorithm(&self) -> bool {
         self.0.split_once(':').is_some_and(|(algorithm, _)| algorithm == ALGORITHM.to_string())
     }
 
-    /// As it stands in status.
+    /// The text for status.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -1,6 +1,6 @@
-//! Numbers in JSON that a 64-bit number cannot hold. A parser that rounds would take two of them for one.
+//! Preserves JSON numbers that would be rounded in 64 bits, so that they stay distinct.
 
-/// So many digits a 64-bit floating-point number keeps apart.
+/// The significant digits that a double preserves.
 const EXACT_DIGITS: usize = 15;
 /// Integers with so many digits fit into 64 bits.
 const SHORT_INTEGER: usize = 18;

@@ -1,5 +1,4 @@
-//! What a `$ref` names in drafts 2019-09 and 2020-12, as json-sKema finds it: by absolute URI among `$id`s, anchors
-//! and the schema's references, or by a pointer.
+//! Resolves `$ref` in drafts 2019-09 and 2020-12 as json-sKema does: by `$id`, anchor, reference name or pointer.
 
 use std::collections::HashMap;
 
@@ -14,7 +13,7 @@ use crate::schema::reference::Reference;
 /// The URI of a schema that has none.
 const NAMELESS: &str = "mem://input";
 
-/// What names are resolved against.
+/// The base for resolving references.
 #[derive(Clone, Copy, Debug)]
 pub struct Place {
     base: u32,
@@ -57,7 +56,7 @@ impl<'v> Resources<'v> {
         Ok(place)
     }
 
-    /// The place within an object: its own `$id`, if it has one, is what names are resolved against.
+    /// Enters an object, whose `$id` becomes the new base.
     pub fn entered(&mut self, place: Place, object: &Object) -> Result<Place, ParseError> {
         let Some(id) = object.get("$id").and_then(Value::as_str) else { return Ok(place) };
         if self.base(place).ends_with(id) {
@@ -81,7 +80,7 @@ impl<'v> Resources<'v> {
         resolved_here(&mut self.bases, place.base, name)
     }
 
-    /// Finds what `$ref` names: its absolute name, and where it stands.
+    /// Resolves a `$ref` to its absolute name, base and target.
     pub fn look_up(&mut self, place: Place, reference: &str) -> Result<(String, Place, &'v Value<'v>), ParseError> {
         let absolute = self.resolved(place, reference)?;
         let (place, value) = self.find(absolute.strip_suffix('#').unwrap_or(&absolute))?;
@@ -113,7 +112,7 @@ impl<'v> Resources<'v> {
         Ok((value, place))
     }
 
-    /// Registers `$id`s and anchors, within what is known to hold schemas.
+    /// Registers the `$id`s and anchors under keywords that contain schemas.
     fn collect(&mut self, place: Place, value: &'v Value<'v>, path: &mut Vec<&'v str>) -> Result<(), ParseError> {
         if let [.., last] = path[..]
             && !is_known(last)
@@ -176,7 +175,7 @@ impl<'v> Resources<'v> {
         let (mut value, mut place) = (root, place);
         let mut tokens = pointer.split('/');
         if !matches!(tokens.next(), Some("" | "#")) {
-            return Err(wrong(&format!("{pointer} is no anchor that is known")));
+            return Err(wrong(&format!("unknown anchor {pointer}")));
         }
         for token in tokens {
             let key = unescaped(token);
@@ -188,13 +187,13 @@ impl<'v> Resources<'v> {
                 Value::Array(items) => key.parse::<usize>().ok().and_then(|at| items.get(at)),
                 _ => None,
             };
-            value = next.ok_or_else(|| wrong(&format!("{pointer} is not there")))?;
+            value = next.ok_or_else(|| wrong(&format!("{pointer} does not exist")))?;
         }
         Ok((place, value))
     }
 }
 
-/// Behind what is no hierarchy, names are appended.
+/// A name is appended to an opaque base.
 fn resolved_here(bases: &mut Bases, base: u32, name: &str) -> Result<String, ParseError> {
     match bases.get(base).and_then(uri::scheme) {
         Some("urn" | "tag") => bases.appended(base, name),

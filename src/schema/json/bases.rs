@@ -1,7 +1,7 @@
-//! What names are resolved against: `$id`s made absolute, by number. Each is kept once.
+//! Interned base URIs.
 //!
-//! A long `$id` counts anew for each `$ref` and each `$id` below it, so that a small schema may have names of gigabytes.
-//! What goes into them is counted, and too much of it is an error.
+//! A long `$id` is repeated in every URI below it, so a small schema could expand to gigabytes. The bytes are counted
+//! and limited.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -9,15 +9,14 @@ use std::rc::Rc;
 use super::error::{ParseError, wrong};
 use super::uri;
 
-/// How many bytes of bases, and of what is resolved against them, may be gone through. An ordinary schema of a megabyte
-/// needs half of it.
+/// The limit on bytes resolved. An ordinary 1 MB schema needs half of it.
 const MAX_RESOLVED: usize = 4 << 20;
 
 /// The bases of one schema and of what it refers to.
 pub struct Bases {
     kept: Vec<Option<Rc<str>>>,
     numbers: HashMap<Rc<str>, u32>,
-    /// Where an `$id` leads, by the base around it and by where it is written: parts are entered more than once.
+    /// Cached bases, by parent base and address of the `$id`.
     entered: HashMap<(u32, *const str), u32>,
     left: usize,
 }
@@ -53,7 +52,7 @@ impl Bases {
         number
     }
 
-    /// The base within a part that has this `$id`, as a way of resolving it has it.
+    /// The base inside a subschema with this `$id`.
     pub fn entered(
         &mut self,
         around: u32,

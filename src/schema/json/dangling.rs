@@ -1,5 +1,4 @@
-//! What a JSON Schema refers to and does not hold. Registries' loaders differ in what they find: what may be there counts as
-//! there, as next to an `$id` further in.
+//! Finds unresolved `$ref`s. Loaders differ, so a target that any of them might find counts as present.
 
 use std::collections::HashSet;
 
@@ -9,7 +8,7 @@ use serde_json::Value;
 use crate::schema::canonical::json::parse_json;
 use crate::schema::reference::Reference;
 
-/// A `$ref` that leads to nothing in its schema.
+/// A `$ref` that does not resolve within its schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dangling {
     /// As it is written.
@@ -33,7 +32,7 @@ impl Dangling {
     }
 }
 
-/// All of them; none of a text that is not JSON.
+/// Lists the unresolved `$ref`s. Empty for invalid JSON.
 pub fn dangling(text: &str) -> Vec<Dangling> {
     let Ok(schema) = parse_json(text, false) else { return Vec::new() };
     let mut named = Named::default();
@@ -59,7 +58,7 @@ pub(super) fn references<'s>(schema: &'s Value, found: &mut Vec<&'s str>) {
     }
 }
 
-/// What parts of a schema are called.
+/// The `$id`s and anchors of a schema.
 #[derive(Default)]
 struct Named<'s> {
     /// The last segments of every `$id`: how the rest is resolved is left to loaders.
@@ -68,7 +67,7 @@ struct Named<'s> {
     anchors: HashSet<String>,
     /// Whether a part is a document of its own, in which `#` means that part.
     has_inner: bool,
-    /// Whether the schema itself is at a URL, and so is what it names.
+    /// Whether the root `$id` is a URL, which makes relative references URLs too.
     is_at_url: bool,
 }
 

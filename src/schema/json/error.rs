@@ -3,7 +3,7 @@
 use super::uri;
 use crate::schema::text::MAX_DEPTH;
 
-/// Why a text is no schema, or none that can be judged here.
+/// A JSON Schema that is invalid or unsupported.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseError {
     /// Nothing, or only white space.
@@ -22,12 +22,12 @@ pub enum ParseError {
     /// JSON, but the registry cannot load it as a schema.
     #[error("the registry cannot load this schema: {what}, at #{at}")]
     NotASchema {
-        /// What is wrong.
+        /// The problem.
         what: String,
         /// A JSON pointer to it.
         at: String,
     },
-    /// Its `$ref` leads to another schema, which it was not given and nobody can fetch.
+    /// A `$ref` names a schema that is neither supplied nor fetchable.
     #[error("the registry cannot load this schema: {name} is not among the schema's references, at #{at}")]
     NotReferred {
         /// The schema that is missing.
@@ -35,17 +35,17 @@ pub enum ParseError {
         /// A JSON pointer to the `$ref`.
         at: String,
     },
-    /// Nested deeper than any registry takes.
+    /// Nested deeper than any registry accepts.
     #[error("the schema nests deeper than {MAX_DEPTH} levels")]
     TooDeep,
-    /// So many parts refer to each other that comparing it is not sensible.
-    #[error("the schema has more than {0} parts when its references are followed")]
+    /// It expands to too many subschemas.
+    #[error("the schema expands to more than {0} subschemas when its references are followed")]
     TooLarge(usize),
-    /// Its names are so long, once they are absolute, that resolving them is not sensible.
+    /// Its resolved URIs exceed the size limit.
     #[error("the schema's names have more than {0} bytes once they are resolved against its $id")]
     LongNames(usize),
-    /// It has what is not reproduced here.
-    #[error("schemas with {0} cannot be judged here")]
+    /// It uses a feature that is not reproduced.
+    #[error("the operator cannot check schemas with {0}")]
     NotKnown(&'static str),
     /// It refers to a schema elsewhere, which only the registry may be able to fetch.
     #[error("the schema refers to {0}, which is not among its references")]
@@ -61,7 +61,7 @@ impl ParseError {
         }
     }
 
-    /// Whether the registry would refuse it as well; otherwise it cannot be told here.
+    /// Whether the registry rejects the schema too.
     pub fn is_refusal(&self) -> bool {
         !matches!(
             self,
@@ -73,12 +73,12 @@ impl ParseError {
         )
     }
 
-    /// Whether it names what another text may define.
+    /// Whether a reference could define the missing name.
     pub fn is_undefined(&self) -> bool {
         matches!(self, ParseError::NotReferred { .. } | ParseError::Elsewhere(_))
     }
 
-    /// The same, one level further out.
+    /// Prefixes the error's pointer with a key.
     pub(super) fn inside(self, key: &str) -> ParseError {
         match self {
             ParseError::NotASchema { what, at } => ParseError::NotASchema { what, at: format!("/{key}{at}") },

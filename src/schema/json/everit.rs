@@ -1,5 +1,5 @@
-//! Drafts 4, 6 and 7 as the registry loads them (everit's loader): keywords are told apart by group and become one
-//! object each; where there are several, they become branches of an `allOf` that nobody wrote (compat.md §3.2).
+//! Loads drafts 4, 6 and 7 as the registry's everit loader does. Each keyword group becomes a node, and several become
+//! a synthetic `allOf`.
 
 use super::error::{ParseError, wrong};
 use super::keys::rest;
@@ -46,7 +46,7 @@ impl Draft {
     }
 }
 
-/// Loads the outermost schema and all that it reaches. Schemas nest no deeper than told.
+/// Loads the root and everything that it references, up to `max_depth`.
 pub fn load<'v>(documents: &mut Documents<'v>, root: &'v Value<'v>, max_depth: usize) -> Result<Schema, ParseError> {
     let (nodes, pending) = (Vec::new(), Vec::new());
     let mut loader = Loader { nodes, documents, pending, keeps_rest: false, depth_left: max_depth };
@@ -58,7 +58,7 @@ pub fn load<'v>(documents: &mut Documents<'v>, root: &'v Value<'v>, max_depth: u
     Ok(Schema { nodes: loader.nodes, root, has_split: false, source: Default::default() })
 }
 
-/// A reference's target: what it is and the node kept for it.
+/// A `$ref` target and its reserved node.
 pub(super) struct Target<'v> {
     pub node: NodeId,
     pub place: Place,
@@ -69,7 +69,7 @@ struct Loader<'d, 'v> {
     nodes: Vec<Node>,
     documents: &'d mut Documents<'v>,
     pending: Vec<Target<'v>>,
-    /// Whether the rest of the keywords is kept: branches of combinations are told apart by it, also deep within them.
+    /// Whether to keep unknown keywords, which distinguish branches at any depth.
     keeps_rest: bool,
     depth_left: usize,
 }
@@ -140,7 +140,7 @@ impl<'v> Loader<'_, 'v> {
                 self.depth_left += 1;
                 self.push(node)
             }
-            _ => Err(wrong("a schema is an object or a boolean")),
+            _ => Err(wrong("a schema must be an object or a boolean")),
         }
     }
 
@@ -150,13 +150,13 @@ impl<'v> Loader<'_, 'v> {
             Value::Bool(true) => Kind::True.into(),
             Value::Bool(false) => Kind::False.into(),
             Value::Object(object) => self.object(target.place, object)?,
-            _ => return Err(wrong("a schema is an object or a boolean")),
+            _ => return Err(wrong("a schema must be an object or a boolean")),
         };
         self.nodes[target.node.index()] = node;
         Ok(())
     }
 
-    /// What a keyword holds, as a schema.
+    /// Loads a keyword's subschema.
     fn child(&mut self, place: Place, key: &str, value: &'v Value<'v>) -> Result<NodeId, ParseError> {
         let place = self.documents.entered(place, value)?;
         self.load(place, value).map_err(|error| error.inside(key))
@@ -204,7 +204,7 @@ impl<'v> Loader<'_, 'v> {
         })
     }
 
-    /// An object with `$ref` is that reference; what stands beside it does not count.
+    /// Loads a `$ref`, ignoring its siblings.
     fn reference(
         &mut self,
         place: Place,
@@ -220,7 +220,7 @@ impl<'v> Loader<'_, 'v> {
         }
         let mut notes = notes(object, place.draft)?;
         if let Some(notes) = &mut notes {
-            // The loader makes the reference before it reads these, except within what it refers to.
+            // The loader creates the reference before it reads these, unless it is recursive.
             if !found.is_under_way {
                 notes.default = None;
             }
@@ -255,7 +255,7 @@ impl<'v> Loader<'_, 'v> {
                     }
                     parts.push(Kind::Combined(Box::new(CombinedNode::written(criterion, branches))));
                 }
-                Some(_) => return Err(wrong("allOf, anyOf and oneOf are lists").inside(keyword)),
+                Some(_) => return Err(wrong("allOf, anyOf and oneOf must be lists").inside(keyword)),
                 None => {}
             }
         }
@@ -283,7 +283,7 @@ impl<'v> Loader<'_, 'v> {
             Value::Array(names) => {
                 let mut branches = Vec::with_capacity(names.len());
                 for name in names {
-                    let Some(name) = name.as_str() else { return Err(wrong("type lists something else than names")) };
+                    let Some(name) = name.as_str() else { return Err(wrong("type must list only type names")) };
                     let part = self.of_type(place, object, name, left)?;
                     branches.push(self.push(part)?);
                 }
@@ -325,7 +325,7 @@ impl<'v> Loader<'_, 'v> {
         })
     }
 
-    /// What no type laid claim to.
+    /// Loads the keyword groups that `type` does not cover.
     fn sniffed(
         &mut self,
         place: Place,

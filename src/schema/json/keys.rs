@@ -1,4 +1,4 @@
-//! One text for values that the registry's Java calls equal.
+//! String keys that are equal exactly when the registry's Java values are.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -16,7 +16,7 @@ pub fn key(value: &Value, number: fn(&str) -> Number) -> Box<str> {
     text.into()
 }
 
-/// What an object has left of keywords that the loader did not use, with the keys of their values.
+/// The keywords that the loader did not use, with the keys of their values.
 pub fn rest<'v>(object: &'v Object<'v>, is_used: impl Fn(&str) -> bool) -> Box<[(Box<str>, Box<str>)]> {
     let mut rest: Vec<(&str, &Value)> = object.iter().filter(|(name, _)| !is_used(name)).collect();
     rest.sort_unstable_by_key(|(name, _)| *name);
@@ -51,14 +51,14 @@ fn write_value(text: &mut String, value: &Value, number: fn(&str) -> Number) {
     }
 }
 
-/// With its length in front, so that no text looks like two.
+/// Length-prefixed, so that concatenation is unambiguous.
 fn write_text(text: &mut String, string: &str) {
     // Writing to a String cannot fail.
     let _ = write!(text, "s{}:", string.len());
     text.push_str(string);
 }
 
-/// A key as a person would write the value: a text without quotes, lists and objects as JSON.
+/// Renders a key: a string without quotes, and lists and objects as JSON.
 pub fn shown(key: &str) -> String {
     match key.strip_prefix('s') {
         Some(text) => text.split_once(':').map_or(text, |(_, text)| text).to_owned(),
@@ -129,7 +129,7 @@ fn write_number<'k>(json: &mut String, key: &'k str) -> &'k str {
     rest
 }
 
-/// A key that is one for 1 and 1.0 as well, as they are to whoever validates; within lists and objects they stay two.
+/// A key under which a top-level 1 and 1.0 are equal, as in validation.
 pub fn by_value(key: &str) -> Cow<'_, str> {
     if key.starts_with(['i', 'd']) { Number::plain(&shown(key)).key().into() } else { key.into() }
 }

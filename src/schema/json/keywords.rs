@@ -1,4 +1,4 @@
-//! What single keywords of drafts 4, 6 and 7 become.
+//! Loads single keywords of drafts 4, 6 and 7.
 
 use super::error::{ParseError, wrong};
 use super::everit::Draft;

@@ -1,5 +1,4 @@
-//! What a `$ref` names in drafts 4, 6 and 7, as the registry's loader finds it: by absolute name among what was
-//! found before, by an `id` in the same document, by a pointer into it, or among the schema's references.
+//! Resolves `$ref` in drafts 4, 6 and 7 as the registry does: among loaded names, `id`s, pointers, and then references.
 
 use std::collections::HashMap;
 
@@ -11,7 +10,7 @@ use super::uri;
 use super::value::{Object, Value};
 use crate::schema::reference::Reference;
 
-/// Where a part of a document stands, as far as that matters for what it refers to.
+/// The context for resolving references in a subschema.
 #[derive(Clone, Copy, Debug)]
 pub struct Place {
     /// The document, in [`Documents::opened`].
@@ -28,7 +27,7 @@ pub struct Found<'v> {
     pub to_load: Option<(Place, &'v Value<'v>)>,
     /// The name that the loader keeps.
     pub reference: Text,
-    /// It refers to what is being loaded, and so stands within it.
+    /// The reference is recursive.
     pub is_under_way: bool,
 }
 
@@ -39,9 +38,9 @@ pub struct Documents<'v> {
     /// Each document as often as it was opened: its draft depends on where it is referred to.
     opened: Vec<(&'v Value<'v>, Place)>,
     bases: Bases,
-    /// What `$ref`s led to, by absolute name.
+    /// Resolved targets by absolute name.
     knots: HashMap<String, NodeId>,
-    /// What is being loaded.
+    /// The target that is being loaded.
     pub under_way: Option<NodeId>,
     ids: HashMap<*const Value<'v>, HashMap<&'v str, (Place, &'v Value<'v>)>>,
 }
@@ -79,7 +78,7 @@ impl<'v> Documents<'v> {
         Ok(place)
     }
 
-    /// The place of a part: its own id, if it has one, is what names in it are resolved against.
+    /// Enters a subschema, whose id becomes the new base.
     pub fn entered(&mut self, place: Place, value: &Value) -> Result<Place, ParseError> {
         match value {
             Value::Object(object) => self.entered_object(place, object),
@@ -94,7 +93,7 @@ impl<'v> Documents<'v> {
         Ok(Place { base, ..place })
     }
 
-    /// Finds what `$ref` names. What is found for the first time gets the node `next`.
+    /// Resolves a `$ref`. A new target gets the node `next`.
     pub fn look_up(&mut self, place: Place, text: &str, next: NodeId) -> Result<Found<'v>, ParseError> {
         let absolute = self.bases.resolved(place.base, text)?;
         if let Some(&node) = self.knots.get(&absolute) {
@@ -106,7 +105,7 @@ impl<'v> Documents<'v> {
         Ok(Found { node: next, to_load, reference: text.into(), is_under_way: false })
     }
 
-    /// What `$ref` names, whether it was found before or not.
+    /// Resolves a `$ref` without the cache.
     pub fn locate(&mut self, place: Place, text: &str) -> Result<(Place, &'v Value<'v>), ParseError> {
         let absolute = self.bases.resolved(place.base, text)?;
         self.find(place, text, &absolute)
@@ -146,7 +145,7 @@ impl<'v> Documents<'v> {
         self.opened.push((document, opened));
 
         let (_, value) = if fragment.is_empty() { (opened, document) } else { self.by_pointer(number, fragment)? };
-        // The loader starts anew here, with the draft that the document declares.
+        // The loader restarts with the document's own draft.
         let draft = match declared_draft(document)? {
             Some(Some(draft)) => draft,
             Some(None) if from.draft == Draft::Four => return Err(wrong("$schema of a reference is not known")),
@@ -162,7 +161,7 @@ impl<'v> Documents<'v> {
             return Ok(found);
         }
         let (mut value, mut place) = self.opened[document as usize];
-        // What is neither an id nor a pointer names the whole document.
+        // Any other fragment means the whole document.
         for token in fragment.trim_end_matches('/').split('/').skip(1) {
             let key = unescaped(token);
             let next = match value {
@@ -170,7 +169,7 @@ impl<'v> Documents<'v> {
                 Value::Array(items) => key.parse::<usize>().ok().and_then(|at| items.get(at)),
                 _ => None,
             };
-            value = next.ok_or_else(|| wrong(&format!("{fragment} is not there")))?;
+            value = next.ok_or_else(|| wrong(&format!("{fragment} does not exist")))?;
             place = self.entered(place, value)?;
         }
         Ok((place, value))

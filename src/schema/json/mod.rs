@@ -1,5 +1,4 @@
-//! JSON Schema as the registry's checker sees it: not the text but the objects that its loader makes of it
-//! (compat.md §3.2).
+//! Parses JSON Schema into the object model that the registry's checker compares.
 
 mod anchors;
 mod bases;
@@ -41,7 +40,7 @@ pub(crate) use pattern::Patterns;
 pub(crate) use raw::{Dialect, Part, Written};
 pub(crate) use value::{Object, Value};
 
-/// Schemas within schemas that are loaded on the stack of whoever asks, which may be small.
+/// The depth that is loaded on the caller's stack.
 const SHALLOW: usize = 50;
 
 /// Reads a schema with what it refers to. The registry reads new schemas and stored ones alike.
@@ -81,13 +80,12 @@ fn load<'v>(
             let mut documents = lookup::Documents::new(id, references, values)?;
             everit::load(&mut documents, root, max_depth)
         }
-        _ => Err(wrong("a schema is an object or a boolean")),
+        _ => Err(wrong("a schema must be an object or a boolean")),
     }
 }
 
 impl Schema {
-    /// The same schema with its branches whole, and with every `$ref` leading to its end: behind a `$ref` to a `$ref`
-    /// the checker looks no further.
+    /// Reloads the schema with unsplit branches and collapsed `$ref` chains, which the registry follows only one step.
     pub(crate) fn without_shortcuts(&self) -> Schema {
         let whole = if self.has_split { read(&self.source.text, &self.source.references(), false).ok() } else { None };
         let mut schema = whole.unwrap_or_else(|| self.clone());

@@ -1,14 +1,13 @@
-//! The object model that the registry's checker compares: everit's classes, with what the checker looks at.
+//! The registry's object model (everit's classes).
 //!
-//! Nodes refer to each other by number, so that recursion is a cycle in a list. Two nodes may stem from the same
-//! part of the text: what is reached through `$ref` is loaded apart from what stands there.
+//! Nodes reference each other by index. A `$ref` target is loaded separately, so one subschema may have several nodes.
 
 use super::keys::NULL;
 use super::number::Number;
 use super::source::Source;
 use crate::schema::java_hash_order;
 
-/// Text of the user's.
+/// A user-supplied string.
 pub(crate) type Text = Box<str>;
 
 /// A schema with its references resolved.
@@ -16,7 +15,7 @@ pub(crate) type Text = Box<str>;
 pub struct Schema {
     pub(super) nodes: Vec<Node>,
     pub(super) root: NodeId,
-    /// Branches of anyOf or oneOf fell into pieces that are branches by themselves.
+    /// The loader split a branch of anyOf or oneOf into several.
     pub(super) has_split: bool,
     pub(super) source: Source,
 }
@@ -28,28 +27,26 @@ pub(crate) struct NodeId(pub(super) u32);
 /// One schema object.
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
-    /// What only describes; none where there is nothing of it.
+    /// The annotations, if any.
     pub notes: Option<Box<Notes>>,
-    /// Keywords that the loader has no use for, in alphabetical order, with values that are equal for equal ones. Only
-    /// within branches of combinations, where they count.
+    /// Unknown keywords and their value keys, sorted. Kept only inside branches.
     pub unprocessed: Box<[(Text, Text)]>,
     /// `connect.type` is `bytes`.
     pub is_connect_bytes: bool,
-    /// Where its text was held. Equal for nodes that are one to a person: what several `$ref`s lead to may be loaded anew
-    /// for each. None for what nobody wrote.
+    /// The address of its source, shared by copies of a `$ref` target. None for a synthetic node.
     pub written: Option<usize>,
-    /// What it demands.
+    /// Its constraints.
     pub kind: Kind,
 }
 
-/// What describes a schema.
+/// The annotations of a schema.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes {
     pub id: Option<Text>,
     pub title: Option<Text>,
     pub description: Option<Text>,
     pub default: Option<Default_>,
-    /// `readOnly` and `writeOnly`, which only tell branches of combinations apart.
+    /// `readOnly` and `writeOnly`, which only affect branch equality.
     pub access: [Option<bool>; 2],
 }
 
@@ -160,10 +157,9 @@ pub(crate) struct ArrayNode {
 pub(crate) struct CombinedNode {
     pub criterion: Criterion,
     pub branches: Vec<NodeId>,
-    /// Made by the loader, of keywords that stand side by side or of a list of types: the user wrote no list of schemas.
-    /// The order of such branches is not determined where they come of keywords.
+    /// Created by the loader from sibling keywords or a list of types. Keyword branches have no defined order.
     pub is_synthetic: bool,
-    /// Where one written branch fell into several: for each of them its place in the list that was written.
+    /// The source index of each branch, if some were split.
     pub pieces_of: Option<Box<[u32]>>,
 }
 
@@ -225,7 +221,7 @@ impl Schema {
         &self.nodes[id.0 as usize]
     }
 
-    /// Whether branches of anyOf or oneOf fell into pieces that are branches by themselves.
+    /// Whether the loader split a branch of anyOf or oneOf into several.
     pub(crate) fn has_split_branches(&self) -> bool {
         self.has_split
     }
@@ -242,7 +238,7 @@ impl Schema {
         at
     }
 
-    /// What stands behind one `$ref`, as the checker follows them: only one.
+    /// Follows one `$ref`, as the checker does.
     pub(crate) fn followed(&self, id: NodeId) -> NodeId {
         match &self.node(id).kind {
             Kind::Reference(reference) => reference.target,
@@ -264,17 +260,17 @@ impl NodeId {
 }
 
 impl CombinedNode {
-    /// Of a list of schemas.
+    /// A combination from the source.
     pub(super) fn written(criterion: Criterion, branches: Vec<NodeId>) -> CombinedNode {
         CombinedNode { criterion, branches, is_synthetic: false, pieces_of: None }
     }
 
-    /// Of what nobody wrote as a combination.
+    /// A synthetic combination.
     pub(super) fn made(criterion: Criterion, branches: Vec<NodeId>) -> CombinedNode {
         CombinedNode { criterion, branches, is_synthetic: true, pieces_of: None }
     }
 
-    /// The place of a branch in the list that was written; none where none was.
+    /// The source index of a branch. None in a synthetic combination.
     pub fn written_at(&self, branch: usize) -> Option<usize> {
         match &self.pieces_of {
             _ if self.is_synthetic => None,
@@ -341,7 +337,7 @@ const MAX_CHAIN: usize = 64;
 const INDEXED_FROM: usize = 8;
 
 impl ObjectNode {
-    /// Anything.
+    /// An unconstrained object.
     pub fn open() -> ObjectNode {
         ObjectNode {
             requires_object: true,
@@ -396,7 +392,7 @@ impl ObjectNode {
 }
 
 impl ArrayNode {
-    /// Anything.
+    /// An unconstrained object.
     pub fn open() -> ArrayNode {
         ArrayNode {
             requires_array: true,

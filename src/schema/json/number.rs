@@ -1,4 +1,4 @@
-//! Numbers as the registry's Java holds them: which class they have decides whether two are equal.
+//! Numbers with their Java class, which decides equality in the registry.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -103,8 +103,7 @@ impl Number {
         }
     }
 
-    /// Whether this is a multiple of the other one, which is not zero; exactly, as a BigDecimal. None where the
-    /// numbers are too far apart to tell at a sensible cost.
+    /// An exact divisibility test by a non-zero number. None if the magnitudes differ too much.
     pub fn is_multiple_of(&self, other: &Number) -> Option<bool> {
         let (a, b) = (Decimal::of(&self.java_text()), Decimal::of(&other.java_text()));
         if b.digits == "0" {
@@ -119,7 +118,7 @@ impl Number {
         remainder_is_zero(&zeros(&a)?, &zeros(&b)?)
     }
 
-    /// What a BigDecimal is made from. `Double.toString` is as short as it can be, but for one digit behind the point.
+    /// The text that Java passes to BigDecimal: the shortest form, with at least one decimal.
     fn java_text(&self) -> Cow<'_, str> {
         if self.class != Class::Double {
             return Cow::Borrowed(&self.text);
@@ -145,7 +144,7 @@ fn low_bits(text: &str) -> i32 {
         bits = bits.wrapping_mul(10).wrapping_add(u32::from(digit - b'0'));
     }
     for _ in 0..decimal.exponent.clamp(0, 64) {
-        bits = bits.wrapping_mul(10); // after 32 of them nothing is left of any number
+        bits = bits.wrapping_mul(10); // 32 factors of ten clear all low bits
     }
     let bits = if decimal.negative { bits.wrapping_neg() } else { bits };
     bits as i32
@@ -161,7 +160,7 @@ struct Decimal {
 impl Decimal {
     fn of(text: &str) -> Decimal {
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
-        // An exponent beyond Java's range is refused there; here it is cut.
+        // Java rejects an exponent beyond its range; we clamp it.
         let exponent = exponent.parse::<i64>().unwrap_or(0).clamp(-i64::from(i32::MAX), i64::from(i32::MAX));
         let unsigned = mantissa.trim_start_matches(['-', '+']);
         let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
@@ -173,7 +172,7 @@ impl Decimal {
     }
 }
 
-/// `BigDecimal.toString()`, which is another for each that is not equal.
+/// `BigDecimal.toString()`, which differs for all unequal values.
 impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Decimal { negative, digits, exponent } = self;

@@ -18,8 +18,8 @@ impl Pieces {
         self.0.push(piece);
     }
 
-    /// Pieces that each belong to one type of a list of types become part of it, if all of them do. What demands
-    /// nothing, such as `format`, only counts beside a list of types.
+    /// Merges pieces into their types of a type list, if all belong to one. Unconstrained pieces count only beside such
+    /// a list.
     pub fn settle(&mut self, nodes: &mut [Node]) {
         let is_list = |piece: &Kind| matches!(piece, Kind::Combined(types) if types.is_synthetic);
         let Some(at) = self.0.iter().position(is_list) else {

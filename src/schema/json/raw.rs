@@ -1,5 +1,4 @@
-//! A schema keyword by keyword as its text has it, also what the registry's loader leaves out, with `$ref`s found as
-//! that loader finds them.
+//! A raw view of a schema, including keywords that the registry's loader drops. Resolves `$ref`s like that loader.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -28,7 +27,7 @@ pub(crate) struct Texts<'s> {
     values: Vec<Value<'s>>,
 }
 
-/// Which keywords there are, and what they mean.
+/// The JSON Schema draft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Dialect {
     Four,
@@ -49,11 +48,11 @@ impl fmt::Display for Dialect {
     }
 }
 
-/// A schema, to be looked at part by part.
+/// A raw schema with `$ref` resolution.
 pub(crate) struct Written<'v> {
     finder: Finder<'v>,
     root: Part<'v>,
-    /// Where `$ref`s lead, by the object that they stand in.
+    /// Cached `$ref` targets, by the address of the referring object.
     followed: HashMap<*const Object<'v>, Option<Part<'v>>>,
 }
 
@@ -62,7 +61,7 @@ enum Finder<'v> {
     Resources(Resources<'v>),
 }
 
-/// A part of a schema that is a schema itself.
+/// A subschema.
 #[derive(Clone, Copy)]
 pub(crate) struct Part<'v> {
     pub value: &'v Value<'v>,
@@ -76,7 +75,7 @@ enum Place {
 }
 
 impl<'v> Written<'v> {
-    /// None where the text does not say what it refers to.
+    /// None if the references cannot be opened.
     pub(crate) fn open(texts: &'v Texts<'v>) -> Option<Written<'v>> {
         let Texts { root, references, values } = texts;
         let keyword = |name: &str| root.as_object().and_then(|object| object.get(name)).and_then(Value::as_str);
@@ -137,7 +136,6 @@ impl<'v> Written<'v> {
 }
 
 impl<'v> Part<'v> {
-    /// Which keywords it goes by.
     pub(crate) fn dialect(&self) -> Dialect {
         match self.place {
             Place::Resource(_) => Dialect::Later,

@@ -1,4 +1,4 @@
-//! What a text becomes: which loader reads it, what its references lead to, and what is refused.
+//! Loader selection, reference resolution and parse errors.
 
 use rstest::rstest;
 

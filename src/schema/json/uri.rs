@@ -1,8 +1,8 @@
-//! `java.net.URI` as far as the registry's loaders use it: what is a URI at all, and how one is resolved.
+//! The validation and resolution of `java.net.URI`.
 
 use std::borrow::Cow;
 
-/// A URI that Java takes, in parts.
+/// A parsed URI.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Uri<'a> {
     scheme: Option<&'a str>,
@@ -14,7 +14,7 @@ struct Uri<'a> {
     fragment: Option<&'a str>,
 }
 
-/// Whether Java takes this as a URI.
+/// Whether Java accepts this URI.
 pub fn is_uri(text: &str) -> bool {
     Uri::parse(text).is_some()
 }
@@ -50,8 +50,7 @@ pub fn is_absolute(uri: &str) -> bool {
     Uri::parse(uri).is_some_and(|uri| uri.scheme.is_some())
 }
 
-/// The same for all spellings of a URI that Java takes for one: an empty authority is none, and case does not matter in
-/// scheme and host.
+/// Normalizes a URI by Java's equality: no empty authority, and a lower-case scheme and host.
 pub fn key(uri: &str) -> Cow<'_, str> {
     let is_plain = !uri.contains(":///") && !uri.contains(|c: char| c.is_ascii_uppercase());
     let Some(parts) = Uri::parse(uri).filter(|_| !is_plain) else { return Cow::Borrowed(uri) };
@@ -77,7 +76,7 @@ fn beside(base: &Uri, path: &str) -> String {
     }
 }
 
-/// Takes `.` and `..` out of a path; `..` that nothing stands before stays.
+/// Removes `.` and `..` segments. A leading `..` stays.
 fn normalize(path: &str) -> String {
     if !path.split('/').any(|segment| segment == "." || segment == "..") && !path.contains("//") {
         return path.to_owned();

@@ -1,7 +1,6 @@
-//! JSON as a schema's text has it: keys in the order of the text, numbers as they are written.
+//! A borrowed JSON value that keeps key order and number spelling.
 //!
-//! Strings borrow from the text. Of a key that occurs twice the last value counts, in the first one's place, as
-//! in the registry's parser; text after the first value is ignored, as there.
+//! As in the registry, a repeated key keeps its first position and last value, and trailing text is ignored.
 
 use std::borrow::Cow;
 use std::ops::Range;

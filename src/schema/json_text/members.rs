@@ -1,24 +1,23 @@
-//! What an object holds, in the order of the text. Of many members the one of a key is found without asking all: it may
-//! be asked for as often as there are members.
+//! The members of a JSON object in text order, with an index for large objects.
 
 use std::ops::Deref;
 
 use super::Member;
 
-/// Fewer are sooner read through.
+/// Smaller objects are searched linearly.
 const MANY: usize = 16;
 
 /// The members of an object.
 #[derive(Clone, Debug)]
 pub(crate) struct Members<'t> {
     all: Vec<Member<'t>>,
-    /// Places in `all`, by key and then as they stand; empty where there are not many.
+    /// Indexes into `all`, sorted by key. Empty for small objects.
     by_key: Vec<u32>,
 }
 
 impl<'t> Members<'t> {
     pub(super) fn of(all: Vec<Member<'t>>) -> Members<'t> {
-        // Each has more than one byte of a text whose places fit.
+        // The count fits in 32 bits, because text offsets do.
         let mut by_key: Vec<u32> = if all.len() < MANY { Vec::new() } else { (0..all.len() as u32).collect() };
         by_key.sort_by_key(|at| &all[*at as usize].key);
         Members { all, by_key }

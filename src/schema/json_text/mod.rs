@@ -1,6 +1,5 @@
-//! JSON as the Avro libraries' parsers read it: in Java comments are white space; a key given twice counts the last time,
-//! numbers keep their spelling. Each value and each key knows where it stands, so this is also how a place in any JSON
-//! text is found.
+//! JSON with source spans, as Avro libraries parse it: Java allows comments, the last repeated key wins, and numbers
+//! keep their spelling.
 
 mod members;
 pub(crate) mod reader;
@@ -14,7 +13,7 @@ use std::ops::Range;
 use members::Members;
 use reader::{JsonError, Node, Syntax, Tree};
 
-/// A value, and where it stands.
+/// A value and its span.
 #[derive(Clone, Debug)]
 pub(crate) struct Json<'t> {
     pub(crate) value: Value<'t>,
@@ -51,7 +50,7 @@ impl<'t> Json<'t> {
         reader::read(text, Syntax { max_depth: levels, ..Syntax::STRICT })
     }
 
-    /// Where it stands in the text, in bytes.
+    /// The byte range in the text.
     pub(crate) fn span(&self) -> Range<usize> {
         self.start as usize..self.end as usize
     }
@@ -165,13 +164,13 @@ impl<'t> Tree<'t> for Json<'t> {
 }
 
 impl Member<'_> {
-    /// Where key and value stand in the text, in bytes.
+    /// The byte range of key and value.
     pub(crate) fn span(&self) -> Range<usize> {
         self.start as usize..self.json.end as usize
     }
 }
 
-/// A JSON text without white space and comments between its parts: on one line, as a sentence holds it.
+/// Removes whitespace and comments.
 pub(crate) fn compact(text: &str) -> String {
     reader::compact(text)
 }
@@ -181,7 +180,7 @@ pub(crate) fn same_value(one: &str, other: &str) -> bool {
     same_value_if(one, other, true)
 }
 
-/// The same where a type says what a number is: 0 and 0.0 are one there.
+/// Like [`same_value`], but 0 equals 0.0.
 pub(crate) fn equal_value(one: &str, other: &str) -> bool {
     same_value_if(one, other, false)
 }

@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use crate::schema::text::MAX_DEPTH;
 
-/// The longest number that Java's JSON parser takes, in digits.
+/// Jackson's limit on digits in a number.
 const MAX_DIGITS: usize = 1000;
-/// The longest key that it takes, in its own characters of 16 bits.
+/// Jackson's limit on key length, in UTF-16 units.
 const MAX_KEY: usize = 50_000;
 
 /// How a dialect differs from RFC 8259.
@@ -87,7 +87,7 @@ pub(crate) fn skip_layout(text: &str) -> &str {
 /// Reads a whole text.
 pub(crate) fn read<'t, T: Tree<'t>>(text: &'t str, syntax: Syntax) -> Result<T, JsonError> {
     let mut reader = Reader { text, at: 0, syntax };
-    // Places are kept in 32 bits.
+    // Offsets are stored in 32 bits.
     if u32::try_from(text.len()).is_err() {
         return Err(JsonError::Malformed { what: "more than 4 GiB", at: 0 });
     }
@@ -107,7 +107,7 @@ pub(crate) fn read<'t, T: Tree<'t>>(text: &'t str, syntax: Syntax) -> Result<T, 
     if reader.at == text.len() { Ok(json) } else { reader.malformed("text after the schema") }
 }
 
-/// The parts of a text that was read before, without what is between them.
+/// Removes whitespace and comments from valid JSON.
 pub(super) fn compact(text: &str) -> String {
     let mut reader = Reader { text, at: 0, syntax: Syntax::JAVA_AVRO };
     let mut compact = String::with_capacity(text.len());
@@ -159,7 +159,7 @@ impl<'t> Reader<'t> {
         } else if let Some(comment) = rest.strip_prefix("/*") {
             match comment.find("*/") {
                 Some(end) => end + 4,
-                None => return self.malformed("a comment that does not end"),
+                None => return self.malformed("an unterminated comment"),
             }
         } else {
             return self.malformed("expected a value");
@@ -184,7 +184,7 @@ impl<'t> Reader<'t> {
             Some(b'n') => self.word("null", Node::Null)?,
             _ => return self.malformed("expected a value"),
         };
-        // The text's length fits: `read` has looked.
+        // `read` has checked the text's length.
         T::build(value, start as u32..self.at as u32)
             .ok_or(JsonError::Malformed { what: "a number out of range", at: start })
     }
@@ -192,7 +192,7 @@ impl<'t> Reader<'t> {
     fn word<T: Tree<'t>>(&mut self, word: &str, value: Node<'t, T>) -> Result<Node<'t, T>, JsonError> {
         let found = self.rest().split(|c: char| !c.is_alphanumeric() && c != '_' && c != '$').next();
         if found != Some(word) {
-            return self.malformed("an unknown word; names are written in quotes");
+            return self.malformed("an unknown word; names need quotes");
         }
         self.at += word.len();
         Ok(value)
@@ -337,13 +337,13 @@ impl<'t> Reader<'t> {
             Some(plain) => {
                 Err(JsonError::Malformed { what: "a line break or control character in a string", at: self.at + plain })
             }
-            None => self.malformed("a string that does not end"),
+            None => self.malformed("an unterminated string"),
         }
     }
 
-    /// What follows a backslash. Half a surrogate pair, which Java keeps, becomes U+FFFD: no name may hold either.
+    /// Parses an escape. An unpaired surrogate, which Java keeps, becomes U+FFFD; neither is valid in a name.
     fn escape(&mut self) -> Result<char, JsonError> {
-        let Some(escaped) = self.peek() else { return self.malformed("a string that does not end") };
+        let Some(escaped) = self.peek() else { return self.malformed("an unterminated string") };
         self.at += 1;
         Ok(match escaped {
             b'"' | b'\\' | b'/' => char::from(escaped),
@@ -406,8 +406,8 @@ fn counted_digits(number: &str) -> usize {
 pub(crate) enum JsonError {
     /// Nothing but white space and comments.
     Nothing,
-    /// Deeper than is read.
+    /// Nested beyond the depth limit.
     TooDeep { at: usize, levels: usize },
-    /// What is wrong at which byte.
+    /// A syntax error at a byte offset.
     Malformed { what: &'static str, at: usize },
 }

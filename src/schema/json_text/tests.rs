@@ -1,4 +1,4 @@
-//! What is read, where it stands, and what is refused.
+//! Values, spans and syntax errors.
 
 use rstest::rstest;
 

@@ -1,7 +1,5 @@
-//! Tells a descriptor in base64 from a text that is not Protobuf.
-//!
-//! Where a text cannot be read, Confluent tries to decode it as base64 and to read the bytes as a descriptor of a file
-//! (`google.protobuf.FileDescriptorProto`). Such are not compared here, but they are not invalid either.
+//! Recognises a base64 `FileDescriptorProto`, which Confluent accepts in place of text. The engine does not compare
+//! those.
 
 use base64::Engine;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
@@ -19,13 +17,13 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 /// The error that the text has, unless it is a descriptor.
 pub(super) fn or_descriptor(text: &str, error: ParseError) -> ParseError {
     if BASE64.decode(text).is_ok_and(|bytes| is_message(&bytes)) {
-        let what = "a descriptor in base64 instead of text is not read here".to_owned();
+        let what = "the operator cannot check a base64 descriptor".to_owned();
         return ParseError::Unsupported { what, line: 1, column: 1 };
     }
     error
 }
 
-/// Whether these are fields of a Protobuf message, and not none.
+/// Whether the bytes are a non-empty Protobuf message.
 fn is_message(mut bytes: &[u8]) -> bool {
     if bytes.is_empty() {
         return false;
@@ -39,7 +37,7 @@ fn is_message(mut bytes: &[u8]) -> bool {
     true
 }
 
-/// What comes after the first field. Descriptors have no groups.
+/// Skips one field. Descriptors have no groups.
 fn field(bytes: &[u8]) -> Option<&[u8]> {
     let (tag, rest) = varint(bytes)?;
     match (tag >> 3, tag & 7) {

@@ -1,4 +1,4 @@
-//! What a Protobuf text declares, as far as compatibility sees it: types before linking, labels as written.
+//! The declarations of a Protobuf file, unlinked and with labels as written.
 
 use std::ops::Range;
 
@@ -11,17 +11,17 @@ pub struct TypeId(pub(super) u32);
 /// One file: the schema itself, or one that it refers to.
 #[derive(Debug, Default)]
 pub struct File {
-    /// What it is imported as; empty for the schema itself.
+    /// Its import path; empty for the main file.
     pub name: Box<str>,
-    /// What it imports, in order.
+    /// Its imports, in order.
     pub imports: Vec<Import>,
     /// Its package; empty for none.
     pub package: Box<str>,
-    /// Where the package is declared or, if it is not, where that could stand.
+    /// The span of the package declaration, or the position for inserting one.
     pub package_span: Range<usize>,
     /// Its top-level types, in order.
     pub types: Vec<TypeId>,
-    /// It says that it is proto3; if not, fields outside oneofs need labels.
+    /// Whether the syntax is proto3.
     pub proto3: bool,
     /// The fields that it adds to messages declared elsewhere. They are not compared.
     pub extensions: Vec<Extension>,
@@ -38,13 +38,13 @@ pub struct Definition {
     pub local_name: Box<str>,
     /// Which file declares it: 0 is the schema itself.
     pub file: usize,
-    /// Where its declaration stands in the text of its file.
+    /// The byte range of the declaration.
     pub span: Range<usize>,
-    /// What it is.
+    /// The message or enum.
     pub body: Body,
 }
 
-/// What a type is.
+/// The content of a definition.
 #[derive(Debug)]
 pub enum Body {
     /// A message.
@@ -107,13 +107,13 @@ pub struct Message {
     pub oneofs: Vec<Oneof>,
     /// The types declared in it, in order.
     pub nested: Vec<TypeId>,
-    /// It says of itself that it is the entry of a map.
+    /// Whether it has the option `map_entry`.
     pub map_entry: bool,
     /// Its groups, also those in oneofs.
     pub groups: Vec<Group>,
-    /// What is not to be used again.
+    /// Its reserved numbers and names.
     pub reserved: Reserved,
-    /// First and last of each range of numbers that others may give to fields of theirs.
+    /// Its inclusive extension ranges.
     pub extensions: Vec<(i32, i32)>,
 }
 
@@ -123,7 +123,7 @@ impl Message {
         self.placed_fields().map(|(field, _)| field)
     }
 
-    /// The same, each with the oneof that it is in.
+    /// All fields, each with its oneof.
     pub fn placed_fields(&self) -> impl Iterator<Item = (&Field, Option<&Oneof>)> {
         let inside = self.oneofs.iter().flat_map(|oneof| oneof.fields.iter().map(move |field| (field, Some(oneof))));
         self.fields.iter().map(|field| (field, None)).chain(inside)
@@ -142,7 +142,7 @@ pub struct Enum {
     pub allow_alias: bool,
     /// Its constants, in order.
     pub constants: Vec<Constant>,
-    /// What is not to be used again.
+    /// Its reserved numbers and names.
     pub reserved: Reserved,
 }
 
@@ -153,7 +153,7 @@ pub struct Constant {
     pub name: Box<str>,
     /// Its number.
     pub number: i32,
-    /// Where its declaration stands in the text of its file.
+    /// The byte range of the declaration.
     pub span: Range<usize>,
 }
 
@@ -164,7 +164,7 @@ pub struct Oneof {
     pub name: Box<str>,
     /// Its members, in order; groups are left out.
     pub fields: Vec<Field>,
-    /// Where its declaration stands in the text of its file.
+    /// The byte range of the declaration.
     pub span: Range<usize>,
 }
 
@@ -177,15 +177,15 @@ pub struct Field {
     pub number: i32,
     /// Its label, where one is written.
     pub label: Option<Label>,
-    /// What it holds.
+    /// Its type.
     pub field_type: FieldType,
     /// Its options that matter to readers; none where none is set.
     pub options: Option<Box<FieldOptions>>,
-    /// Whether its numbers are written as one value, where it is repeated: as its option says or, without one, in proto3.
+    /// Whether repeated values are packed, by option or by the proto3 default.
     pub is_packed: bool,
-    /// Where its type stands, without the label before it.
+    /// The byte range of the type, without the label.
     pub type_span: Range<usize>,
-    /// Where its declaration stands in the text of its file.
+    /// The byte range of the declaration.
     pub span: Range<usize>,
 }
 
@@ -194,7 +194,7 @@ pub struct Field {
 pub struct FieldOptions {
     /// Its name in JSON.
     pub json_name: Option<Box<str>>,
-    /// What is read where it is unset (proto2).
+    /// The proto2 default.
     pub default: Option<Box<str>>,
     /// Whether its numbers are packed, where it is repeated.
     pub packed: Option<bool>,
@@ -206,7 +206,7 @@ impl Field {
         self.options.as_ref()?.json_name.as_deref()
     }
 
-    /// What is read where it is unset, where that is set.
+    /// The declared proto2 default.
     pub fn default(&self) -> Option<&str> {
         self.options.as_ref()?.default.as_deref()
     }
@@ -234,7 +234,7 @@ impl Label {
     }
 }
 
-/// What a field holds.
+/// The type of a field.
 #[derive(Debug)]
 pub enum FieldType {
     /// A number, text or bytes.
@@ -246,7 +246,7 @@ pub enum FieldType {
 }
 
 impl FieldType {
-    /// What its name, or that of a map's values, means.
+    /// The resolved named type, or that of a map's values.
     pub fn target(&self) -> Option<Target> {
         match self {
             FieldType::Named(named) => named.target,
@@ -261,16 +261,16 @@ impl FieldType {
 pub struct Named {
     /// The name as written.
     pub written: Box<str>,
-    /// What it means, where that is known.
+    /// The resolved type, if known.
     pub target: Option<Target>,
 }
 
-/// What a name means.
+/// A resolved type name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Target {
     /// A type of the same [`crate::schema::protobuf::Schema`].
     Declared(TypeId),
-    /// A type that every registry knows.
+    /// A built-in well-known type.
     WellKnown(TypeId),
 }
 

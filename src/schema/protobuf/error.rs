@@ -2,20 +2,20 @@
 
 use super::scanner::{NotClosed, Scanner};
 
-/// Why a Protobuf text was not read.
+/// A Protobuf parse error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseError {
-    /// The registry refuses it as well.
+    /// A syntax error that the registry rejects too.
     #[error("{what} at line {line}, column {column}")]
     Invalid {
-        /// What is wrong.
+        /// The problem.
         what: String,
         /// From 1.
         line: usize,
         /// From 1.
         column: usize,
     },
-    /// The registry refuses it as well: neither the text nor what it refers to defines the type.
+    /// A type that neither the text nor its references define. The registry rejects it too.
     #[error("unknown type {name:?} at line {line}, column {column}")]
     Undefined {
         /// As it is written.
@@ -25,28 +25,28 @@ pub enum ParseError {
         /// From 1.
         column: usize,
     },
-    /// The registry may take it; it is not read here.
+    /// Unsupported by this parser. The registry may accept it.
     #[error("{what} at line {line}, column {column}")]
     Unsupported {
-        /// What is not read.
+        /// The unsupported construct.
         what: String,
         /// From 1.
         line: usize,
         /// From 1.
         column: usize,
     },
-    /// A schema that this one refers to was not read.
+    /// An error in a referenced schema.
     #[error("reference {name}: {error}")]
     Reference {
         /// The reference.
         name: String,
-        /// Why not.
+        /// The nested error.
         error: Box<ParseError>,
     },
 }
 
 impl ParseError {
-    /// Whether the registry refuses the text too; if not, it decides alone.
+    /// Whether the registry rejects the text too.
     pub fn is_refusal(&self) -> bool {
         match self {
             ParseError::Invalid { .. } | ParseError::Undefined { .. } => true,
@@ -55,7 +55,7 @@ impl ParseError {
         }
     }
 
-    /// Whether it names what another text may define.
+    /// Whether a reference could define the missing name.
     pub fn is_undefined(&self) -> bool {
         match self {
             ParseError::Undefined { .. } => true,
@@ -73,6 +73,6 @@ impl ParseError {
     }
 
     pub(super) fn not_closed(scanner: &Scanner<'_>, open: NotClosed) -> ParseError {
-        ParseError::invalid(scanner, open.at, format!("a {} that does not end", open.what))
+        ParseError::invalid(scanner, open.at, format!("an unterminated {}", open.what))
     }
 }

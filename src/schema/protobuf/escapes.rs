@@ -1,4 +1,4 @@
-//! What a string says, from what stands between its quotes.
+//! Unescapes string literals.
 
 use std::str::Chars;
 
@@ -27,7 +27,7 @@ fn escaped(rest: &mut Chars<'_>) -> Option<char> {
     }
 }
 
-/// The character whose number starts with this digit and has so many more, at most.
+/// Parses a numeric escape from its first digit and at most `more` further ones.
 fn numbered(first: char, rest: &mut Chars<'_>, radix: u32, more: usize) -> Option<char> {
     let mut number = first.to_digit(radix)?;
     for _ in 0..more {

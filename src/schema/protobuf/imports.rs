@@ -1,4 +1,4 @@
-//! What a schema imports: the registry does not ask for it, and protoc does.
+//! Tracks imports, which protoc requires and the registry does not.
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,4 +1,4 @@
-//! The words and signs of Protobuf text, as Confluent's parser reads them.
+//! The tokens of Protobuf text, as Confluent's parser reads them.
 
 use super::elements::Reserved;
 use super::error::ParseError;
@@ -16,7 +16,7 @@ impl<'a> Parser<'a> {
         self.scanner.byte().ok_or_else(|| self.invalid_here("the text ends too early"))
     }
 
-    /// Reads this sign, if it comes next.
+    /// Consumes this character if it is next.
     pub(super) fn takes(&mut self, sign: u8) -> Result<bool, ParseError> {
         let comes = self.peek()? == sign;
         if comes {
@@ -41,7 +41,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// A word, and where it stands.
+    /// A word and its offset.
     pub(super) fn word_at(&mut self) -> Result<(usize, &'a str), ParseError> {
         self.skip_layout()?;
         let at = self.scanner.at();
@@ -77,7 +77,7 @@ impl<'a> Parser<'a> {
         Ok(matches!(self.peek()?, b'"' | b'\''))
     }
 
-    /// What a string says; several in a row are one.
+    /// Parses and concatenates adjacent string literals.
     pub(super) fn strings(&mut self) -> Result<String, ParseError> {
         let mut said = String::new();
         loop {
@@ -140,8 +140,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// A comment behind a field, a constant or what is reserved. Unlike others, Confluent's parser takes nothing but
-    /// blanks and tabs after `*/` on that line, so no carriage return either. Without a comment the text must go on.
+    /// Skips a trailing comment. Confluent allows only spaces and tabs after its `*/`, not even a carriage return.
     pub(super) fn trailing_comment(&mut self) -> Result<(), ParseError> {
         let rest = self.scanner.rest().trim_start_matches([' ', '\t']);
         if rest.is_empty() {

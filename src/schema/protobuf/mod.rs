@@ -1,7 +1,7 @@
-//! Protobuf text into types whose names are resolved, references included.
+//! Parses Protobuf files and resolves their type names.
 //!
-//! Types are kept as written, before linking: Confluent compares those, and takes much that protoc refuses. Bounded:
-//! messages nest at most [`crate::schema::text::MAX_DEPTH`] deep, all else is read in one pass.
+//! Types stay unlinked, because Confluent compares them that way and accepts much that protoc rejects. Messages nest at
+//! most [`crate::schema::text::MAX_DEPTH`] deep.
 
 mod descriptor;
 mod elements;
@@ -37,8 +37,7 @@ pub struct Schema {
     types: Vec<Definition>,
 }
 
-/// Reads a schema and what it refers to. A new one must know every type that it names, and that the files name which it
-/// imports; of a stored one, names that mean nothing are kept as they are.
+/// Parses a schema with its references. All type names must resolve in a new schema, but not in a stored one.
 pub fn parse(text: &str, references: &[Reference<'_>], reading: Reading) -> Result<Schema, ParseError> {
     if text.trim().is_empty() {
         return Err(ParseError::invalid(&Scanner::new(text), 0, "the schema is blank"));
@@ -57,7 +56,7 @@ pub fn parse(text: &str, references: &[Reference<'_>], reading: Reading) -> Resu
     }
 }
 
-/// Reads a schema for where things stand in its text, without what it refers to: no name means anything.
+/// Parses one file for its declarations and spans, without resolving names.
 pub fn outline(text: &str) -> Result<Schema, ParseError> {
     Ok(Schema::read(text)?.0)
 }
@@ -68,7 +67,7 @@ impl Schema {
         &self.files[0]
     }
 
-    /// What it refers to.
+    /// The referenced files.
     pub fn references(&self) -> &[File] {
         self.files.get(1..).unwrap_or_default()
     }
@@ -88,12 +87,12 @@ impl Schema {
         self.types.iter()
     }
 
-    /// What their types are known by.
+    /// The ids of all types.
     pub fn ids(&self) -> impl Iterator<Item = TypeId> {
         (0..).map(TypeId).take(self.types.len())
     }
 
-    /// What a name means: the schema that declares it, which is another one for well-known types, and the type.
+    /// The declaring schema and id of a resolved type. Well-known types have their own schema.
     pub fn target(&self, target: Target) -> (&Schema, TypeId) {
         match target {
             Target::Declared(id) => (self, id),

@@ -1,5 +1,4 @@
-//! Reads options: whether a message is the entry of a map, and what readers of a field go by. The rest must merely be
-//! well formed.
+//! Parses options. Keeps `map_entry` and the field options that affect readers.
 
 use super::elements::FieldOptions;
 use super::error::ParseError;
@@ -102,7 +101,7 @@ impl<'a> Parser<'a> {
     }
 }
 
-/// What stands between the quotes of a string.
+/// Strips the quotes of a string.
 fn unquoted(value: &str) -> &str {
     let inside = |quote: char| value.strip_prefix(quote)?.strip_suffix(quote);
     inside('"').or_else(|| inside('\'')).unwrap_or(value)

@@ -1,5 +1,4 @@
-//! Reads Protobuf text as Confluent's parser does (Square Wire's `ProtoParser`): what protoc would refuse, such as
-//! numbers used twice or names that mean nothing, is taken.
+//! Parses Protobuf as Confluent does (Square Wire's `ProtoParser`), which accepts duplicate numbers and unknown names.
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -19,10 +18,9 @@ pub(super) const MAX_NAME_BYTES: usize = 4 << 20;
 /// Reads one file. Types are appended to those of the files before it.
 pub(super) struct Parser<'a> {
     pub(super) scanner: Scanner<'a>,
-    /// It says that it is proto3.
     pub proto3: bool,
     declarations: usize,
-    /// What is read stands in a group.
+    /// The parser is inside a group.
     pub(super) is_in_group: bool,
     /// How long the names of all types of this file are, together.
     name_bytes: usize,
@@ -35,7 +33,6 @@ pub(super) struct Parser<'a> {
     pub package_span: Range<usize>,
     /// Names of the top-level types and of the services of this file, each with "type" or "service".
     taken_names: HashSet<(&'static str, &'a str)>,
-    /// What this file imports.
     pub imports: Vec<Import>,
     /// The top-level types of this file.
     pub top: Vec<TypeId>,
@@ -298,7 +295,7 @@ impl<'a> Parser<'a> {
         let (type_at, word) = if label.is_some() { self.word_at()? } else { (at, word) };
         if word == "group" {
             if self.is_in_group {
-                return Err(self.invalid_at(at, "a group in a group is refused by the registry"));
+                return Err(self.invalid_at(at, "the registry does not accept nested groups"));
             }
             return Ok(Declared::Group(self.group(label, inside)?));
         }
@@ -309,7 +306,7 @@ impl<'a> Parser<'a> {
         Ok(Declared::Field(self.rest_of_field(at, label, typed)?))
     }
 
-    /// The type that starts with this word, and where it stands.
+    /// Parses the type that starts with this word, and its span.
     fn typed(&mut self, at: usize, word: &'a str) -> Result<(FieldType, Range<usize>), ParseError> {
         let field_type = self.field_type(word, 0)?;
         let end = if matches!(field_type, FieldType::Map(_)) { self.scanner.at() } else { at + word.len() };
@@ -348,7 +345,7 @@ impl<'a> Parser<'a> {
             return Ok(FieldType::Named(Named { written: word.into(), target: None }));
         }
         if depth > 0 {
-            return Err(self.unsupported_here("a map in a map is not read here"));
+            return Err(self.unsupported_here("the operator cannot check nested maps"));
         }
         let at = self.scanner.at();
         self.require(b'<')?;

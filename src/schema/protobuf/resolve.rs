@@ -1,8 +1,6 @@
-//! What a type's name means where it is used.
+//! Resolves type names, from the innermost message outwards through the packages.
 //!
-//! A name is looked for in the message around it, then in those around that, then in the package and those around
-//! it; the first full name that exists is meant. Types of all files are seen, imported or not. A leading dot means
-//! the full name.
+//! Types of all files are visible, imported or not. A leading dot makes a name absolute.
 
 use std::collections::HashMap;
 
@@ -13,11 +11,11 @@ use super::{Schema, well_known};
 /// Full names of the types of a schema.
 pub(super) struct Names {
     declared: HashMap<String, TypeId>,
-    /// Whether these are the types that every registry knows; if not, those are seen as well.
+    /// Whether this is the table of well-known types, which other tables fall back to.
     of_well_known: bool,
 }
 
-/// A type's name that means nothing.
+/// An unresolved type name.
 pub(super) struct Unknown {
     pub written: Box<str>,
     /// The file that uses it.
@@ -54,8 +52,7 @@ impl Names {
         declared.map(Target::Declared).or_else(|| well_known::find(full_name).map(Target::WellKnown))
     }
 
-    /// Resolves the types of all fields. Gives the first name that means nothing, of the schema's own text if it can: else of
-    /// a file that it imports.
+    /// Resolves all field types. Returns the first unknown name, preferably from the main file.
     pub fn resolve(&self, schema: &mut Schema, other_uses: &[Use]) -> Result<Option<Unknown>, TooMuch> {
         let mut search = Search::default();
         let (mut unknown, mut elsewhere) = (None, None);
@@ -74,7 +71,7 @@ impl Names {
                     *first = Some(Unknown { written: named.written.clone(), file: definition.file, at });
                 }
             }
-            // What a group names and does not exist is found among the other uses.
+            // Unknown types in groups are reported through the other uses.
             for field in message.groups.iter_mut().flat_map(|group| &mut group.fields) {
                 let Some(named) = named_type(&mut field.field_type) else { continue };
                 named.target = search.find(self, &named.written, package, &definition.local_name);
@@ -103,17 +100,17 @@ fn named_type(field_type: &mut FieldType) -> Option<&mut Named> {
     }
 }
 
-/// How many bytes of names are looked at, at most: nested scopes multiply them, which no real schema comes near.
+/// The limit on name bytes examined, which nested scopes multiply.
 const MAX_WORK: usize = 64 << 20;
 
 /// Looks for names; its buffers are used again from one to the next.
 #[derive(Default)]
 struct Search {
-    /// The full name of what is around the use.
+    /// The enclosing scope.
     around: String,
     /// The full name that is tried.
     candidate: String,
-    /// How many bytes of names were looked at.
+    /// The name bytes examined so far.
     work: usize,
 }
 

@@ -1,6 +1,6 @@
-//! Where a reader of Protobuf text stands: layout, comments and strings.
+//! A cursor over Protobuf text that skips whitespace, comments and strings.
 
-/// A place in a text. Whoever reads looks at [`Scanner::rest`] and takes from it.
+/// A position in a text.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::schema) struct Scanner<'a> {
     text: &'a str,
@@ -27,7 +27,7 @@ impl<'a> Scanner<'a> {
         self.at
     }
 
-    /// What was not read yet.
+    /// The unread text.
     pub fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }

@@ -1,4 +1,4 @@
-//! What the parser takes and refuses: as Confluent's does, not as protoc.
+//! The parser follows Confluent's grammar, not protoc's.
 
 use rstest::rstest;
 
@@ -151,7 +151,7 @@ fn is_refused(#[case] text: &str, #[case] why: &str) {
     assert_eq!(refused(text), why);
 }
 
-/// What registries may take, but is not read here, so that the registry decides alone.
+/// Unsupported constructs, which the registry may accept.
 #[rstest]
 #[case::map_in_a_map("message A { map<string, map<string, int32>> m = 1; }")]
 fn is_left_to_the_registry(#[case] text: &str) {
@@ -234,8 +234,7 @@ fn nesting_is_bounded() {
     assert!(matches!(parse(&value, &[], Reading::New), Err(ParseError::Invalid { .. })));
 }
 
-/// Names of nested types repeat those around them, and each use of a name looks through all scopes: what would take
-/// memory or time out of proportion is refused.
+/// Nested names and scopes multiply, so excessive ones are rejected.
 #[rstest]
 #[case::long_names(format!("{}{}", format!("message {} {{", "A".repeat(1_000)).repeat(499), "}".repeat(499)))]
 #[case::long_package(format!("package {}; {}", "a".repeat(100_000), (0..1_000).map(|n| format!("message A{n} {{}}")).collect::<String>()))]

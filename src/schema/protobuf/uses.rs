@@ -1,5 +1,5 @@
-//! What is read but not compared: groups, extensions and services. The types that they name are kept, since the
-//! registry refuses a new schema that names an unknown one; groups and extensions, since somebody may want to know.
+//! Parses groups, extensions and services. They are not compared, but their type names must resolve, and advice uses
+//! them.
 
 use super::elements::{Extension, FieldType, Group, Label, Reserved, TypeId};
 use super::error::ParseError;

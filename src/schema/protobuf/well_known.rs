@@ -1,5 +1,4 @@
-//! The types that every registry knows without a reference: those of `google/protobuf`, `google/type` and `confluent`.
-//! They are seen also where nothing is imported.
+//! The built-in types of `google/protobuf`, `google/type` and `confluent`, which need no import.
 
 use std::sync::LazyLock;
 

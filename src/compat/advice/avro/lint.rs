@@ -134,9 +134,7 @@ fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, Stri
             format!("define it once and refer to it as \"{what}\" elsewhere"),
         ),
         Fault::EmptyArray => (
-            format!(
-                "{subject} is a union with the default {what}; Java Avro 1.12.1 fails on data without the field"
-            ),
+            format!("{subject} is a union with the default {what}; Java Avro 1.12.1 fails on data without the field"),
             format!("make {} default to null, or use an array without a union", subject),
         ),
         Fault::Default(DefaultFit::Fits) => return None,
@@ -158,13 +156,13 @@ fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, Stri
             )
         }
         Fault::Default(DefaultFit::NoSymbol) => (
-            format!("the default {what} of {subject} is not a symbol of its enum; data without the field cannot be read"),
+            format!(
+                "the default {what} of {subject} is not a symbol of its enum; data without the field cannot be read"
+            ),
             format!("set the default of {} to an existing symbol, or add {what} to the enum", subject),
         ),
         Fault::Default(DefaultFit::Misfit) => (
-            format!(
-                "the default {what} of {subject} is invalid for its type; data without the field cannot be read"
-            ),
+            format!("the default {what} of {subject} is invalid for its type; data without the field cannot be read"),
             format!("set the default of {} to a value of its type", subject),
         ),
     })

@@ -124,10 +124,8 @@ impl Teller<'_> {
     fn type_taken(&self, written: TypeId, by: &Name) -> Option<Told> {
         let (was, _) = self.writer.kind(written).names()?;
         let word = self.writer.kind(written).word();
-        let what = format!(
-            "{word} \"{was}\" of {} is read as {word} \"{by}\" because of alias \"{was}\"",
-            self.writer_name()
-        );
+        let what =
+            format!("{word} \"{was}\" of {} is read as {word} \"{by}\" because of alias \"{was}\"", self.writer_name());
         Some((what, format!("remove alias \"{was}\" from {word} \"{by}\"")))
     }
 

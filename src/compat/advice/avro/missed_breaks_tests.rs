@@ -120,8 +120,7 @@ fn a_new_name_is_unknown_to_old_readers() {
         all.next().map(|advice| advice.message)
     };
     assert_eq!(of_rename(Level::Backward), None, "BACKWARD guarantees nothing to old readers");
-    let expected =
-        r#"field "cur" was renamed to field "currency"; readers using version 3 do not know the new name and use the default "EUR""#;
+    let expected = r#"field "cur" was renamed to field "currency"; readers using version 3 do not know the new name and use the default "EUR""#;
     assert_eq!(of_rename(Level::Full).as_deref(), Some(expected));
 }
 

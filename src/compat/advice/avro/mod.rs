@@ -143,9 +143,7 @@ fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String
             format!("add a default to {name}"),
         ),
         Code::AmbiguousUnion if reader.is_none() => (
-            format!(
-                "{writer} of {old} matches several branches of {subject}; decoders may select the wrong one"
-            ),
+            format!("{writer} of {old} matches several branches of {subject}; decoders may select the wrong one"),
             format!("keep only one branch that matches {writer}"),
         ),
         Code::AmbiguousUnion if !writer.is_none() => (
@@ -160,7 +158,9 @@ fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String
             "keep the branches separate".to_owned(),
         ),
         Code::PrecisionLost if matches!(writer.literal(), "float" | "double") => (
-            format!("{subject} changed from {writer} to {reader}; readers using {old} lose precision on large integers"),
+            format!(
+                "{subject} changed from {writer} to {reader}; readers using {old} lose precision on large integers"
+            ),
             format!("upgrade all readers before writing large integers to {name}"),
         ),
         Code::PrecisionLost => (
@@ -226,8 +226,10 @@ fn moved(Operands { subject, reader, writer }: &Operands, others: usize, old: &s
 /// Describes the effect of an aliased rename on old readers, which do not have the alias.
 fn name_unknown(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
     (
-        format!("field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and use the \
-         default {reader}"),
+        format!(
+            "field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and use the \
+         default {reader}"
+        ),
         format!("upgrade all readers before writing with this schema, or keep the name \"{writer}\""),
     )
 }
@@ -250,9 +252,7 @@ fn relabelled_type(meaning: Meaning, facts: &Operands, old: &str) -> (String, St
 
     match meaning {
         Meaning::Another => (
-            format!(
-                "{what}; the registry ignores logical types, but values written with {old} change meaning"
-            ),
+            format!("{what}; the registry ignores logical types, but values written with {old} change meaning"),
             match subject.is_root() {
                 true => format!("keep {writer}"),
                 _ => format!("keep type {writer} for {subject} and add a new field for {reader}"),

@@ -9,7 +9,7 @@ pub(super) fn list<'v>(object: &'v Object<'v>, keyword: &str) -> &'v [Value<'v>]
     }
 }
 
-/// What both name, with what each says of it.
+/// The entries that both objects have, with both values.
 pub(super) fn in_both<'v>(
     new: &'v Object<'v>,
     old: &'v Object<'v>,

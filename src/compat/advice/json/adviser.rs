@@ -12,12 +12,12 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
 use crate::schema::json::{Dialect, Part, Patterns, Value, Written};
 
-/// What an advice speaks of.
+/// The code and the data path of an advice.
 pub(crate) fn told_of(advice: &Advice) -> (Code, String) {
     (advice.code, place_in_data(&advice.path))
 }
 
-/// The way through data that an advice's path leads: without the keywords at its end, and without branches.
+/// Converts a schema path to a data path, dropping branches and trailing keywords.
 pub(crate) fn place_in_data(path: &str) -> String {
     let mut place = String::new();
     let mut segments = path.split('/').skip(1);
@@ -36,22 +36,22 @@ pub(crate) fn place_in_data(path: &str) -> String {
     place
 }
 
-/// The parts of both sides are told apart by where their texts are held; and whether drafts count.
+/// A cache key: the addresses of two subschemas, and whether drafts are considered.
 pub(crate) type Ids<'v> = (*const Value<'v>, *const Value<'v>, bool);
 
-/// How many pairs of parts are looked at, and how often one is followed, held against another or searched.
+/// The work limit, in subschemas visited or compared.
 pub(super) const MAX_STEPS: usize = 100_000;
 
-/// Where paths are long, by depth or by names, a pair takes more.
+/// A pair costs one more step for each this many bytes of path.
 pub(super) const BYTES_OF_STEP: usize = 1_024;
 
-/// Combinations within combinations that are looked into for types.
+/// The depth to which nested combinations are searched for types.
 pub(super) const MAX_COMBINED: usize = 3;
 
-/// What counts in 2019-09 and later, and for nobody before.
-pub(super) const BESIDE_REFERENCE: &str = "what stands beside $ref";
+/// Siblings of `$ref` apply from draft 2019-09 on.
+pub(super) const BESIDE_REFERENCE: &str = "a keyword beside $ref";
 
-/// `$ref`s in a row that are followed.
+/// The longest `$ref` chain that is followed.
 pub(super) const MAX_CHAIN: usize = 64;
 
 /// One of the two schemas.
@@ -61,16 +61,16 @@ pub(super) enum Side {
     Old,
 }
 
-/// Two parts that stand for each other.
+/// Corresponding subschemas of the new and the old schema.
 #[derive(Clone, Copy)]
 pub(super) struct Pair<'v> {
     pub(super) new: Part<'v>,
     pub(super) old: Part<'v>,
     /// Where, in [`Adviser::places`].
     pub(super) place: usize,
-    /// One of them, or both, is a branch of what stands there.
+    /// At least one of them is a branch of a combination.
     pub(super) is_branch: bool,
-    /// Within `not`, what tightens loosens.
+    /// Inside `not`, the effect of a constraint is reversed.
     pub(super) is_negated: bool,
 }
 
@@ -81,7 +81,7 @@ pub(super) enum Segment<'v> {
     Index(usize),
 }
 
-/// What is around a place, the last step to it, and how many bytes its path has, about.
+/// A path node: its parent, its last segment and the approximate path length.
 #[derive(Clone, Copy)]
 pub(super) struct Around<'v> {
     pub(super) place: usize,
@@ -96,29 +96,29 @@ pub(super) struct Adviser<'a, 'v> {
     pub(super) new: Written<'v>,
     pub(super) old: Written<'v>,
     pub(super) seen: HashSet<(*const Value<'v>, *const Value<'v>, bool)>,
-    /// Each place by the one around it.
+    /// The arena of path nodes.
     pub(super) places: Vec<Around<'v>>,
     pub(super) given: Given<Advice>,
     pub(super) steps_left: usize,
-    /// Whether two parts demand the same, where that is known.
+    /// Cached results of equivalence checks.
     pub(super) known_same: HashMap<Ids<'v>, bool>,
     pub(super) patterns: Patterns<'v>,
-    /// The places in data that other advice speaks of, and by which code.
+    /// The data paths that already have advice, with its code.
     pub(super) told_of: Vec<(Code, String)>,
-    /// The places in data where the registry itself refuses all that stands there, and says why.
+    /// The data paths where the registry already reports a type change.
     pub(super) refused: HashSet<(Direction, String)>,
-    /// What comes of another $schema was told.
+    /// A changed `$schema` has been reported.
     pub(super) is_draft_told: bool,
-    /// The registry takes the change.
+    /// The registry accepts the change.
     pub(super) is_taken: bool,
-    /// Whose readers certainly take all data of the other side: nothing breaks them.
+    /// Directions that are proven compatible.
     pub(super) shown: Breaks,
-    /// Who may fail over what the registry lets pass, also where nobody was promised anything.
+    /// Directions that may fail although the registry accepts them, including those that the level does not guarantee.
     pub(super) breaks: Breaks,
 }
 
 impl<'v> Adviser<'_, 'v> {
-    /// Where a part's `$ref` leads in the end, where nothing stands beside it that counts.
+    /// Follows `$ref`s that have no effective siblings.
     pub(super) fn followed(&mut self, side: Side, part: Part<'v>) -> Part<'v> {
         let mut part = part;
         for _ in 0..MAX_CHAIN {
@@ -138,7 +138,7 @@ impl<'v> Adviser<'_, 'v> {
         part
     }
 
-    /// What a `$ref` beside other keywords leads to, where it counts.
+    /// The target of a `$ref` whose siblings also apply.
     pub(super) fn beside(&mut self, side: Side, part: Part<'v>) -> Option<(Side, Part<'v>)> {
         let counts = part.dialect() == Dialect::Later;
         counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
@@ -190,13 +190,13 @@ impl<'v> Adviser<'_, 'v> {
         subject(&self.segments(place, as_segment).join("/")).to_string()
     }
 
-    /// The same for a pair, which may be of branches.
+    /// Describes a pair, which may be a branch.
     pub(super) fn named(&self, pair: &Pair<'_>) -> String {
         let of_place = self.subject(pair.place);
         if pair.is_branch { format!("a branch of {of_place}") } else { of_place }
     }
 
-    /// The direction in which somebody who was promised something fails, and the registry does not say so itself.
+    /// A guaranteed direction that breaks and that the registry does not report itself.
     pub(super) fn broken(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Option<Direction> {
         let mut breaks = self.failing(pair, breaks);
         if !self.refused.is_empty() {
@@ -208,7 +208,7 @@ impl<'v> Adviser<'_, 'v> {
         self.promised(breaks)
     }
 
-    /// Who may fail, where not all data is shown to fit.
+    /// Removes the directions that are proven compatible.
     pub(super) fn failing(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Breaks {
         let breaks = if pair.is_negated && breaks != Breaks::NOBODY { Breaks::BOTH } else { breaks };
         let breaks = breaks.without(self.shown);
@@ -216,7 +216,7 @@ impl<'v> Adviser<'_, 'v> {
         breaks
     }
 
-    /// The direction in which somebody fails who was promised something.
+    /// The first of these directions that the level guarantees.
     pub(super) fn promised(&self, breaks: Breaks) -> Option<Direction> {
         if breaks.backward && self.change.promises(Direction::Backward) {
             return Some(Direction::Backward);
@@ -224,29 +224,29 @@ impl<'v> Adviser<'_, 'v> {
         (breaks.forward && self.change.promises(Direction::Forward)).then_some(Direction::Forward)
     }
 
-    /// A15: what changed, if it breaks somebody.
+    /// Reports `Code::IgnoredKeyword` if the change breaks a guaranteed direction.
     pub(super) fn ignored(&mut self, pair: &Pair<'_>, last: &str, keyword: &str, breaks: Breaks, what: &str) {
         let Some(direction) = self.broken(pair, breaks) else { return };
         let so = self.refused(direction);
-        let message = format!("{what}: the registry does not look at {keyword}, and {so}");
+        let message = format!("{what}; the registry ignores {keyword}, but {so}");
         let has = |part: Part<'_>, keyword: &str| part.value.as_object().is_some_and(|object| object.has(keyword));
         let subject = if pair.is_branch { "that branch".to_owned() } else { self.subject(pair.place) };
         let kept = match self.keyword_at(pair.place, last) {
             Some(keyword) if has(pair.new, keyword) && !has(pair.old, keyword) => {
-                format!("leave {keyword} out of {subject}")
+                format!("remove {keyword} from {subject}")
             }
             Some(keyword) => format!("keep {keyword} of {subject} as in {}", self.version),
-            None if self.is_new_property(pair) => format!("leave {} out", self.subject(pair.place)),
+            None if self.is_new_property(pair) => format!("remove {}", self.subject(pair.place)),
             None => format!("keep {subject} as in {}", self.version),
         };
         let remedy = match direction {
-            Direction::Backward => format!("{kept}, unless all data of {} fits", self.version),
-            Direction::Forward => format!("{kept} until readers with {} are gone", self.version),
+            Direction::Backward => format!("{kept}, unless all data written with {} is still valid", self.version),
+            Direction::Forward => format!("{kept} until no reader uses {}", self.version),
         };
         self.give(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
     }
 
-    /// The keyword that a path leads to; none where it leads to a part itself.
+    /// The keyword at the end of a path, if it ends in one.
     pub(super) fn keyword_at<'p>(&self, place: usize, last: &'p str) -> Option<&'p str> {
         match self.places[place].segment {
             Segment::Key("patternProperties") => Some("patternProperties"),
@@ -254,17 +254,17 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether a place is that of a property which the old one of the two objects around it does not list.
+    /// Whether the path is a property that the old object does not declare.
     pub(super) fn is_new_property(&self, around: &Pair<'_>) -> bool {
         let Segment::Key(name) = self.places[around.place].segment else { return false };
         around.old.value.as_object().is_some_and(|old| !declared::declares(old, name))
     }
 
-    /// Who may fail.
+    /// The consequence for readers, for a message.
     pub(super) fn refused(&self, direction: Direction) -> String {
         match direction {
-            Direction::Backward => format!("readers of this schema may refuse data of {}", self.version),
-            Direction::Forward => format!("readers with {} may refuse new data", self.version),
+            Direction::Backward => format!("readers of this schema may reject data written with {}", self.version),
+            Direction::Forward => format!("readers with {} may reject new data", self.version),
         }
     }
 
@@ -272,8 +272,7 @@ impl<'v> Adviser<'_, 'v> {
         self.given.push(advice(code, path, message, remedy));
     }
 
-    /// $schema: the registry sees no difference in it. It is to blame for all that means something else by it, and told
-    /// once.
+    /// Reports a changed `$schema` once, for the first keyword whose meaning it changes.
     pub(super) fn of_draft(&mut self, pair: &Pair<'_>, keyword: &str, direction: Direction, what: &str) {
         self.told_of.push((Code::IgnoredKeyword, place_in_data(&self.path(pair.place, keyword))));
         if std::mem::replace(&mut self.is_draft_told, true) {
@@ -282,13 +281,13 @@ impl<'v> Adviser<'_, 'v> {
         let (is, was) = (pair.new.dialect(), pair.old.dialect());
         let (version, so) = (&self.version, self.refused(direction));
         let message = format!(
-            "the schema is of {is}, and of {was} in {version}, and {what} does not mean the same in both: the registry sees \
-             no difference in $schema, and {so}"
+            "$schema changed from {was} to {is} since {version}, which changes the meaning of {what}; the \
+             registry ignores $schema, but {so}"
         );
         let otherwise = match direction {
-            Direction::Backward => format!("leave {what} out"),
+            Direction::Backward => format!("remove {what}"),
             Direction::Forward if what == BESIDE_REFERENCE => format!("move {what} into an allOf"),
-            Direction::Forward => format!("demand the same without {what}"),
+            Direction::Forward => format!("express the constraint without {what}"),
         };
         let remedy = format!("keep $schema as in {version}, or {otherwise}");
         self.give(Code::IgnoredKeyword, self.path(0, "$schema"), message, remedy);

@@ -1,4 +1,4 @@
-//! Branches of allOf, anyOf and oneOf: which stand for each other, and A16.
+//! Pairs the branches of allOf, anyOf and oneOf, and detects `Code::BranchesOverlap`.
 
 use super::access::{list, members};
 use super::adviser::{Adviser, MAX_COMBINED, Pair, Segment, Side};
@@ -11,7 +11,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::COMBINATIONS;
 use crate::schema::json::{Object, Part, Value};
 
-/// More branches against branches are paired by their places.
+/// Above this many branch pairs, branches are paired by position.
 const MAX_TRIED: usize = 40_000;
 
 /// `uniqueItems: false` and `minLength: 0` limit nothing.
@@ -23,22 +23,21 @@ pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
     }
 }
 
-/// Whether one lists a property, and demands something of it, that the other does not list.
+/// Whether one constrains a property that the other does not declare.
 fn asks_for_more_properties(one: &Object<'_>, other: &Object<'_>) -> bool {
     let mut listed = members(one, "properties").into_iter().flat_map(Object::iter);
     listed.any(|(name, value)| !declares(other, name) && !is_anything(value))
 }
 
-/// A branch of one side, and the one of the other side that it stands for.
+/// The corresponding branch in the other schema.
 #[derive(Clone, Copy)]
 pub(super) struct Counterpart {
     pub at: usize,
-    /// They demand the same.
+    /// They are equivalent.
     pub is_same: bool,
 }
 
-/// To the registry, one branch alone is nothing but that branch, which may then have to do for all of the other side:
-/// it and each that stands for no other one, by the place in the old schema.
+/// Pairs a single branch with each unmatched branch of the other side, because the registry unwraps it.
 fn left_to_one<'v>(
     new: &[Part<'v>],
     old: &[Part<'v>],
@@ -64,7 +63,7 @@ impl<'v> Adviser<'_, 'v> {
         next: &mut Vec<Pair<'v>>,
     ) {
         for keyword in COMBINATIONS {
-            // Another combination of the same branches, where there is no other of this one.
+            // Falls back to another combinator if this one is absent.
             let same_or_other = |of: &'v Object<'v>, without: &'v Object<'v>| {
                 let other = COMBINATIONS.into_iter().find(|other| of.has(other) && !without.has(other));
                 if of.has(keyword) { Some(keyword) } else { other }
@@ -107,7 +106,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// What was plain may have become one of several branches, or the other way round.
+    /// Pairs a plain subschema with the branches of the combination that replaced it, or the reverse.
     fn only_one_is_combined(
         &mut self,
         pair: &Pair<'v>,
@@ -131,16 +130,16 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// The only branch; else one that is like a part of the other side and plainly takes all of it; else all of those for
-    /// which the registry may take the change; else the first that is like it, and each further one that combines
-    /// branches of its own, which may overlap.
+    /// Selects the branches to compare with a plain subschema. In order of preference: the only branch; a similar one
+    /// that accepts all its data; those that the registry may have matched; the first similar one and any nested
+    /// combinations.
     fn like(&mut self, (side, branches): (Side, &[Part<'v>]), other: (Side, Part<'v>)) -> Vec<Part<'v>> {
         if let [only] = branches {
             return vec![*only];
         }
         let value = self.followed(other.0, other.1).value;
         let Some(object) = value.as_object().filter(|_| !is_anything(value)) else {
-            // Only what combines others may take anything and yet refuse some of it.
+            // Only a nested combination can look unconstrained and still reject data.
             return branches.iter().copied().filter(|branch| self.is_combined((side, *branch))).collect();
         };
         let lists_values = !object.has("type") && (object.has("enum") || object.has("const"));
@@ -162,7 +161,7 @@ impl<'v> Adviser<'_, 'v> {
             };
             let is_seen = |name: &str| vocabulary::keyword(name).is_some_and(|keyword| keyword.is_seen);
             let is_limited = it.iter().any(|(name, value)| is_seen(name) && limits(name, value) && !object.has(name));
-            // Beside patterns, the registry does not see a property come.
+            // The registry misses a property that is added beside patterns.
             let is_seen_to_come = rest != Rest::Refused && !object.has("patternProperties");
             let is_more_demanding = is_closed || is_limited || is_seen_to_come && asks_for_more_properties(it, object);
             if of_types & !types(it) == 0 && !is_more_demanding {
@@ -183,8 +182,7 @@ impl<'v> Adviser<'_, 'v> {
         object.is_some_and(|object| COMBINATIONS.into_iter().any(|keyword| object.has(keyword)))
     }
 
-    /// For each branch of one side, the one of the other side that demands the same; else one that is left and like
-    /// it; where as many are left on both sides, the next.
+    /// Pairs each branch with an equivalent one, else a similar one, else by position if the counts match.
     pub(super) fn counterparts(
         &mut self,
         (side, branches): (Side, &[Part<'v>]),
@@ -202,7 +200,7 @@ impl<'v> Adviser<'_, 'v> {
                 if found[at].is_some() {
                     continue;
                 }
-                // Most often it stands in the same place.
+                // Usually it is at the same position.
                 let places = std::iter::once(at).filter(|at| *at < others.len()).chain(0..others.len());
                 for other in places {
                     let one = (side, *branch);
@@ -233,7 +231,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether two parts have a type in common, or neither says one, and, where they list properties, list one in common.
+    /// Whether two subschemas share a type (or have none) and, if they declare properties, a property.
     fn is_like(&mut self, one: (Side, Part<'v>), other: (Side, Part<'v>)) -> bool {
         let (families, others) = (self.families_of(one, 0), self.families_of(other, 0));
         let says_nothing = families.is_empty() && others.is_empty();
@@ -248,7 +246,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// The types that a part, or a branch of it, asks for or has keywords of.
+    /// The types that a subschema or its branches require or constrain.
     pub(super) fn families_of(&mut self, (side, part): (Side, Part<'v>), depth: usize) -> Vec<&'v str> {
         let part = self.followed(side, part);
         let Some(object) = part.value.as_object() else { return Vec::new() };
@@ -264,14 +262,14 @@ impl<'v> Adviser<'_, 'v> {
         found
     }
 
-    /// A16: data that fits one branch of the reader's oneOf, as it did, may now fit another one as well.
+    /// Reports data that matched one branch of the reader's oneOf and may now match two.
     fn overlaps(
         &mut self,
         pair: &Pair<'v>,
         (side, reader): (Side, &'v Object<'v>),
         (other_side, writer): (Side, &'v Object<'v>),
     ) {
-        // Within not, what the new schema refuses is what its readers take.
+        // Inside `not`, the direction is reversed.
         let is_for_old_readers = (side == Side::Old) != pair.is_negated;
         let direction = if is_for_old_readers { Direction::Forward } else { Direction::Backward };
         if !reader.has("oneOf") || !self.change.promises(direction) || self.shown.has(direction) {
@@ -292,12 +290,12 @@ impl<'v> Adviser<'_, 'v> {
         self.breaks.add(direction.into());
         let names = (branch_name(branches[one], one), branch_name(branches[other], other));
         let message = self.overlap_words(pair, direction, names);
-        let apart = "in a new subject, tell the branches apart by a required property with a const for each";
+        let apart = "in a new subject, distinguish the branches by a required property with a const";
         let remedy = match direction {
             _ if pair.is_negated => format!("keep the oneOf as in {}; {apart}", self.version),
             Direction::Backward => format!("use anyOf; {apart}"),
             Direction::Forward => {
-                format!("write nothing that fits both until readers with {} are gone; {apart}", self.version)
+                format!("write no data that matches both while readers use {}; {apart}", self.version)
             }
         };
         let path = self.path(pair.place, &format!("oneOf/{other}"));
@@ -308,29 +306,29 @@ impl<'v> Adviser<'_, 'v> {
         let (subject, version) = (self.subject(pair.place), &self.version);
         match direction {
             _ if pair.is_negated => format!(
-                "what fits {one} of the oneOf of {subject} may fit {other} as well, and fits none then: \
-                 within not, {}",
+                "data that matches {one} of the oneOf in {subject} may also match {other}, and then fails the \
+                 oneOf; inside not, {}",
                 self.refused(direction)
             ),
             Direction::Backward => format!(
-                "data of {version} that fits {one} of the oneOf of {subject} may now fit {other} as well, and a oneOf \
-                 refuses what fits two"
+                "data written with {version} that matches {one} of the oneOf in {subject} may now also match \
+                 {other}, which makes it invalid"
             ),
             Direction::Forward => format!(
-                "new data that fits {one} of the oneOf of {subject} may fit {other} of {version} as well, which its readers \
-                 refuse"
+                "new data that matches {one} of the oneOf in {subject} may also match {other} of {version}, so \
+                 old readers reject it"
             ),
         }
     }
 
-    /// A branch that was there, and another one that may take data of it: one that is new or takes more than before.
+    /// Finds an existing branch whose data may also match a new or widened branch.
     fn overlapping(
         &mut self,
         (side, branches): (Side, &[Part<'v>]),
         (other_side, others): (Side, &[Part<'v>]),
         counterparts: &[Option<Counterpart>],
     ) -> Option<(usize, usize)> {
-        // What has no counterpart may stand for what has none on the other side.
+        // An unmatched branch may correspond to an unmatched one on the other side.
         let is_any_left = counterparts.iter().flatten().count() < others.len();
         for (other, candidate) in branches.iter().enumerate() {
             let grew = match counterparts[other] {
@@ -352,7 +350,7 @@ impl<'v> Adviser<'_, 'v> {
     }
 }
 
-/// A branch by its `$ref` or its title, else by its place, counted as a person does.
+/// Names a branch by its `$ref`, its title, or its position from 1.
 fn branch_name(branch: Part<'_>, at: usize) -> String {
     let text = |keyword| branch.value.as_object().and_then(|object| object.get(keyword)).and_then(Value::as_str);
     let of_reference = text("$ref").and_then(|reference| reference.rsplit(['/', '#']).find(|part| !part.is_empty()));

@@ -1,4 +1,4 @@
-//! A14, and what the registry takes for a default: from what its checker itself names.
+//! `Code::OpenModel` and `Code::RequiredWithDefault`, derived from the checker's findings.
 
 use crate::compat::advice::code::Code;
 use crate::compat::advice::collector::Given;
@@ -10,7 +10,6 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 
-/// What the differences bring up.
 pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
     let mut given = Given::of(open_model(change, compared));
     for direction in BOTH {
@@ -30,7 +29,7 @@ pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Ve
     given.into_vec()
 }
 
-/// A14: once for all properties.
+/// Reported once for all properties.
 fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !directions(change.level).contains(&Direction::Backward) {
         return None;
@@ -40,8 +39,8 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     let subjects: Vec<String> = refused.iter().map(|one| one.facts.subject.to_string()).collect();
     let first = refused.first()?;
     let message = format!(
-        "{} refuses every property that is added with a type, such as {}, since {} leaves undeclared properties free (an \
-         open content model)",
+        "{} rejects every new typed property, such as {}, because {} allows undeclared properties (an open \
+         content model)",
         change.level,
         listed(&subjects),
         change.old_name
@@ -49,32 +48,31 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     let has_lenient = change.profile.json.is_some_and(|rules| rules.has_lenient);
     let lenient = if has_lenient { "set the policy LENIENT for the subject, or " } else { "" };
     let remedy = format!(
-        "{lenient}keep such properties under patternProperties with a prefix that no data has yet; in a new subject, close \
-         the model from the start (additionalProperties: false)"
+        "{lenient}declare such properties under patternProperties with an unused prefix; in a new subject, set \
+         additionalProperties: false from the start"
     );
     Some(advice(Code::OpenModel, first.path.clone(), message, remedy))
 }
 
-/// Where nobody has to write the property, or a default stands for it.
+/// Only for a property that is optional or has a default.
 fn is_added_to_open(one: &Finding) -> bool {
     let rule = one.rule.of_json().filter(|rule| *rule != Rule::RequiredAddedToOpen);
     rule.is_some_and(Rule::is_property_added_to_open)
 }
 
-/// A15: data that lacks the property is refused all the same.
 fn required_with_default(change: &Change<'_>, direction: Direction, one: &Finding) -> Advice {
     let (subject, old) = (&one.facts.subject, change.old_name);
     let who = match direction {
-        Direction::Backward => format!("readers of this schema refuse data of {old} that lacks it"),
-        Direction::Forward => format!("readers with {old} refuse new data that lacks it"),
+        Direction::Backward => format!("readers of this schema reject data written with {old} that lacks it"),
+        Direction::Forward => format!("readers with {old} reject new data that lacks it"),
     };
     let message = format!(
-        "{subject} is required and has a default, which the registry takes for an answer, but validators fill no default \
+        "the registry accepts required {subject} because it has a default, but validators do not fill defaults \
          in: {who}"
     );
     let remedy = match direction {
-        Direction::Backward => "leave it optional, and let readers take the default".to_owned(),
-        Direction::Forward => format!("go on writing it until readers with {old} are gone"),
+        Direction::Backward => "keep it optional, and let readers apply the default".to_owned(),
+        Direction::Forward => format!("keep writing it until no reader uses {old}"),
     };
     advice(Code::RequiredWithDefault, one.path.clone(), message, remedy)
 }

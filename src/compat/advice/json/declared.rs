@@ -1,4 +1,4 @@
-//! The properties that an object lists, and what it says of all others.
+//! The declared properties of an object, and its rule for undeclared ones.
 
 use super::access::members;
 use super::equivalence::is_anything;
@@ -9,7 +9,7 @@ pub(super) fn declares(object: &Object<'_>, property: &str) -> bool {
     members(object, "properties").is_some_and(|properties| properties.has(property))
 }
 
-/// What an object says of properties that nothing in it speaks of.
+/// An object's rule for undeclared properties.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rest {
     Free,

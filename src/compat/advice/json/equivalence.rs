@@ -1,4 +1,4 @@
-//! Whether two parts demand the same, whatever describes them, and wherever what they demand stands.
+//! Decides whether two subschemas have the same constraints, ignoring annotations and `$ref` structure.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -7,12 +7,12 @@ use super::drafts;
 use super::vocabulary::{Holds, demands, keyword};
 use crate::schema::json::{Dialect, Number, Object, Part, Value, canonical};
 
-/// How two parts are compared.
+/// The options of an equivalence check.
 #[derive(Clone, Copy)]
 struct Sides {
     one: Side,
     other: Side,
-    /// What one draft heeds and the other does not is a difference.
+    /// A keyword that only one draft applies counts as a difference.
     by_draft: bool,
 }
 
@@ -25,21 +25,21 @@ impl Sides {
 type Pairs<'v> = VecDeque<(Part<'v>, Part<'v>)>;
 
 impl<'v> Adviser<'_, 'v> {
-    /// Whether two parts of the two schemas say the same, whatever their drafts make of it.
+    /// Whether a new and an old subschema are equivalent, ignoring their drafts.
     pub(super) fn say_the_same(&mut self, new: Part<'v>, old: Part<'v>) -> bool {
         self.are_same(Sides { one: Side::New, other: Side::Old, by_draft: false }, new, old)
     }
 
-    /// Whether two parts demand the same.
+    /// Whether two subschemas are equivalent.
     pub(super) fn same_in(&mut self, one: (Side, Part<'v>), other: (Side, Part<'v>)) -> bool {
         self.are_same(Sides { one: one.0, other: other.0, by_draft: true }, one.1, other.1)
     }
 
-    /// Taken to be so where that takes too long to tell.
+    /// Returns true if the work limit is reached.
     fn are_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>) -> bool {
         let pair = sides.ids(one, other);
         let mut seen = HashSet::new();
-        // What is near is looked at first: most that differs differs there.
+        // Breadth first, because most differences are shallow.
         let mut next: Pairs<'v> = VecDeque::from([(one, other)]);
         while let Some((one, other)) = next.pop_front() {
             if self.steps_left == 0 {
@@ -56,12 +56,12 @@ impl<'v> Adviser<'_, 'v> {
                 return false;
             }
         }
-        // What was met again while it was looked at is the same if all the rest is.
+        // Recursive pairs are equivalent if everything else is.
         self.known_same.extend(seen.into_iter().map(|pair| (pair, true)));
         true
     }
 
-    /// Compares two parts, and leaves the parts within them to do.
+    /// Compares the keywords of two subschemas, and queues their children.
     fn demand_the_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>, next: &mut Pairs<'v>) -> bool {
         let (object, other_object) = match (one.value, other.value) {
             (Value::Object(object), Value::Object(other)) => (object, other),
@@ -91,7 +91,7 @@ impl<'v> Adviser<'_, 'v> {
                 return false;
             }
         }
-        // Beside other keywords $ref counts in later dialects only; elsewhere it was followed.
+        // A `$ref` remains here only if it has siblings in a later draft.
         let behind = |adviser: &mut Self, side, part: Part<'v>| {
             if part.dialect() == Dialect::Later { adviser.written(side).behind(part) } else { None }
         };
@@ -166,7 +166,7 @@ pub(super) fn key(value: &Value<'_>) -> Box<str> {
     canonical(value, Number::plain)
 }
 
-/// The values of a list in any order; of anything else, itself.
+/// The sorted keys of a list's items, or of a single value.
 pub(super) fn set(value: &Value<'_>) -> Vec<Box<str>> {
     let mut keys: Vec<Box<str>> = match value {
         Value::Array(items) => items.iter().map(key).collect(),

@@ -1,4 +1,4 @@
-//! A15: keywords that the registry does not look at, one function each.
+//! `Code::IgnoredKeyword`: one function per keyword that the registry ignores.
 
 use super::access::list;
 use super::adviser::{Adviser, BESIDE_REFERENCE, MAX_COMBINED, Pair, Side};
@@ -24,14 +24,14 @@ impl<'v> Adviser<'_, 'v> {
         self.items_beside_nothing(pair, new, old);
     }
 
-    /// What both texts have and only one draft heeds.
+    /// Keywords that both schemas have but only one draft applies.
     pub(super) fn drafts(&mut self, pair: &Pair<'v>) {
         let (is, was) = (pair.new.dialect(), pair.old.dialect());
         let (Some(new), Some(old)) = (pair.new.value.as_object(), pair.old.value.as_object()) else { return };
         if is == was {
             return;
         }
-        // Before 2019-09, what stands beside $ref counts for nobody.
+        // Siblings of `$ref` are ignored before 2019-09.
         let heeds = |part: Part<'v>, object: &Object<'v>, keyword: &str, value: &Value<'v>| {
             drafts::counts(part.dialect(), keyword, value) && (part.dialect() == Dialect::Later || !object.has("$ref"))
         };
@@ -42,7 +42,7 @@ impl<'v> Adviser<'_, 'v> {
                 (false, true) => Breaks::REMOVED,
                 _ => continue,
             };
-            // Also where the registry refuses what is there: why is not to be seen in that place.
+            // Reported even if the registry rejects this path, because its message does not show the cause.
             let breaks = self.failing(pair, breaks);
             let Some(direction) = self.promised(breaks) else { continue };
             let what = match value {
@@ -54,7 +54,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// additionalItems counts only beside a list of items; the registry takes it for a closed array all the same.
+    /// `additionalItems` applies only to tuples, but the registry always treats it as closing the array.
     fn items_beside_nothing(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let is_closed = |object: &'v Object<'v>| matches!(object.get("additionalItems"), Some(Value::Bool(false)));
         let (is_listed, was_listed) = (!list(new, "items").is_empty(), !list(old, "items").is_empty());
@@ -67,8 +67,8 @@ impl<'v> Adviser<'_, 'v> {
         }
         let (subject, version) = (self.named(pair), &self.version);
         let what = match is_listed {
-            true => format!("{subject} lists its items, and {version} does not"),
-            false => format!("{subject} does not list its items, and {version} does"),
+            true => format!("{subject} is a tuple, but not in {version}"),
+            false => format!("{subject} is no longer a tuple, as it was in {version}"),
         };
         self.ignored(pair, "items", "additionalItems without a list of items", breaks, &what);
     }
@@ -77,16 +77,16 @@ impl<'v> Adviser<'_, 'v> {
         let text = |object: &'v Object<'v>| object.get("format").and_then(Value::as_str);
         let (is, was) = (text(new), text(old));
         let (breaks, what) = match (is, was) {
-            (Some(is), Some(was)) if is != was => (Breaks::BOTH, format!("has format {is}, and {was}")),
-            (Some(is), None) => (Breaks::ADDED, format!("has format {is}, and none")),
-            (None, Some(was)) => (Breaks::REMOVED, format!("has no format, and {was}")),
+            (Some(is), Some(was)) if is != was => (Breaks::BOTH, format!("has format {is}, but had {was}")),
+            (Some(is), None) => (Breaks::ADDED, format!("has format {is}, but had none")),
+            (None, Some(was)) => (Breaks::REMOVED, format!("has no format, but had {was}")),
             _ => return,
         };
         let what = format!("{} {what} in {}", self.named(pair), self.version);
         self.ignored(pair, "format", "format", breaks, &what);
     }
 
-    /// if, then and else: added they are told from what was there, removed they are welcome; changed they are not seen.
+    /// The registry notices added conditionals, but not changed ones.
     fn conditions(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let knows = |dialect| dialect >= Dialect::Seven;
         if !knows(pair.new.dialect()) || !knows(pair.old.dialect()) || !new.has("if") || !old.has("if") {
@@ -100,30 +100,29 @@ impl<'v> Adviser<'_, 'v> {
             };
             if !same {
                 let subject = self.named(pair);
-                let what = format!("{keyword} of {subject} is another condition than in {}", self.version);
+                let what = format!("\"{keyword}\" of {subject} changed since {}", self.version);
                 self.ignored(pair, keyword, "if, then and else", Breaks::BOTH, &what);
                 return;
             }
         }
     }
 
-    /// A keyword that holds a schema which the registry does not compare.
+    /// A keyword whose subschema the registry does not compare.
     fn schema_keyword(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, keyword: &str) {
         let (breaks, what) = match (new.get(keyword), old.get(keyword)) {
             (Some(after), Some(before)) if !self.same_children(pair, after, before) => (
                 self.taking_less(pair, after, before, new.has("maxContains") || old.has("maxContains")),
-                "demands something else in",
+                "changed since",
             ),
-            (Some(_), None) => (Breaks::ADDED, "is new against"),
-            (None, Some(_)) => (Breaks::REMOVED, "is gone since"),
+            (Some(_), None) => (Breaks::ADDED, "was added since"),
+            (None, Some(_)) => (Breaks::REMOVED, "was removed since"),
             _ => return,
         };
         let what = format!("{keyword} of {} {what} {}", self.named(pair), self.version);
         self.ignored(pair, keyword, keyword, breaks, &what);
     }
 
-    /// Who may meet what it does not take, now that the schema of a keyword is another. Where there is a most, fitting more
-    /// is a demand as well.
+    /// The directions that a keyword's changed subschema breaks. With a maximum count, widening it breaks too.
     fn taking_less(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>, has_most: bool) -> Breaks {
         if has_most {
             return Breaks::BOTH;
@@ -133,7 +132,7 @@ impl<'v> Adviser<'_, 'v> {
         Breaks { backward: self.may_take_more(old, new), forward: self.may_take_more(new, old) }
     }
 
-    /// Where minContains is compared, its coming with contains is seen.
+    /// Releases that compare `minContains` notice an added `contains`.
     fn contains(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let counts = self.change.profile.json.is_some_and(|rules| rules.compares_unevaluated);
         let is_seen = counts && pair.new.dialect() == Dialect::Later && new.has("contains") != old.has("contains");
@@ -148,12 +147,12 @@ impl<'v> Adviser<'_, 'v> {
             let is = |object: &'v Object<'v>| matches!(object.get(keyword), Some(Value::Bool(true)));
             if is(new) && !is(old) && self.change.promises(Direction::Backward) {
                 let message = format!(
-                    "{} is {keyword}, and not in {}: neither the registry nor validators look at {keyword}, and who heeds it \
-                     refuses what was allowed",
+                    "{} became {keyword} since {}; the registry and validators ignore {keyword}, but applications \
+                     that apply it may reject data",
                     self.named(pair),
                     self.version
                 );
-                let remedy = format!("agree on {keyword} with those who write and read it");
+                let remedy = format!("agree on {keyword} with the producers and consumers");
                 self.give(
                     crate::compat::advice::json::Code::IgnoredKeyword,
                     self.path(pair.place, keyword),
@@ -164,8 +163,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// What has keywords of a type without asking for it takes all that is of another type, and the registry sees only
-    /// that type: what else is left no room for, here or in a branch, is no difference.
+    /// A subschema with a type's keywords but no `type` accepts all other types. The registry treats it as that type,
+    /// and so misses an added `type`.
     fn type_asked(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let (is_part, was_part) = ((Side::New, pair.new), (Side::Old, pair.old));
         let is_asked = self.is_like_what_is_untyped(is_part, old);
@@ -182,14 +181,14 @@ impl<'v> Adviser<'_, 'v> {
         let (subject, version) = (self.named(pair), &self.version);
         let what = match breaks {
             Breaks::ADDED => {
-                format!("{subject} must be {}, and may be {} in {version}", type_words(is), type_words(was))
+                format!("{subject} must be {}, but could be {} in {version}", type_words(is), type_words(was))
             }
-            _ => format!("{subject} may be {}, and must be {} in {version}", type_words(is), type_words(was)),
+            _ => format!("{subject} may be {}, but had to be {} in {version}", type_words(is), type_words(was)),
         };
         self.ignored(pair, "type", "a type beside keywords of that type", breaks, &what);
     }
 
-    /// Whether a part names a type that the other side only has keywords of.
+    /// Whether a subschema requires a type that the other only has keywords for.
     fn is_like_what_is_untyped(&mut self, one: (Side, Part<'v>), other: &Object<'_>) -> bool {
         let asked = other.get("type").map(families_in).unwrap_or_default();
         let of_keywords = other.iter().filter_map(|(keyword, _)| type_of(keyword));
@@ -197,7 +196,7 @@ impl<'v> Adviser<'_, 'v> {
         !untyped.is_empty() && self.families_of(one, 0).iter().any(|family| untyped.contains(family))
     }
 
-    /// The types that a part and its branches leave room for.
+    /// The types that a subschema and its branches allow.
     pub(super) fn room(&mut self, (side, part): (Side, Part<'v>), depth: usize) -> u8 {
         let part = self.followed(side, part);
         let Some(object) = part.value.as_object() else { return if is_anything(part.value) { ALL } else { 0 } };
@@ -228,12 +227,12 @@ impl<'v> Adviser<'_, 'v> {
             && is_bytes(old)
             && family(is) != family(was)
         {
-            let what = format!("{} is {is}, and {was} in {}", self.named(pair), self.version);
+            let what = format!("{} changed from {was} to {is} since {}", self.named(pair), self.version);
             self.ignored(pair, "type", "types where connect.type is bytes", Breaks::BOTH, &what);
         }
     }
 
-    /// Before 2019-09, what stands beside $ref counts for nobody.
+    /// Siblings of `$ref` are ignored before 2019-09.
     pub(super) fn siblings(&mut self, pair: &Pair<'v>) {
         let (Some(new), Some(old)) = (pair.new.value.as_object(), pair.old.value.as_object()) else { return };
         if pair.new.dialect() == Dialect::Later || !new.has("$ref") || self.new.behind(pair.new).is_none() {
@@ -248,7 +247,7 @@ impl<'v> Adviser<'_, 'v> {
                 return;
             }
             let message = format!(
-                "{keyword} stands beside $ref in {}, where neither the registry nor validators before 2019-09 look at it",
+                "{keyword} is beside $ref in {}, where the registry and validators before 2019-09 ignore it",
                 self.named(pair)
             );
             let remedy = format!("put $ref and {keyword} into an allOf, as two branches");
@@ -261,7 +260,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether a keyword's schemas say the same. What their drafts make of it is told of $schema.
+    /// Whether a keyword's subschemas are equivalent. Draft differences are reported separately.
     pub(super) fn same_children(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>) -> bool {
         let new = self.written(Side::New).child(pair.new, new);
         let old = self.written(Side::Old).child(pair.old, old);

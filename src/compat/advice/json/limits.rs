@@ -1,4 +1,4 @@
-//! A15: limits of numbers that the registry compares as something else than they are.
+//! Numeric limits that the registry compares incorrectly.
 
 use super::adviser::{Adviser, Pair};
 use crate::compat::advice::breaks::Breaks;
@@ -15,7 +15,7 @@ impl<'v> Adviser<'_, 'v> {
         self.exclusive_maximum(pair, new, old);
     }
 
-    /// Limits are compared as doubles, of which neighbours beyond 2^53 are one.
+    /// The registry compares doubles, which cannot distinguish adjacent integers beyond 2^53.
     fn beyond_doubles(
         &mut self,
         pair: &Pair<'v>,
@@ -30,12 +30,12 @@ impl<'v> Adviser<'_, 'v> {
         }
         let is_tighter = (whole < old_whole) == is_upper;
         let subject = self.named(pair);
-        let what = format!("{keyword} of {subject} is {is}, and {was} in {}", self.version);
+        let what = format!("{keyword} of {subject} changed from {was} to {is} since {}", self.version);
         let breaks = if is_tighter { Breaks::ADDED } else { Breaks::REMOVED };
         self.ignored(pair, keyword, "differences of numbers beyond 2^53", breaks, &what);
     }
 
-    /// Draft 4: whether a limit itself is allowed.
+    /// Draft 4's boolean exclusive limits.
     fn exclusive_flags(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         if pair.new.dialect() != Dialect::Four || pair.old.dialect() != Dialect::Four {
             return;
@@ -47,16 +47,14 @@ impl<'v> Adviser<'_, 'v> {
             }
             let subject = self.named(pair);
             let (breaks, what) = match is(new) {
-                true => (Breaks::ADDED, format!("{limit} of {subject} is exclusive, and not in {}", self.version)),
-                false => {
-                    (Breaks::REMOVED, format!("{limit} of {subject} is not exclusive, and was in {}", self.version))
-                }
+                true => (Breaks::ADDED, format!("{limit} of {subject} became exclusive since {}", self.version)),
+                false => (Breaks::REMOVED, format!("{limit} of {subject} became inclusive since {}", self.version)),
             };
             self.ignored(pair, keyword, "exclusive limits of draft 4", breaks, &what);
         }
     }
 
-    /// A lower exclusiveMaximum is looked for in `maximum`, and not found where that is not lower.
+    /// The registry reads `maximum` by mistake when it checks for a lower `exclusiveMaximum`.
     fn exclusive_maximum(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let keyword = "exclusiveMaximum";
         let (Some(is), Some(was)) = (number(new, keyword), number(old, keyword)) else { return };
@@ -65,7 +63,7 @@ impl<'v> Adviser<'_, 'v> {
             double(limit) < double(writers) && maximum.is_some_and(|maximum| maximum >= double(writers))
         };
         let breaks = Breaks { backward: is_hidden(new, is, was), forward: is_hidden(old, was, is) };
-        let what = format!("{keyword} of {} is {is}, and {was} in {}", self.named(pair), self.version);
+        let what = format!("{keyword} of {} changed from {was} to {is} since {}", self.named(pair), self.version);
         self.ignored(pair, keyword, "exclusiveMaximum below a larger maximum", breaks, &what);
     }
 }

@@ -1,4 +1,4 @@
-//! What is said of changes of JSON Schema, in full.
+//! The full text of JSON Schema advice.
 
 use rstest::rstest;
 
@@ -7,7 +7,7 @@ use crate::compat::advice::code::Code;
 use crate::compat::advice::notation::Case;
 use crate::compat::model::profile::Policy;
 
-/// All that is said and what to do about it, but for that which is said of every change in one direction.
+/// The messages and remedies, except `LatestClients`.
 fn said(case: &Case) -> Vec<(String, String)> {
     let given = case.given().into_iter().filter(|advice| advice.code != Code::LatestClients);
     given.map(|advice| (advice.message, advice.remedy.unwrap_or_default())).collect()

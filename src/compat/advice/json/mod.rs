@@ -1,8 +1,6 @@
-//! JSON Schema: A14 to A16, by the text: the registry's model has lost what the registry does not look at
-//! (compat.md §3.4).
+//! Advice for JSON Schema. Works on the raw keywords, because the registry's model drops those that it ignores.
 //!
-//! Walks two texts side by side, each pair of parts once. A part is paired with the one in the same place, a branch of
-//! a combination with the one that is most like it.
+//! Visits each pair of subschemas once. They are paired by path, and branches by similarity.
 
 mod access;
 mod adviser;
@@ -40,7 +38,6 @@ use crate::schema::json::{Object, Patterns, Schema, Value, Written};
 use access::{in_both, list, members};
 use adviser::{Adviser, Around, MAX_STEPS, Pair, Segment, Side, place_in_data, told_of};
 
-/// What a change caused.
 pub(super) fn of_change(
     change: &Change<'_>,
     compared: &mut Compared,
@@ -78,7 +75,7 @@ pub(super) fn of_change(
     }
     adviser.steps_left = MAX_STEPS;
     adviser.walk();
-    // That a property has another name says nothing of what it may hold.
+    // Rename advice does not cover the property's values.
     let of_data = adviser.given.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
     adviser.told_of.extend(of_data.map(told_of));
     for direction in BOTH {
@@ -87,7 +84,7 @@ pub(super) fn of_change(
             adviser.not_shown(direction);
         }
     }
-    // Where it took too long to show that all data fits, a rule may still know of some that does not.
+    // If the prover ran out of budget, a rule may still have found invalid data.
     for direction in BOTH {
         if adviser.breaks.has(direction) {
             compared.show(direction, Some(false));
@@ -97,7 +94,7 @@ pub(super) fn of_change(
     given
 }
 
-/// Where another kind of schema stands than before, which is more than any keyword of it says.
+/// The data paths where the registry reports a different kind of schema.
 fn refused(compared: &Compared) -> HashSet<(Direction, String)> {
     let is_whole = |one: &&Finding| {
         let is_about_a_whole =
@@ -131,7 +128,7 @@ impl<'v> Adviser<'_, 'v> {
 
     fn look(&mut self, pair: Pair<'v>, next: &mut Vec<Pair<'v>>) {
         self.siblings(&pair);
-        // Here for what stands beside a $ref, and below for what that leads to.
+        // Here for the siblings of a `$ref`, and below for its target.
         self.drafts(&pair);
         let (new, old) = (self.followed(Side::New, pair.new), self.followed(Side::Old, pair.old));
         let pair = Pair { new, old, ..pair };
@@ -145,7 +142,7 @@ impl<'v> Adviser<'_, 'v> {
         self.combinations(&pair, new, old, next);
     }
 
-    /// Parts in the same place of both.
+    /// Queues the children that both subschemas have.
     fn children(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, next: &mut Vec<Pair<'v>>) {
         for keyword in ["items", "additionalItems", "additionalProperties", "unevaluatedProperties", "unevaluatedItems"]
         {
@@ -169,13 +166,14 @@ impl<'v> Adviser<'_, 'v> {
         }
         self.uncompared(pair, new, old, next);
         self.listed_one_by_one(pair, new, old, next);
-        // Beside other keywords it counts in these dialects, and only there it was not followed.
+        // A `$ref` remains here only if it has siblings in a later draft.
         if let (Some(new), Some(old)) = (self.new.behind(pair.new), self.old.behind(pair.old)) {
             next.push(Pair { new, old, ..*pair });
         }
     }
 
-    /// Where the registry does not look, what changed is told as a whole; what only another draft changed is told of that.
+    /// Handles keywords that the registry skips. Their changes are reported as a whole, except those caused by the
+    /// draft.
     fn uncompared(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, next: &mut Vec<Pair<'v>>) {
         if pair.new.dialect() == pair.old.dialect() {
             return;
@@ -196,8 +194,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// A property that only one side lists is what that side demands of it, against what the other demands of the rest. Where that
-    /// side has patterns, the property may be none of the rest.
+    /// Pairs a property that only one side declares with the other side's schema for undeclared ones, unless that side
+    /// has patterns.
     fn listed_one_by_one(&mut self, of: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, next: &mut Vec<Pair<'v>>) {
         let listed = |object: &'v Object<'v>| members(object, "properties").into_iter().flat_map(Object::iter);
         let is_listed = |object, name| members(object, "properties").is_some_and(|listed| listed.has(name));

@@ -1,5 +1,4 @@
-//! Whether two schemas certainly have no data in common. Nothing is said where that would take thought: patterns,
-//! formats and conditions are taken to leave room.
+//! Proves that two subschemas have no valid data in common. Patterns, formats and conditionals are assumed to overlap.
 
 use std::collections::HashSet;
 
@@ -11,11 +10,11 @@ use super::types::{listed, types};
 use crate::compat::explain::json::types::{ARRAY, NUMBER, OBJECT, STRING};
 use crate::schema::json::{Dialect, Object, Part, Value};
 
-/// How deep properties within properties are looked into.
+/// The depth limit for nested properties.
 const MAX_DEPTH: usize = 6;
 
 impl<'v> Adviser<'_, 'v> {
-    /// Whether nothing fits both parts, which are of one schema.
+    /// Whether no value matches both subschemas of one schema.
     pub(super) fn are_disjoint(&mut self, side: Side, one: Part<'v>, other: Part<'v>) -> bool {
         self.no_common(side, one, other, 0)
     }
@@ -44,7 +43,7 @@ impl<'v> Adviser<'_, 'v> {
             || self.combination_excludes(side, (other, other_object), one, depth)
     }
 
-    /// Objects that both demand a property, and something else of it.
+    /// Both require a property, with disjoint schemas.
     fn no_common_property(
         &mut self,
         side: Side,
@@ -75,7 +74,7 @@ impl<'v> Adviser<'_, 'v> {
         false
     }
 
-    /// Nothing fits all of these, or any of these.
+    /// A combination is disjoint from the other subschema.
     fn combination_excludes(
         &mut self,
         side: Side,
@@ -94,13 +93,13 @@ impl<'v> Adviser<'_, 'v> {
     }
 }
 
-/// Both list their values, and none is the same.
+/// Both enumerate their values, and share none.
 fn no_common_value(one: &Object<'_>, other: &Object<'_>) -> bool {
     let values = |of: &Object<'_>| Some(listed(Dialect::Later, of)?.iter().map(key).collect::<HashSet<_>>());
     values(one).zip(values(other)).is_some_and(|(one, other)| one.is_disjoint(&other))
 }
 
-/// Both are numbers, and their ranges do not meet.
+/// Both are numbers with disjoint ranges.
 fn no_common_number(one: &Object<'_>, other: &Object<'_>) -> bool {
     let above = |one: &Object<'_>, other: &Object<'_>| {
         let exceeds = |low: &str, high: &str, even_equal: bool| match (number(one, low), number(other, high)) {
@@ -116,7 +115,7 @@ fn no_common_number(one: &Object<'_>, other: &Object<'_>) -> bool {
     common != 0 && common & !NUMBER == 0 && (above(one, other) || above(other, one))
 }
 
-/// Both are texts or lists, and their lengths do not meet.
+/// Both are strings or arrays with disjoint lengths.
 fn no_common_length(one: &Object<'_>, other: &Object<'_>) -> bool {
     let (low, high) = match types(one) & types(other) {
         STRING => ("minLength", "maxLength"),

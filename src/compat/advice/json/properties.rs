@@ -1,4 +1,4 @@
-//! A15: what the registry does not see of the properties that objects list, demand and match.
+//! Changes to `properties`, `required` and `patternProperties` that the registry misses.
 
 use std::collections::HashSet;
 
@@ -18,14 +18,14 @@ impl<'v> Adviser<'_, 'v> {
         self.free_beside_patterns(pair, (old, new), Direction::Forward);
     }
 
-    /// Required properties are compared only where both sides list them, or where what they hold is compared.
+    /// The registry compares `required` only for declared properties.
     fn required(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let names = |object: &'v Object<'v>| list(object, "required").iter().filter_map(Value::as_str);
         let unlisted = |one: &'v Object<'v>, other: &'v Object<'v>| -> Vec<&'v str> {
             let others: HashSet<&str> = names(other).collect();
             names(one).filter(|name| !declares(one, name) && !others.contains(name)).collect()
         };
-        // What takes anything is welcome in an open model, required or not.
+        // It accepts an unconstrained property in an open model, even a required one.
         let anything = |one: &'v Object<'v>, other: &'v Object<'v>| -> Vec<&'v str> {
             let listed = |name: &str| members(one, "properties").and_then(|properties| properties.get(name));
             let is_seen = |name: &&str| declares(other, name) || !listed(name).is_some_and(is_anything);
@@ -51,9 +51,9 @@ impl<'v> Adviser<'_, 'v> {
                     return;
                 }
                 let (unlisted, which) = match pair.is_branch {
-                    // What is around it may list the property.
-                    true => ("", "required properties that a branch does not list itself"),
-                    false => (" without listing it as a property", "required properties that are not listed"),
+                    // The enclosing schema may declare the property.
+                    true => ("", "required properties that a branch does not declare itself"),
+                    false => (" without declaring it as a property", "required properties that are not declared"),
                 };
                 let what = format!("{} {verb} {name}{unlisted}", self.named(pair));
                 self.ignored(pair, &format!("required/{name}"), which, breaks, &what);
@@ -70,11 +70,11 @@ impl<'v> Adviser<'_, 'v> {
         for (pattern, value) in all(after) {
             let (breaks, what) = match get(before, pattern) {
                 Some(was) if self.same_children(pair, value, was) => continue,
-                Some(_) => (Breaks::BOTH, "must fit another schema than in"),
+                Some(_) => (Breaks::BOTH, "have a different schema than in"),
                 None => {
                     let reaches = old_rest != Rest::Refused || self.lists_one_that_matches(old, pattern);
                     let breaks = Breaks { backward: reaches && !is_anything(value), forward: old_rest != Rest::Free };
-                    (breaks, "must fit a schema, and not in")
+                    (breaks, "have a schema, but had none in")
                 }
             };
             self.pattern(pair, pattern, breaks, what);
@@ -83,12 +83,12 @@ impl<'v> Adviser<'_, 'v> {
             if get(after, pattern).is_none() {
                 let reaches = rest != Rest::Refused || self.lists_one_that_matches(new, pattern);
                 let breaks = Breaks { backward: rest != Rest::Free, forward: reaches && !is_anything(value) };
-                self.pattern(pair, pattern, breaks, "must fit no schema of their own any more, and did in");
+                self.pattern(pair, pattern, breaks, "no longer have the schema that they had in");
             }
         }
     }
 
-    /// A pattern speaks of the properties that are listed as well.
+    /// A pattern also applies to declared properties.
     fn lists_one_that_matches(&mut self, object: &'v Object<'v>, pattern: &'v str) -> bool {
         let mut listed = members(object, "properties").into_iter().flat_map(Object::iter);
         listed.any(|(name, _)| self.is_found(pattern, name) == Some(true))
@@ -104,8 +104,8 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(&Pair { place, ..*pair }, pattern, "patternProperties", breaks, &what);
     }
 
-    /// An object with any patternProperties is not open to the registry, though it leaves other properties free.
-    /// `reader` lists a property that `writer` leaves free.
+    /// The reader declares a property that the writer leaves unconstrained. The registry misses that if there are any
+    /// patterns.
     fn free_beside_patterns(
         &mut self,
         pair: &Pair<'v>,
@@ -136,20 +136,21 @@ impl<'v> Adviser<'_, 'v> {
             };
             let what = match direction {
                 Direction::Backward => format!(
-                    "{} is new, and {} leaves undeclared properties free, so its data may hold anything there",
+                    "{} was added, and {} allows undeclared properties, so its data may have any value there",
                     self.subject(place),
                     self.version
                 ),
                 Direction::Forward => format!(
-                    "{} is gone, and this schema leaves undeclared properties free, so new data may hold anything there",
+                    "{} was removed, and this schema allows undeclared properties, so new data may have any value \
+                     there",
                     self.subject(place)
                 ),
             };
-            self.ignored(&Pair { place, ..*pair }, "", "free properties beside patternProperties", breaks, &what);
+            self.ignored(&Pair { place, ..*pair }, "", "undeclared properties beside patternProperties", breaks, &what);
         }
     }
 
-    /// Whether a pattern is found in a name; none where that cannot be told, or there are no steps left for it.
+    /// Whether a pattern matches a name. None if it is unsupported or the budget is spent.
     pub(super) fn is_found(&mut self, pattern: &'v str, name: &str) -> Option<bool> {
         if self.spent(1) {
             return None;
@@ -159,17 +160,17 @@ impl<'v> Adviser<'_, 'v> {
         found
     }
 
-    /// Whether nothing is left to be told or to be spent, after something is told of a place.
+    /// Charges for reporting at a path. Returns true if the budget is spent or the list is full.
     pub(super) fn spent_at(&mut self, place: usize) -> bool {
         self.spent(self.places[place].length / BYTES_OF_STEP) || self.given.is_full()
     }
 
-    /// Whether nothing is left after so many more steps.
+    /// Charges steps. Returns true if the budget is spent.
     pub(super) fn spent(&mut self, steps: usize) -> bool {
         self.steps_left = self.steps_left.saturating_sub(steps);
         self.steps_left == 0
     }
 }
 
-/// How much of a pattern's work one step stands for.
+/// Units of pattern matching per step.
 const WORK_OF_STEP: usize = 16;

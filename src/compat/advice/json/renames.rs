@@ -1,5 +1,4 @@
-//! A1: a property that seems to have another name now. JSON Schema knows no alias, so what was written under the old
-//! name is not found under the new one, and the registry only sees one property go and another one come.
+//! Detects renamed properties. JSON Schema has no aliases, so values under the old name are lost.
 
 use std::collections::HashMap;
 
@@ -10,14 +9,14 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::names::{likeness, words};
 use crate::schema::json::{Object, Value};
 
-/// Where more came and went at once, nobody can tell which was which but by their words.
+/// If more properties were added and removed, only similar names count as renames.
 const MAX_LEFT: usize = 1;
 
 /// A property that one side lists and the other does not.
 type Listed<'v> = (&'v str, &'v Value<'v>);
 
 impl<'v> Adviser<'_, 'v> {
-    /// Told where the registry takes the change: else it says itself what became of the property.
+    /// Only for an accepted change; a rejection already names the property.
     pub(super) fn renames(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         if !self.is_taken || pair.is_negated {
             return;
@@ -38,7 +37,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether they leave room for a common type.
+    /// Whether they allow a common type.
     fn may_be_one(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> bool {
         let (is, was) = (self.new.child(pair.new, is), self.old.child(pair.old, was));
         self.room((Side::New, is), 0) & self.room((Side::Old, was), 0) != 0
@@ -52,11 +51,11 @@ impl<'v> Adviser<'_, 'v> {
         }
         let (subject, before, version) = (self.subject(place), self.subject(before), &self.version);
         let so = match self.change.promises(Direction::Backward) {
-            true => format!("readers of this schema do not find what {version} wrote as {was}"),
-            false => format!("readers with {version} do not find what is written as {is}"),
+            true => format!("readers of this schema do not find the values that {version} wrote as \"{was}\""),
+            false => format!("readers with {version} do not find the values written as \"{is}\""),
         };
-        let message = format!("{subject} is new and {before} of {version} is gone: if that is a rename, {so}");
-        let remedy = format!("keep the name {was}, or acknowledge this if they are two things");
+        let message = format!("{subject} was added and {before} of {version} was removed; if this is a rename, {so}");
+        let remedy = format!("keep the name \"{was}\", or acknowledge this advice if the properties are unrelated");
         self.give(Code::RenameWithoutAlias, self.path(place, ""), message, remedy);
     }
 }

@@ -1,4 +1,4 @@
-//! What is to know about changes of JSON Schema: one row a change, draft 7 unless the row says otherwise.
+//! Advice for JSON Schema changes, one row per change. Draft 7 unless stated otherwise.
 
 use rstest::rstest;
 
@@ -23,7 +23,7 @@ fn of_draft(draft: &str, body: &str) -> String {
     format!(r#"{{"$schema":"{url}"{comma}{body}"#)
 }
 
-/// Without what is said of every change that holds in one direction only.
+/// Lists codes and paths, except `LatestClients`.
 fn told(case: &Case) -> String {
     let mut given = case.given();
     given.retain(|advice| advice.code != Code::LatestClients);
@@ -509,7 +509,7 @@ fn lenient_is_advised_where_the_registry_knows_it() {
     assert!(!remedy(&CONFLUENT_7_9).contains("LENIENT"));
 }
 
-/// What no rule knows by name is told all the same, and what certainly holds is not.
+/// The prover reports gaps that no named rule covers, and suppresses proven ones.
 #[rstest]
 #[case::a_branch_that_takes_less(
     r#"{"anyOf":[{"type":"string"},{"type":"object","additionalProperties":{"type":"string"}}]}"#,
@@ -545,7 +545,7 @@ fn what_lenient_lets_pass(#[case] old: &str, #[case] new: &str, #[case] expected
     assert_eq!(told(&Case { policy: Policy::Lenient, ..case("7", old, new) }), expected);
 }
 
-/// Another $schema is no difference to the registry: what is told, and who is upgraded first.
+/// The advice and upgrade order for a changed `$schema`, which the registry ignores.
 #[rstest]
 #[case::it_means_the_same("4", r#"{"type":"string"}"#, "7", r#"{"type":"string"}"#, "", AnyOrder)]
 #[case::conditions("6", CONDITION, "7", CONDITION, "IgnoredKeyword #/$schema", ProducersFirst)]
@@ -618,7 +618,7 @@ const PREFIX_ITEMS: &str = r#"{"prefixItems":[{"type":"string"}]}"#;
 const NEEDED: &str = r#"{"properties":{"a":{"type":"string"}},"dependencies":{"a":["b"]}}"#;
 const BESIDE: &str = r##"{"properties":{"a":{"$ref":"#/$defs/A","maxLength":3}},"$defs":{"A":{"type":"string"}}}"##;
 
-/// Types that each are one of several objects, each of which refers to all types.
+/// Unions of objects that all reference each other.
 pub(in crate::compat::advice) fn mutual(types: usize) -> String {
     let one_of = |_| {
         let objects = (0..types).map(|at| {

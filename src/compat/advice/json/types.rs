@@ -1,4 +1,4 @@
-//! The types that a schema asks for, leaves room for, and has keywords of.
+//! The types that a schema requires, allows or constrains.
 
 use super::equivalence::key;
 use super::{drafts, vocabulary};
@@ -7,12 +7,12 @@ use crate::compat::explain::json::types::{
 };
 use crate::schema::json::{Dialect, Object, Value};
 
-/// The types that a schema leaves room for.
+/// The types that a schema allows.
 pub(super) fn types(object: &Object<'_>) -> Types {
     types_in(Dialect::Later, object)
 }
 
-/// The same in a draft that may not have all keywords.
+/// The allowed types under a draft, which may lack some keywords.
 pub(super) fn types_in(draft: Dialect, object: &Object<'_>) -> Types {
     let of_name = |name: &Value<'_>| name.as_str().map_or(ALL, type_of_name);
     let by_type = match object.get("type") {
@@ -27,7 +27,7 @@ pub(super) fn types_in(draft: Dialect, object: &Object<'_>) -> Types {
     by_type & by_value & if is_multiple { !FRACTION } else { ALL }
 }
 
-/// The values of an `enum` or a `const`; of both none, where they say otherwise.
+/// The values of `enum` or `const`. Empty if the two contradict each other.
 pub(super) fn listed<'v>(draft: Dialect, object: &'v Object<'v>) -> Option<&'v [Value<'v>]> {
     match (object.get("const").filter(|_| drafts::has(draft, "const")), object.get("enum")) {
         (Some(value), Some(Value::Array(values))) if !values.iter().any(|one| key(one) == key(value)) => Some(&[]),
@@ -90,14 +90,14 @@ pub(super) fn type_words(types: Types) -> String {
     }
 }
 
-/// The types that an object asks for or has keywords of.
+/// The types that a schema requires or has keywords for.
 pub(super) fn families<'v>(object: &'v Object<'v>) -> Vec<&'v str> {
     let mut families = object.get("type").map(families_in).unwrap_or_default();
     families.extend(object.iter().filter_map(|(keyword, _)| type_of(keyword)));
     families
 }
 
-/// What a `type` asks for, in the registry's classes.
+/// Maps the value of `type` to the registry's classes.
 pub(super) fn families_in<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
     type_names(names).into_iter().map(family).collect()
 }
@@ -112,7 +112,7 @@ pub(super) fn family(name: &str) -> &str {
     if name == "integer" { "number" } else { name }
 }
 
-/// Whether a keyword says anything of data of these types.
+/// Whether a keyword applies to any of these types.
 pub(super) fn is_about(keyword: &str, types: u8) -> bool {
     type_of(keyword).is_none_or(|family| type_of_name(family) & types != 0)
 }

@@ -1,19 +1,19 @@
-//! The keywords that demand something of data, in one table.
+//! The table of validation keywords.
 
 use crate::schema::json::Dialect::{self, Four, Later, Seven, Six};
 use Holds::{Named, Schemas, Set, Value};
 
 pub(super) struct Keyword {
-    /// The type of data that it speaks of; none where that is any.
+    /// The type that it applies to. None for all types.
     pub of: Option<&'static str>,
     /// The first draft that has it.
     pub since: Dialect,
     pub holds: Holds,
-    /// The registry sees it come: with one, a branch is not why it takes the change.
+    /// The registry notices when it is added.
     pub is_seen: bool,
 }
 
-/// What a keyword holds.
+/// The shape of a keyword's value.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Holds {
     /// A schema, or a list of them.
@@ -33,7 +33,7 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
         "const" => (None, Six, Value, true),
         "allOf" | "anyOf" | "oneOf" | "not" => (None, Four, Schemas, false),
         "if" | "then" | "else" => (None, Seven, Schemas, false),
-        // Where they lead depends on who refers to the schema, so that they are compared as they are written.
+        // Their target is dynamic, so they are compared as text.
         "$recursiveRef" | "$dynamicRef" => (None, Later, Value, false),
 
         "properties" | "patternProperties" | "dependencies" => (Some("object"), Four, Named, false),
@@ -48,7 +48,7 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
         "contains" => (Some("array"), Six, Schemas, false),
         "prefixItems" | "unevaluatedItems" => (Some("array"), Later, Schemas, false),
         "minItems" | "maxItems" | "uniqueItems" => (Some("array"), Four, Value, true),
-        // Without `contains` they say nothing of arrays either.
+        // They have no effect without `contains`.
         "minContains" | "maxContains" => (None, Later, Value, false),
 
         "minimum" | "maximum" | "exclusiveMinimum" | "exclusiveMaximum" | "multipleOf" => {

@@ -32,7 +32,9 @@ impl Adviser<'_> {
         };
         let message = format!(
             "{subject} had {} in {} and now has {}; data without the field is read differently",
-            shown(was.written), self.version, shown(is.written)
+            shown(was.written),
+            self.version,
+            shown(is.written)
         );
         let keep = match was.written {
             Some(_) if self.new.main().proto3 => "stay on proto2, which supports defaults".to_owned(),

@@ -46,9 +46,7 @@ impl Adviser<'_> {
             ),
             Direction::Forward => (
                 Code::EnumGrew,
-                format!(
-                    "enum \"{name}\" gained {names}, which readers using {version} silently read as unset"
-                ),
+                format!("enum \"{name}\" gained {names}, which readers using {version} silently read as unset"),
                 format!("upgrade all readers before writing {names}"),
             ),
         };
@@ -69,7 +67,12 @@ impl Adviser<'_> {
             }
             let path = format!("{}/{number}", of.path);
             if letters_in(of, is) != letters_in(of, was) {
-                self.reused(path, (number, &format!("enum \"{}\"", of.name)), [&format!("\"{is}\""), &format!("\"{was}\"")], [is, was]);
+                self.reused(
+                    path,
+                    (number, &format!("enum \"{}\"", of.name)),
+                    [&format!("\"{is}\""), &format!("\"{was}\"")],
+                    [is, was],
+                );
                 continue;
             }
             let message = format!(

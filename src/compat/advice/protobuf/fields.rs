@@ -73,9 +73,15 @@ impl<'a> Adviser<'a> {
         let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
         let keeps_json = json_name(new) == json_name(old);
         if !is.is_alike(&was) || !keeps_json && !is_same_name(&new.name, &old.name) {
-            let (now, before) = (format!("{} \"{}\"", is.words(), new.name), format!("{} \"{}\"", was.words(), old.name));
+            let (now, before) =
+                (format!("{} \"{}\"", is.words(), new.name), format!("{} \"{}\"", was.words(), old.name));
             if is.shares_bytes(&was) {
-                self.reused(path.clone(), (new.number, &format!("message \"{message}\"")), [&now, &before], [&new.name, &old.name]);
+                self.reused(
+                    path.clone(),
+                    (new.number, &format!("message \"{message}\"")),
+                    [&now, &before],
+                    [&new.name, &old.name],
+                );
                 return false;
             }
             let told = format!(
@@ -83,10 +89,8 @@ impl<'a> Adviser<'a> {
                  formats differ",
                 new.number
             );
-            let remedy = format!(
-                "give \"{}\" an unused number, and reserve {} and \"{}\"",
-                new.name, new.number, old.name
-            );
+            let remedy =
+                format!("give \"{}\" an unused number, and reserve {} and \"{}\"", new.name, new.number, old.name);
             self.give(Code::NumberReused, path.clone(), told, remedy);
             return false;
         }
@@ -118,8 +122,11 @@ impl<'a> Adviser<'a> {
             self.version
         );
         // An enum needs a zero value, so 0 cannot be reserved.
-        let rest =
-            if number == 0 { format!("keep \"{old_name}\" as 0") } else { format!("reserve {number} and \"{old_name}\"") };
+        let rest = if number == 0 {
+            format!("keep \"{old_name}\" as 0")
+        } else {
+            format!("reserve {number} and \"{old_name}\"")
+        };
         let remedy = format!(
             "if they are unrelated, give \"{name}\" an unused number and {rest}; otherwise keep the name \
              \"{old_name}\" or update the code with this schema"
@@ -207,9 +214,7 @@ impl<'a> Adviser<'a> {
         let version = &self.version;
         let (message, remedy) = if is {
             (
-                format!(
-                    "{subject} became required; new readers reject data written with {version} that omits it"
-                ),
+                format!("{subject} became required; new readers reject data written with {version} that omits it"),
                 "do not make it required; that cannot be undone safely",
             )
         } else {

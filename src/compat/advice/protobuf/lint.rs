@@ -110,13 +110,21 @@ impl<'a> Lint<'a> {
         }
         let FieldType::Named(named) = held else { return None };
         let path = self.schema.path_of(named.target?).filter(|path| !self.imported.contains(&**path))?;
-        Some((format!("\"{}\" is declared in \"{path}\", which is not imported", named.written), format!("add import \"{path}\";")))
+        Some((
+            format!("\"{}\" is declared in \"{path}\", which is not imported", named.written),
+            format!("add import \"{path}\";"),
+        ))
     }
 
     fn constants(&mut self, path: &str, definition: &Definition, constants: &Enum) {
         let what = format!("enum \"{}\"", definition.local_name);
         let Some(first) = constants.constants.first() else {
-            return self.tell(path.to_owned(), &what, "it has no values", format!("add a value with number 0 to {what}"));
+            return self.tell(
+                path.to_owned(),
+                &what,
+                "it has no values",
+                format!("add a value with number 0 to {what}"),
+            );
         };
         // proto3 reads an unset enum field as 0.
         if self.schema.main().proto3 && first.number != 0 {
@@ -151,7 +159,9 @@ fn refused_number(field: &Field, message: &Message, first: Option<&Slot<'_>>) ->
     match first.map(Slot::name) {
         Some(first) if *first != **name => Some(format!("number {number} is already used by field \"{first}\"")),
         _ if !(1..=MAX_NUMBER).contains(&number) => Some(format!("{number} is not a valid field number")),
-        _ if (19_000..20_000).contains(&number) => Some(format!("number {number} is reserved for the Protobuf implementation")),
+        _ if (19_000..20_000).contains(&number) => {
+            Some(format!("number {number} is reserved for the Protobuf implementation"))
+        }
         _ if message.reserved.has_number(number) => Some(format!("number {number} is reserved")),
         _ if message.reserved.has_name(name) => Some(format!("the name \"{name}\" is reserved")),
         _ => None,

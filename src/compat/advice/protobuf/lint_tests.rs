@@ -56,10 +56,7 @@ fn told(text: &str) -> String {
     r#"field "M.a": "other.Money" is declared in "other.proto", which is not imported"#
 )]
 #[case::imported("import 'other.proto'; message M { other.Money a = 1; }", "")]
-#[case::public_import(
-    "import 'public.proto'; message M { other.Money a = 1; google.protobuf.Timestamp b = 2; }",
-    ""
-)]
+#[case::public_import("import 'public.proto'; message M { other.Money a = 1; google.protobuf.Timestamp b = 2; }", "")]
 #[case::constants_of_two_enums(
     "enum A { X = 0; } enum B { X = 0; }",
     r#"value "X" of enum "B": value "X" of enum "A" has the same name in the same scope"#
@@ -86,7 +83,10 @@ fn told(text: &str) -> String {
     r#"field "M.userId": field "user_id" has the same JSON name"#
 )]
 #[case::a_default("message M { int32 a = 1 [default = 3]; }", r#"field "M.a": proto3 does not support defaults"#)]
-#[case::a_group("message M { optional group G = 1 { int32 a = 1; } }", r#"group "M.G": proto3 does not support groups"#)]
+#[case::a_group(
+    "message M { optional group G = 1 { int32 a = 1; } }",
+    r#"group "M.G": proto3 does not support groups"#
+)]
 #[case::a_map_in_a_oneof(
     "message M { oneof o { map<int32, int32> a = 1; } }",
     r#"field "M.a": a oneof cannot contain a map"#

@@ -148,9 +148,8 @@ impl Adviser<'_> {
     /// Reports several renumbered members at once, typically all those after an inserted one.
     fn numbers_changed(&mut self, of: &Owner<'_>, names: &[&str]) {
         let (names, owner, old) = (super::quoted_list(names), of.words(), &self.version);
-        let message = format!(
-            "{names} of {owner} were renumbered; their values written with {old} are misread or lost"
-        );
+        let message =
+            format!("{names} of {owner} were renumbered; their values written with {old} are misread or lost");
         let remedy = format!("keep the numbers from {old} and give additions unused numbers");
         self.breaks = Breaks::BOTH;
         self.give(Code::NumberChanged, of.path.to_owned(), message, remedy);
@@ -172,9 +171,8 @@ impl Adviser<'_> {
     fn reserved_reused(&mut self, of: &Owner<'_>, name: &str, number: i32, old: &Names<'_>) {
         let (subject, version) = (of.subject(name), &self.version);
         let (message, remedy) = if old.reserved.has(number) {
-            let message = format!(
-                "{subject} uses number {number}, which {version} reserved; older data may be misread"
-            );
+            let message =
+                format!("{subject} uses number {number}, which {version} reserved; older data may be misread");
             (message, format!("reserve number {number} again and give \"{name}\" an unused number"))
         } else if old.extensions.has(number) {
             let message = format!(
@@ -183,9 +181,7 @@ impl Adviser<'_> {
             );
             (message, format!("give \"{name}\" an unused number"))
         } else if old.reserved_names.contains(name) {
-            let message = format!(
-                "{subject} uses a name that {version} reserved; older JSON data may be misread"
-            );
+            let message = format!("{subject} uses a name that {version} reserved; older JSON data may be misread");
             (message, format!("reserve \"{name}\" again and choose an unused name"))
         } else {
             return;
@@ -279,11 +275,7 @@ mod tests {
     #[case::the_ends((2, 9), &[(8, 12), (1, 3)], &[(4, 7)])]
     #[case::to_max((2, i32::MAX), &[(10, i32::MAX)], &[(2, 9)])]
     #[case::single((2, 2), &[(3, 3)], &[(2, 2)])]
-    fn subtracts_ranges(
-        #[case] range: (i32, i32),
-        #[case] others: &[(i32, i32)],
-        #[case] left: &[(i32, i32)],
-    ) {
+    fn subtracts_ranges(#[case] range: (i32, i32), #[case] others: &[(i32, i32)], #[case] left: &[(i32, i32)]) {
         assert_eq!(Ranges::of(others).without(range), left);
     }
 }

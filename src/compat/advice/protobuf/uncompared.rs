@@ -34,7 +34,9 @@ impl Adviser<'_> {
                     "number {} of message \"{message}\" changed from {} to {}; the registry does not compare \
                      groups, but values written with {} cannot be read",
                     new.number(),
-                    words(old), words(new), self.version
+                    words(old),
+                    words(new),
+                    self.version
                 );
                 let remedy = format!("give \"{}\" an unused number", new.name());
                 self.breaks = Breaks::BOTH;
@@ -54,7 +56,8 @@ impl Adviser<'_> {
         let message = format!(
             "group \"{message}.{}\" changed from {} to {} since {}, which the registry does not check",
             new.name,
-            word(old), word(new),
+            word(old),
+            word(new),
             self.version
         );
         self.give(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)));
@@ -97,7 +100,9 @@ impl Adviser<'_> {
         let message = format!(
             "{subject} changed from {} to {}, which the registry does not check; data written with {} {is_it} \
              misread",
-            words(old, &was), words(new, &is), self.version
+            words(old, &was),
+            words(new, &is),
+            self.version
         );
         let remedy = format!("keep type {} and add a field with an unused number for the new type", words(old, &was));
         self.give(Code::NotCompared, path, message, remedy);

@@ -1,10 +1,8 @@
-//! The walk over pairs of types, in the library's order.
+//! Compares pairs of types in the same order as Java's Avro library.
 //!
-//! The library keeps the result of each pair of its objects. A pair that is met inside itself counts as compatible, and
-//! results that were found under that assumption are kept even when it turns out wrong (compat.md §1.5); a pair that is
-//! met again tells the paths of the first time. Both are part of its answers, so the order of all comparisons that can
-//! be met again is kept. Comparisons that nothing can meet again, and whose result is known, are left out: that makes
-//! unions of many records cheap.
+//! The library memoizes each pair, assumes that a recursive pair is compatible, and keeps results found under that
+//! assumption even if it fails. A repeated pair reports its first path. So the order matters for every pair that can
+//! recur. Pairs that cannot recur and have a known result are skipped, which makes large unions cheap.
 
 use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
@@ -18,9 +16,9 @@ use crate::compat::model::profile::{AmbiguousField, AvroRules};
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Kind, Record, Schema, TypeId};
 
-/// How many pairs are compared: seconds of the library's time, below one of ours, and some 20 MiB where all are kept.
+/// The limit on pairs: under a second of work and about 20 MiB.
 const MAX_PAIRS: u32 = 900_000;
-/// Some hundreds of nanoseconds, in units of effort.
+/// In budget units.
 const WORK_OF_PAIR: usize = 16;
 /// Unions up to this size are searched branch by branch.
 const SMALL_UNION: usize = 8;
@@ -52,9 +50,9 @@ pub fn check(
 
 /// Why the walk ends early.
 pub enum Stop {
-    /// The library throws over a reader's field that more than one of the writer's match.
+    /// The library throws if a reader's field matches several writer's fields.
     Throws { record: TypeId, at: usize, writer: TypeId },
-    /// Python's library throws over a reader's type that is an error.
+    /// Python's library throws if the reader's type is an error.
     ErrorReads,
     /// Deeper than [`MAX_DEPTH`], though the library may go on.
     TooDeep,
@@ -62,7 +60,7 @@ pub enum Stop {
     TooMany,
 }
 
-/// What is known of a pair.
+/// The memoized state of a pair.
 #[derive(Clone, Copy)]
 enum Known {
     InProgress,
@@ -85,7 +83,7 @@ struct Checker<'s> {
 impl<'s> Checker<'s> {
     fn compare(&mut self, reader: TypeId, writer: TypeId, place: Place) -> Result<Outcome, Stop> {
         self.spend()?;
-        // Only a node that more than one place leads to can be met again with the same other one.
+        // A pair can recur only if one of its nodes is shared.
         if !self.reader.is_shared(reader) && !self.writer.is_shared(writer) {
             return self.calculate(reader, writer, place);
         }
@@ -144,7 +142,7 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// What each lacks of the other is not told where one type took the place of another.
+    /// For unrelated types, reports the replacement instead of each missing member.
     fn told_of_strangers(&mut self, here: Here, found: Outcome) -> Outcome {
         let are_strangers = || rules::are_strangers(self.reader.kind(here.reader), self.writer.kind(here.writer));
         if found.is_compatible() || !are_strangers() {
@@ -155,7 +153,7 @@ impl<'s> Checker<'s> {
         self.findings.parts(whole, found)
     }
 
-    /// The one part of two arrays or maps.
+    /// Compares the items of two arrays or the values of two maps.
     fn part(&mut self, here: Here, reader: TypeId, writer: TypeId, step: Step) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place).then(step);
         self.deeper(|checker| checker.compare(reader, writer, place))
@@ -222,7 +220,7 @@ impl<'s> Checker<'s> {
         Ok(outcome)
     }
 
-    /// Why a union does not read a type, where it does not.
+    /// The reason why a union cannot read a type.
     fn reason(&self, read: Outcome) -> Option<Outcome> {
         match self.findings.first(read)?.breach {
             Breach::Branch { reason, .. } => Some(reason),
@@ -230,8 +228,7 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// Whether the branch that would read another one but for its name, or but for what its namesake lacks, is meant for
-    /// one of these.
+    /// Whether the closest reader branch corresponds to another of the writer's branches.
     fn is_taken(&mut self, here: Here, reason: Outcome, branches: &[TypeId], meant: &mut Meant) -> bool {
         let candidates = self.candidates(here);
         let mut is_meant = |reader: TypeId, in_full: bool| {
@@ -263,7 +260,7 @@ impl<'s> Checker<'s> {
         let mut outcome = Outcome::COMPATIBLE;
         for ((index, &branch), mut read) in (0..).zip(branches).zip(all) {
             if is_one_kept && !read.is_compatible() && !is_kept(reader, writer.kind(branch)) {
-                // The reader is another branch, as it was: this one is gone.
+                // The reader equals another branch, so this one was removed.
                 let place = self.findings.keep(place.then(Step::Branch(index)));
                 let breach = Breach::Branch { branch, reason: Outcome::COMPATIBLE };
                 let gone = RawFinding { breach, place, reader: here.reader, writer: here.writer };
@@ -334,18 +331,17 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// Whether a branch of the reader is meant for one of the writer, whatever became of its parts.
+/// Whether a reader branch corresponds to a writer branch, ignoring its members.
 fn is_like(reader: &Kind, writer: &Kind) -> bool {
     std::mem::discriminant(reader) == std::mem::discriminant(writer)
         && !matches!(reader, Kind::Primitive(_))
         && rules::names_match(reader, writer)
 }
 
-/// Whether a branch of the reader's union is meant for some branch of the writer's, by its full name or by any: asked for
-/// each that is not read, of which there may be thousands.
+/// Caches whether a reader branch corresponds to any writer branch, by full or by any name.
 type Meant = HashMap<(TypeId, bool), bool>;
 
-/// A pair, and where it is met.
+/// A pair of types and its path.
 #[derive(Clone, Copy)]
 struct Here {
     reader: TypeId,
@@ -353,11 +349,11 @@ struct Here {
     place: Place,
 }
 
-/// The branches of a large union by what finds them.
+/// An index of a large union's branches.
 struct Branches<'s> {
     by_name: HashMap<&'s str, Vec<u32>>,
     by_alias: HashMap<&'s str, Vec<u32>>,
-    /// Those that have no name, and those that a comparison cannot leave out without being noticed.
+    /// Unnamed branches, and those whose comparison has side effects.
     always: Vec<u32>,
 }
 
@@ -390,8 +386,7 @@ impl<'s> Branches<'s> {
     }
 }
 
-/// Whether a comparison with this type changes nothing but its own result: no part of it can be met from elsewhere, no
-/// field of it can be ambiguous, and it is no error.
+/// Whether comparing this type has no side effects: no shared node, no ambiguous field, and no error type.
 fn is_unnoticed(schema: &Schema, id: TypeId) -> bool {
     let mut next = vec![id];
     while let Some(id) = next.pop() {

@@ -1,8 +1,7 @@
-//! A quick yes, for schemas that nothing separates.
+//! A fast proof of compatibility.
 //!
-//! Where the library is wrong, it is wrong in one direction: it assumes that pairs are compatible while it is looking at
-//! them. So if a set of pairs holds every pair that the rules ask for, with one branch chosen for each one that a union
-//! has to read, the library finds nothing either. Only if that fails does the order of its steps matter.
+//! The library errs only towards "compatible". So if every required pair is compatible, with one branch chosen per
+//! union, the library agrees. Its traversal order matters only otherwise.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::BuildHasherDefault;
@@ -16,15 +15,14 @@ use crate::schema::avro::{Kind, Schema, TypeId};
 /// Unions up to this size are searched branch by branch.
 const SMALL_UNION: usize = 8;
 
-/// How many pairs are looked at.
 const MAX_PAIRS: u32 = 1_000_000;
 
-/// In units of effort.
+/// In budget units.
 const WORK_OF_PAIR: usize = 8;
 
-/// Whether the reader plainly reads the writer. False says nothing.
+/// True if the schemas are certainly compatible. False is inconclusive.
 pub(crate) fn reads(reader: &Schema, writer: &Schema, rules: &AvroRules, effort: &mut Effort) -> bool {
-    // With aliases or errors the library may throw, also over pairs that need not be compatible.
+    // With aliases or errors, the library may throw even on pairs that are not required.
     let has_errors = (reader.has_errors() || writer.has_errors()) && !rules.errors_are_records;
     if reader.has_field_aliases() || has_errors {
         return false;
@@ -32,12 +30,12 @@ pub(crate) fn reads(reader: &Schema, writer: &Schema, rules: &AvroRules, effort:
     reads_type((reader, reader.root()), (writer, writer.root()), effort)
 }
 
-/// Whether one type of a schema plainly reads one of another. False says nothing.
+/// True if two types are certainly compatible. False is inconclusive.
 pub(crate) fn reads_type(reader: (&Schema, TypeId), writer: (&Schema, TypeId), effort: &mut Effort) -> bool {
     reads_if(reader, writer, true, effort)
 }
 
-/// The same, had the reader's types aliases for what they are called in the writer.
+/// Like [`reads_type`], ignoring type names.
 pub(crate) fn reads_under_other_names(
     reader: (&Schema, TypeId),
     writer: (&Schema, TypeId),

@@ -1,22 +1,20 @@
-//! What comparisons found: shared between all places that found it, since the library tells the result of a pair again
-//! wherever the pair is met again. Paths and words are made at the end, and only for what is told.
+//! An arena of findings. The library repeats a pair's result wherever the pair recurs, so results are shared, and paths
+//! are rendered only at the end.
 
 use crate::schema::avro::TypeId;
 
-/// The result of comparing one pair: nothing, or what was found, in order.
+/// The findings of one pair, as an index into the arena.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Outcome(u32);
 
-/// Where a comparison stands, as a step from another place.
+/// A path, as a step from its parent.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Place {
-    /// The place before this one.
     pub(crate) from: Option<PlaceId>,
-    /// The step from there; none for where a comparison starts.
     pub(crate) step: Step,
 }
 
-/// A place that was kept.
+/// The index of a stored path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PlaceId(u32);
 
@@ -33,11 +31,11 @@ pub(crate) enum Step {
     },
     /// A branch of the writer's union.
     Branch(u32),
-    /// The same where the library tells no path to it, but begins a new one.
+    /// A branch at which the library starts a new path.
     Anew,
 }
 
-/// Something that breaks.
+/// An incompatibility before rendering.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RawFinding {
     pub(crate) breach: Breach,
@@ -46,26 +44,25 @@ pub(crate) struct RawFinding {
     pub(crate) writer: TypeId,
 }
 
-/// What breaks.
+/// The kind of an incompatibility.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Breach {
     Name,
     Size,
     Symbols,
     Type,
-    /// The reader's field at this place has no default.
+    /// The reader's field at this index has no default.
     Default {
         at: u32,
     },
-    /// The reader's union takes no such branch. The reason is what was found first in the branch that looks most like
-    /// it, see [`Findings::reason`].
+    /// The reader's union lacks this branch. The reason is the first finding in the closest branch.
     Branch {
         branch: TypeId,
         reason: Outcome,
     },
 }
 
-/// How much was found at some time.
+/// The arena's size at one moment.
 pub(crate) struct Mark {
     nodes: usize,
     places: usize,
@@ -79,21 +76,20 @@ enum Node {
         /// The one finding that comes first.
         first: Outcome,
     },
-    /// What breaks between two types that are not meant for each other, because of the one finding that says so.
+    /// The findings between two unrelated types, grouped under the one that says so.
     Parts {
         whole: Outcome,
         parts: Outcome,
     },
 }
 
-/// Something that breaks, and what it is a part of where two types are not meant for each other.
+/// A finding, and the replacement of unrelated types that it belongs to.
 #[derive(Clone, Copy)]
 pub(crate) struct Listed<'f> {
     pub(crate) finding: &'f RawFinding,
     pub(crate) whole: Option<&'f RawFinding>,
 }
 
-/// All that was found, and where.
 #[derive(Default)]
 pub(crate) struct Findings {
     nodes: Vec<Node>,
@@ -110,7 +106,6 @@ impl Outcome {
 }
 
 impl Place {
-    /// Where a comparison starts.
     pub(crate) const START: Place = Place { from: None, step: Step::Start };
 }
 
@@ -121,30 +116,27 @@ impl PlaceId {
 }
 
 impl Findings {
-    /// Keeps a place.
     pub(crate) fn keep(&mut self, place: Place) -> PlaceId {
         self.places.push(place);
         PlaceId(self.places.len() as u32 - 1)
     }
 
-    /// How much there is now.
     pub(crate) fn mark(&self) -> Mark {
         Mark { nodes: self.nodes.len(), places: self.places.len() }
     }
 
-    /// Forgets the places kept since a mark if nothing was found there.
+    /// Drops the paths stored since a mark, if no finding uses them.
     pub(crate) fn forget_unused(&mut self, since: Mark) {
         if self.nodes.len() == since.nodes {
             self.places.truncate(since.places);
         }
     }
 
-    /// One thing that breaks.
     pub(crate) fn one(&mut self, finding: RawFinding) -> Outcome {
         self.add(Node::One(finding))
     }
 
-    /// First the one, then the other.
+    /// Concatenates two outcomes.
     pub(crate) fn both(&mut self, one: Outcome, other: Outcome) -> Outcome {
         match (one.is_compatible(), other.is_compatible()) {
             (true, _) => other,
@@ -153,18 +145,18 @@ impl Findings {
         }
     }
 
-    /// All that breaks between two types that are not meant for each other, told by the one finding that says so.
+    /// Groups the findings between two unrelated types.
     pub(crate) fn parts(&mut self, whole: RawFinding, parts: Outcome) -> Outcome {
         let whole = self.one(whole);
         self.add(Node::Parts { whole, parts })
     }
 
-    /// What an outcome begins with, as it is told; none of a compatible one.
+    /// The first reported finding.
     pub(crate) fn first(&self, outcome: Outcome) -> Option<&RawFinding> {
         self.only(self.first_of(outcome))
     }
 
-    /// What an outcome is, where it is one finding.
+    /// The finding, if there is exactly one.
     pub(crate) fn only(&self, outcome: Outcome) -> Option<&RawFinding> {
         match self.node(outcome)? {
             Node::One(finding) => Some(finding),
@@ -172,8 +164,7 @@ impl Findings {
         }
     }
 
-    /// Why a branch does not read a type, as one finding. Where that itself has a reason, it is that one: reasons that
-    /// name each other would be as long a chain as the schema has types.
+    /// The innermost cause of a branch mismatch. A chain of causes could be as long as the schema.
     pub(crate) fn reason(&self, read: Outcome) -> Outcome {
         match self.first(read).map(|finding| finding.breach) {
             Some(Breach::Branch { reason, .. }) if !reason.is_compatible() => reason,
@@ -199,7 +190,7 @@ impl Findings {
         Outcome(self.nodes.len() as u32)
     }
 
-    /// What an outcome consists of, in order, no more than `most`.
+    /// The first `most` findings, in order.
     pub(crate) fn list(&self, outcome: Outcome, most: usize) -> Vec<Listed<'_>> {
         let mut listed = Vec::new();
         let mut next = vec![(outcome, None)];
@@ -207,7 +198,7 @@ impl Findings {
             match self.node(outcome) {
                 Some(Node::One(finding)) => listed.push(Listed { finding, whole }),
                 Some(Node::Both { one, other, .. }) => next.extend([(*other, whole), (*one, whole)]),
-                // The outermost one tells all.
+                // The outermost group wins.
                 Some(Node::Parts { whole: own, parts }) => next.push((*parts, whole.or_else(|| self.only(*own)))),
                 None => {}
             }
@@ -218,7 +209,7 @@ impl Findings {
         listed
     }
 
-    /// The steps to a place, from where its comparison started.
+    /// The steps from the start of a path.
     pub(crate) fn steps(&self, place: PlaceId) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut at = Some(place);

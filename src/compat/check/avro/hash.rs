@@ -2,7 +2,7 @@
 
 use std::hash::Hasher;
 
-/// Nodes are numbered by us, so nobody can choose them to collide.
+/// Safe without a random seed, because input cannot choose node ids.
 #[derive(Default)]
 pub(crate) struct PairHasher(u64);
 

@@ -1,5 +1,4 @@
-//! The rules of compat.md §1.2, one function each. Each answers for a reader's and a writer's type alone: what they are
-//! made of is compared elsewhere.
+//! Avro's resolution rules, one function each. None of them descends into nested types.
 
 use crate::schema::avro::{Enum, Field, Fixed, Kind, Primitive, Record};
 
@@ -10,8 +9,7 @@ pub(crate) fn names_match(reader: &Kind, writer: &Kind) -> bool {
     reader.short() == writer.short() || aliases.hold(writer.full())
 }
 
-/// Whether one type took the place of another: no name says that they are one, and they have no field and no symbol in
-/// common. No rule asks for that, but what people are told depends on it.
+/// Whether two types share no name, field or symbol. Affects messages only.
 pub(crate) fn are_strangers(reader: &Kind, writer: &Kind) -> bool {
     let have_nothing_in_common = || match (reader, writer) {
         (Kind::Record(reader), Kind::Record(writer)) => {
@@ -22,7 +20,7 @@ pub(crate) fn are_strangers(reader: &Kind, writer: &Kind) -> bool {
         (Kind::Enum(reader), Kind::Enum(writer)) => !writer.symbols.iter().any(|symbol| reader.has(symbol)),
         _ => false,
     };
-    // Whoever renames a type gives the new one an alias for the old one, and that may be the writer.
+    // In a forward check, the writer has the alias.
     !names_match(reader, writer) && !names_match(writer, reader) && have_nothing_in_common()
 }
 
@@ -31,8 +29,7 @@ pub(crate) fn sizes_match(reader: &Fixed, writer: &Fixed) -> bool {
     reader.size == writer.size
 }
 
-/// The reader has every symbol of the writer, or a default for those that it lacks. What default the writer has does not
-/// count, nor does the order.
+/// The reader has every symbol of the writer, or a default. Order and the writer's default are irrelevant.
 pub(crate) fn reads_symbols(reader: &Enum, writer: &Enum) -> bool {
     reader.default.is_some() || reader.symbols == writer.symbols || missing_symbols(reader, writer).next().is_none()
 }
@@ -42,8 +39,7 @@ pub(crate) fn missing_symbols<'s>(reader: &'s Enum, writer: &'s Enum) -> impl It
     writer.symbols.iter().map(|symbol| &**symbol).filter(|symbol| !reader.has(symbol))
 }
 
-/// A reader's field that no field of the writer matches has a default; `null` is one, and whether it fits its type was
-/// told when the schema was read.
+/// A field that the writer lacks needs a default; `null` counts.
 pub(crate) fn can_be_missing(field: &Field) -> bool {
     field.default.is_some()
 }
@@ -54,7 +50,7 @@ pub(crate) fn falls_back_on_enum(kind: &Kind) -> bool {
     matches!(kind, Kind::Enum(symbols) if symbols.default.is_some())
 }
 
-/// The reader takes the writer's primitive as it is, or promotes it.
+/// The types are equal, or the writer's is promotable.
 pub(crate) fn reads_primitive(reader: Primitive, writer: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     reader == writer
@@ -66,11 +62,10 @@ pub(crate) fn reads_primitive(reader: Primitive, writer: Primitive) -> bool {
 
 /// Which of the writer's fields a reader's field reads.
 pub(crate) enum Source {
-    /// None.
     Missing,
-    /// The one at this place.
+    /// The field at this index.
     At(usize),
-    /// Its name and its aliases find more than one, or one of them twice; this is the first.
+    /// The first of several matches by name or alias.
     Ambiguous(usize),
 }
 

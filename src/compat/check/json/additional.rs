@@ -1,4 +1,4 @@
-//! What objects and arrays say of what they do not list: `additional…` and `unevaluated…`.
+//! Compares the `additional…` and `unevaluated…` keywords.
 
 use super::checker::Checker;
 use super::node::{At, Stop};

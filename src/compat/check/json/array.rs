@@ -1,4 +1,4 @@
-//! Arrays: items, tuples under the content model, what is not listed, counts.
+//! Compares arrays: items, tuples, additional items and counts.
 
 use super::checker::Checker;
 use super::findings::Segment;
@@ -33,7 +33,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// What is said of all items. A side that lists some of them instead is there as a whole.
+    /// Compares `items`. A tuple on one side is represented by its whole array.
     fn all_items(&mut self, old_side: Side, old: &ArrayNode, new_side: Side, new: &ArrayNode) -> Result<(), Stop> {
         let outer = self.subjects;
         let (before, after) = (old_side.maybe(old.all_items), new_side.maybe(new.all_items));
@@ -120,7 +120,7 @@ impl Checker<'_> {
         array.permits_additional && self.cover(array).is_none()
     }
 
-    /// What speaks of items beyond the tuple.
+    /// The schema for items beyond the tuple.
     fn cover(&self, array: &ArrayNode) -> Option<NodeId> {
         array.additional.or(array.unevaluated.filter(|_| self.rules.compares_unevaluated))
     }

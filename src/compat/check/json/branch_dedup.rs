@@ -1,5 +1,4 @@
-//! Which branches of a combination the registry takes for one: those that it would write as the same JSON. It fails
-//! where it cannot write one.
+//! Deduplicates branches as the registry does: by their serialized JSON, which can fail.
 
 use std::collections::{HashMap, HashSet};
 use std::fmt::Write;
@@ -13,14 +12,14 @@ use crate::schema::json::{
     shown,
 };
 
-/// Numbers for nodes: equal for those that are written alike.
+/// Interns nodes, so that equal serializations get equal numbers.
 pub struct Alike {
-    /// By where the node is, since there are two schemas.
+    /// Keyed by address, because there are two schemas.
     number_of: HashMap<*const Node, u32>,
     known: HashMap<String, u32>,
-    /// Some node cannot be written.
+    /// Some node cannot be serialized.
     can_fail: bool,
-    /// Why one of those that were to be written was not.
+    /// The serialization error.
     failure: Option<String>,
 }
 
@@ -38,7 +37,7 @@ impl Checker<'_> {
         alike.failure.take().map_or(Ok(distinct), |why| Err(Failure::RegistryError(why)))
     }
 
-    /// For each of the old branches a new one that is written alike, where there is one.
+    /// For each old branch, an identical new one.
     pub fn twins(&mut self, old: &[At], new: &[At]) -> Vec<Option<usize>> {
         let mut number = |at: &At| {
             let schema = self.schema(at.side);
@@ -49,10 +48,10 @@ impl Checker<'_> {
     }
 }
 
-/// Whether no two can be written alike, as far as a short look tells.
+/// A quick check that no two branches serialize equally.
 fn are_distinct(schema: &Schema, branches: &[NodeId]) -> bool {
     let kinds = || branches.iter().map(|id| &schema.node(*id).kind);
-    // Such may be written as what is of another class.
+    // These may serialize like another class.
     let is_open = |kind: &Kind| match kind {
         Kind::Combined(combined) => combined.is_synthetic,
         kind => demands_nothing(kind),
@@ -62,13 +61,13 @@ fn are_distinct(schema: &Schema, branches: &[NodeId]) -> bool {
     branches.len() < 2 || !kinds().any(is_open) && shapes.windows(2).all(|pair| pair[0] != pair[1])
 }
 
-/// Equal for what is written alike, if it is of one class.
+/// Equal for nodes of one class that serialize equally.
 fn shape(kind: &Kind) -> (u8, u32, &str) {
     let (number, text) = match kind {
         Kind::Object(object) => (object.properties.iter().fold(0, |all, property| all ^ property.hash), ""),
         Kind::String(string) => (0, string.pattern.as_deref().or(string.format.as_deref()).unwrap_or_default()),
         Kind::Number(number) => (u32::from(number.requires_integer), ""),
-        // Numbers may be written alike that are not equal.
+        // Unequal numbers may serialize equally.
         Kind::Const(value) => (0, value.key.as_deref().filter(|key| !key.starts_with(['i', 'd'])).unwrap_or_default()),
         Kind::Enum(values) => (values.keys.len() as u32, ""),
         Kind::Combined(combined) => (combined.branches.len() as u32, combined.criterion.keyword()),
@@ -78,8 +77,7 @@ fn shape(kind: &Kind) -> (u8, u32, &str) {
     (class(kind), number, text)
 }
 
-/// Why the registry cannot write a schema: a keyword would stand in it twice. What describes the schema that a property
-/// depends on is written beside that schema, too.
+/// The registry's serializer fails on a repeated keyword. It also hoists the annotations of dependency schemas.
 pub fn unwritable(schema: &Schema, node: &Node) -> Option<String> {
     let dependent = |object: &ObjectNode| !object.schema_dependencies.is_empty();
     let objects: Vec<&ObjectNode> = objects(schema, node).filter(|object| dependent(object)).collect();
@@ -87,16 +85,15 @@ pub fn unwritable(schema: &Schema, node: &Node) -> Option<String> {
         return None;
     }
     if objects.iter().any(|object| !object.property_dependencies.is_empty()) {
-        return Some("its checker fails over a branch whose dependencies are both names and schemas".to_owned());
+        return Some("its checker fails on a branch whose dependencies are both names and schemas".to_owned());
     }
     let within = objects.iter().flat_map(|object| &object.schema_dependencies).map(|(_, id)| schema.node(*id));
     let mut seen = HashSet::new();
     let keyword = within.chain([node]).flat_map(described).find(|keyword| !seen.insert(*keyword))?;
-    Some(format!("its checker fails over a branch with a second {keyword} in its dependencies"))
+    Some(format!("its checker fails on a branch with a second {keyword} in its dependencies"))
 }
 
-/// The objects whose keywords are written right into a schema: its own, or those among the parts that the loader made of
-/// it. Two combinations by one keyword are written apart, and so is all beside them.
+/// The object nodes whose keywords are serialized inline. With two combinations of one kind, nothing is inlined.
 fn objects<'s>(schema: &'s Schema, node: &'s Node) -> impl Iterator<Item = &'s ObjectNode> {
     let parts: &[NodeId] = match &node.kind {
         Kind::Combined(all) if all.is_synthetic && all.criterion == Criterion::All => &all.branches,
@@ -115,13 +112,12 @@ fn objects<'s>(schema: &'s Schema, node: &'s Node) -> impl Iterator<Item = &'s O
     })
 }
 
-/// The keywords that only describe a node, and those that nobody knows.
+/// A node's annotation and unknown keywords.
 fn described(node: &Node) -> impl Iterator<Item = &str> {
     let unknown = node.unprocessed.iter().map(|(name, _)| &**name);
     node.notes.as_deref().into_iter().flat_map(keywords).chain(unknown)
 }
 
-/// Those that there are.
 fn keywords(notes: &Notes) -> impl Iterator<Item = &str> {
     let Notes { id, title, description, default, access: [read_only, write_only] } = notes;
     let all = [
@@ -136,13 +132,12 @@ fn keywords(notes: &Notes) -> impl Iterator<Item = &str> {
 }
 
 impl Alike {
-    /// Nothing is written yet.
     pub fn new(schemas: [&Schema; 2]) -> Alike {
         let can_fail = schemas.iter().any(|schema| schema.nodes().any(|node| unwritable(schema, node).is_some()));
         Alike { number_of: HashMap::new(), known: HashMap::new(), can_fail, failure: None }
     }
 
-    /// References are told apart by their names, so this ends.
+    /// Terminates because references are compared by name.
     fn number(&mut self, schema: &Schema, id: NodeId) -> u32 {
         let node = std::ptr::from_ref(schema.node(id));
         if let Some(number) = self.number_of.get(&node) {
@@ -163,7 +158,7 @@ impl Alike {
         id.map(|id| self.number(schema, id))
     }
 
-    /// What the node is made of, with numbers for its parts. Writing to a String cannot fail.
+    /// Serializes a node, with interned numbers for its children.
     fn written(&mut self, schema: &Schema, id: NodeId) -> String {
         let node = schema.node(id);
         if self.can_fail && self.failure.is_none() {
@@ -207,7 +202,7 @@ impl Alike {
         text
     }
 
-    /// What the loader took apart is written as the one schema that it was: parts that demand nothing leave no trace.
+    /// Serializes a synthetic allOf as one schema, omitting unconstrained pieces.
     fn written_as_one(&mut self, schema: &Schema, parts: &[NodeId]) -> String {
         let demanding = parts.iter().filter(|id| !demands_nothing(&schema.node(**id).kind));
         let mut written: Vec<String> = demanding.map(|id| self.written(schema, *id)).collect();
@@ -254,7 +249,7 @@ impl Alike {
     }
 }
 
-/// Keywords of a type that is not asked for, none of which limits anything: such as a format that the loader does not know.
+/// Whether a node has no required type and no effective constraint, as with an unknown format.
 fn demands_nothing(kind: &Kind) -> bool {
     match kind {
         Kind::String(string) => {

@@ -1,4 +1,4 @@
-//! Walks two schemas side by side as the registry does, and notes each difference (compat.md §3.3).
+//! Traverses two schemas as the registry does, and records each difference.
 
 use super::branch_dedup::{Alike, unwritable};
 use super::budget::{self, Budget};
@@ -19,51 +19,50 @@ pub struct Checker<'s> {
     pub rules: &'s JsonRules,
     pub policy: Policy,
     pub noted: Noted<'s>,
-    /// Below what [`Noted`] takes for the root.
+    /// The current path.
     pub place: Place,
-    /// What is compared just now, outermost first.
+    /// The nodes that are being compared.
     pub subjects: (Option<At>, Option<At>),
     /// Old nodes that are being compared, by side and number.
     entered: Vec<bool>,
     pub memory: Memory,
-    /// Combinations and others that are being compared with each other, and led to each other by nothing but branches.
+    /// Pairs in progress that were reached only through branches.
     tried: Vec<(At, At)>,
-    /// What was noted depends on which branches of a combination were matched, or in which order.
+    /// The findings depend on how branches were matched.
     pub is_unsettled: bool,
-    /// What was met again, what stands behind a `$ref` to a `$ref`, and what this release does not look at.
+    /// A recursive pair, a `$ref` chain or a keyword was skipped.
     pub took_shortcut: bool,
     /// Which branches of combinations are alike.
     pub alike: Alike,
     pub patterns: Patterns<'s>,
     pub budget: Budget,
-    /// What went into an attempt before this one.
+    /// The work of an earlier attempt.
     spent_before: usize,
-    /// Bytes of what combinations keep aside.
+    /// The bytes held by combinations in progress.
     pub aside: usize,
     depth: usize,
     max_depth: usize,
     /// Each pair is compared once.
     pub is_in_rounds: bool,
-    /// Trials that fail on the surface go no deeper, and branches are only compared until as many fit as can.
+    /// Frugal mode: rejects branches on shallow differences, and stops matching early.
     pub is_frugal: bool,
-    /// What lies below the two nodes is taken to be compatible, but for values that are listed.
+    /// Assumes that children are compatible, except enumerations.
     is_on_surface: bool,
 }
 
-/// Comparisons within comparisons that fit the stack of any thread.
+/// The depth limit on an ordinary stack.
 pub const MAX_DEPTH: usize = 100;
 
 /// The depth limit on a large stack.
 const MAX_DEPTH_ON_OWN_STACK: usize = 6_000;
 
-/// What a comparison brought out.
 pub struct Outcome {
     pub found: Vec<Found>,
-    /// What was noted depends on which branches of a combination were matched, or in which order.
+    /// The findings depend on how branches were matched.
     pub is_unsettled: bool,
-    /// The registry goes on for long.
+    /// The registry's own check would be very slow.
     pub is_slow: bool,
-    /// Something was taken to be compatible, or compared as something else than it is.
+    /// The checker skipped or approximated something.
     pub took_shortcut: bool,
 }
 
@@ -86,7 +85,7 @@ pub fn compare_roots(
         compared => compared,
     };
     if matches!(result, Err(Stop::TooLong | Stop::TooDeep)) {
-        // After what was given up nothing else should be begun.
+        // Prevents further comparisons after giving up.
         effort.spend(usize::MAX);
     }
     result.map_err(Failure::from)
@@ -136,15 +135,15 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// What takes the registry too long is compared in rounds and in a frugal way. That comes to the same verdict as
-    /// the registry would at last, but for the failures of its checker.
+    /// Falls back to frugal mode if the registry's order is too slow. The verdict is the same, except that the
+    /// registry's own errors are not reproduced.
     fn compare_roots(&mut self) -> Result<Outcome, Stop> {
         let (old, new) = (Side::Writer.at(self.writer.root()), Side::Reader.at(self.reader.root()));
         let mut result = match self.is_in_rounds {
             true => self.compare_in_rounds(old, new),
             false => self.compare(old, new),
         };
-        // Many branches against many take a second or two. What refers to itself may take for ever.
+        // Wide unions take the registry seconds; recursive ones may never finish.
         let is_slow =
             matches!(result, Err(Stop::TooLong)) && [self.reader, self.writer].into_iter().any(has_references);
         let is_given_up = match result {
@@ -161,19 +160,18 @@ impl<'s> Checker<'s> {
         }
         result?;
         let noted = std::mem::replace(&mut self.noted, Noted::new(self.policy));
-        let found = noted.told().ok_or_else(|| {
-            Failure::Unsupported("what breaks between these schemas lies too deep to be told".to_owned())
-        })?;
+        let found = noted
+            .told()
+            .ok_or_else(|| Failure::Unsupported("the incompatibility is nested too deeply to report".to_owned()))?;
         Ok(Outcome { found, is_unsettled: self.is_unsettled, is_slow, took_shortcut: self.took_shortcut })
     }
 
-    /// How much work it was until now.
     fn spent(&self) -> usize {
         let whole = if self.is_frugal { Budget::FRUGAL } else { Budget::PLAIN };
         self.spent_before + self.budget.spent_of(whole)
     }
 
-    /// It lists what data may be: in a large union that is what tells most branches apart.
+    /// Whether the node is an enum or const, which usually discriminates union branches.
     fn is_value(&self, at: At) -> bool {
         matches!(self.node(self.followed(at)).kind, Kind::Const(_) | Kind::Enum(_))
     }
@@ -198,13 +196,13 @@ impl<'s> Checker<'s> {
         At { id: self.schema(at.side).followed(at.id), ..at }
     }
 
-    /// Notes a difference here.
+    /// Records a difference at the current path.
     pub fn add(&mut self, rule: Rule) {
         let (old, new) = self.subjects;
         self.noted.add(self.place, rule, old, new);
     }
 
-    /// Notes a difference at a keyword.
+    /// Records a difference at a keyword.
     pub fn add_at(&mut self, keyword: &'s str, rule: Rule) {
         self.within(keyword, |checker| checker.add(rule));
     }
@@ -220,12 +218,12 @@ impl<'s> Checker<'s> {
         result
     }
 
-    /// Whether nothing that was noted since then breaks.
+    /// Whether no breaking difference was recorded since a mark.
     pub fn is_compatible_since(&self, before: Mark) -> bool {
         !self.noted.breaks_since(before)
     }
 
-    /// Compares, and keeps what was noted only if nothing of it breaks.
+    /// Compares two nodes, and keeps the findings only if they are compatible.
     pub fn tries(&mut self, old: At, new: At) -> Result<bool, Stop> {
         let (before, was_unsettled) = (self.noted.mark(), self.is_unsettled);
         if self.is_frugal && self.breaks_on_surface(old, new)? {
@@ -256,7 +254,7 @@ impl<'s> Checker<'s> {
         Ok(breaks)
     }
 
-    /// Takes a step, if time and memory are left for one.
+    /// Charges a step, and fails if work or memory is exhausted.
     fn step(&mut self) -> Result<(), Stop> {
         let is_left = self.noted.size() + self.memory.size() + self.aside <= budget::MEMORY;
         if is_left && self.budget.step() { Ok(()) } else { Err(Stop::TooLong) }
@@ -310,15 +308,15 @@ impl<'s> Checker<'s> {
         result
     }
 
-    /// One of the two is a combination, and the other one fits a branch. Only what is compared after that is looked at
-    /// once: where a combination is a branch of itself, the registry's checker never comes to an end.
+    /// Whether one node is a combination with a branch that is compatible with the other. The registry has no cycle
+    /// check here.
     fn is_settled_by_a_branch(&mut self, old: At, new: At) -> Result<bool, Stop> {
         let (old_kind, new_kind) = (&self.node(old).kind, &self.node(new).kind);
         if matches!(old_kind, Kind::Combined(_)) == matches!(new_kind, Kind::Combined(_)) {
             return Ok(false);
         }
         if self.tried.contains(&(old, new)) {
-            let why = "its checker goes round in circles where a combination is one of its own branches";
+            let why = "its checker loops forever if a combination is one of its own branches";
             return Err(Failure::RegistryError(why.to_owned()).into());
         }
         self.tried.push((old, new));
@@ -331,12 +329,12 @@ impl<'s> Checker<'s> {
         is_settled
     }
 
-    /// Counts the nodes of both schemas as one.
+    /// A node number that is unique across both schemas.
     pub fn number(&self, at: At) -> usize {
         at.id.index() + if at.side == Side::Reader { self.writer.size() } else { 0 }
     }
 
-    /// What fits the only branch, or one of those of which one is enough, fits the combination.
+    /// Compatibility with the only branch, or with any alternative, is enough.
     fn new_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..new };
         if let [only] = branches
@@ -356,7 +354,7 @@ impl<'s> Checker<'s> {
         Ok(false)
     }
 
-    /// The only branch, or one of those that all hold, is enough.
+    /// Compatibility with the only branch, or with any branch of an allOf, is enough.
     fn old_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..old };
         if let [only] = branches
@@ -396,7 +394,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// ID_CHANGED and its like. Objects and arrays as defaults never equal another.
+    /// Compares annotations. Object and array defaults are never equal in the registry.
     fn notes(&mut self, old: Option<&Notes>, new: Option<&Notes>) {
         if old.is_none() && new.is_none() {
             return;
@@ -416,7 +414,7 @@ impl<'s> Checker<'s> {
         }
         let same = match (&old.default, &new.default) {
             (None, None) => true,
-            // The null of org.json takes what is not there for its equal, but not the other way round.
+            // org.json's null equals an absent value, but not the reverse.
             (Some(old), None) => old.is_null(),
             (Some(old), Some(new)) => old.key.is_some() && old.key == new.key,
             _ => false,
@@ -427,7 +425,7 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// Texts are compared faster than other things are looked at.
+/// String bytes per unit of work.
 pub const BYTES_AT_ONCE: usize = 256;
 
 /// Bytes of its texts.
@@ -440,7 +438,7 @@ fn has_references(schema: &Schema) -> bool {
     schema.nodes().any(|node| matches!(node.kind, Kind::Reference(_)))
 }
 
-/// Whether it has what the registry's checker may fail over.
+/// Whether the schema has a construct on which the registry's checker can throw.
 fn can_fail(schema: &Schema) -> bool {
     schema.nodes().any(|node| match &node.kind {
         Kind::Const(value) => value.key.is_none(),

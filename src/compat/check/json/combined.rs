@@ -1,4 +1,4 @@
-//! Combinations: branches are matched so that as many as possible fit.
+//! Compares combinations by a maximum matching of their branches.
 
 use super::checker::Checker;
 use super::findings::{Entry, Segment};
@@ -7,7 +7,7 @@ use super::node::{At, Side, Stop};
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{CombinedNode, Criterion};
 
-/// Which branches fit, and what was noted between them.
+/// The compatible branch pairs and their findings.
 #[derive(Default)]
 struct Fits {
     /// For each old branch the new ones, in their order.
@@ -15,7 +15,7 @@ struct Fits {
     noted: Vec<Entry>,
 }
 
-/// A new branch that fits an old one, and where the notes of that are.
+/// A compatible new branch, and the range of its findings.
 struct Fit {
     new: u32,
     start: u32,
@@ -28,7 +28,7 @@ impl Fit {
     }
 }
 
-/// Branches are written out to be told apart.
+/// The cost of serializing a branch.
 const WORK_OF_BRANCH: usize = 4;
 
 impl<'s> Checker<'s> {
@@ -68,8 +68,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// How many branches fit, with the differences of those that are matched. Each is compared with each, to know whether
-    /// the registry may match others.
+    /// Compares all branch pairs and returns the size of the matching. This also shows whether it is ambiguous.
     fn match_all(&mut self, criterion: Criterion, old: &[At], new: &[At]) -> Result<usize, Stop> {
         let aside = self.aside;
         let mut fits = Fits::default();
@@ -95,7 +94,7 @@ impl<'s> Checker<'s> {
         Ok(matched.len())
     }
 
-    /// The same, but compares only until it is clear how many fit: most branches have a twin.
+    /// Returns the size of the matching with as few comparisons as possible.
     fn match_few(&mut self, criterion: Criterion, old: &[At], new: &[At]) -> Result<usize, Stop> {
         let within = |checker: &mut Self, at: usize, twin: usize| {
             checker.within(Segment::Of(criterion.keyword(), at), |checker| checker.tries(old[at], new[twin]))
@@ -136,8 +135,7 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// Whether the registry may list other differences here, or in another order: which branches it matches where there
-/// is a choice, and in which order it lists them, hangs on addresses in its memory.
+/// Whether the registry's findings vary between runs, because its matching depends on memory addresses.
 fn is_unsettled(fits: &[Vec<Fit>], matched: &[&Fit]) -> bool {
     let all = fits.iter().flatten();
     let with_differences = all.clone().filter(|fit| fit.is_noted()).count();

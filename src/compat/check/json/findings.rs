@@ -1,5 +1,4 @@
-//! Differences as they are noted. A step of a path and a list of what lies below a pair are held once, however many
-//! places lead to them; only what is told in the end is written out, and only so much of it.
+//! An arena of differences. Path steps and the findings of a pair are shared, and only reported entries are rendered.
 
 use std::ops::Range;
 
@@ -10,13 +9,13 @@ use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::NodeId;
 
-/// A difference, before it is put in words.
+/// A difference before rendering.
 #[derive(Clone, Debug)]
 pub struct Found {
     pub rule: Rule,
     /// Segments below the root, joined by `/`, with names as [`crate::compat::model::json_path`] writes them.
     pub path: String,
-    /// What is compared: old and new in the registry's words; none where there is nothing on that side.
+    /// The compared nodes. None if a side has nothing there.
     pub old: Option<At>,
     pub new: Option<At>,
 }
@@ -24,9 +23,9 @@ pub struct Found {
 /// One segment of a path.
 #[derive(Clone, Copy, Debug)]
 pub enum Segment<'s> {
-    /// A keyword, or a name of the user's.
+    /// A keyword or property name.
     Name(&'s str),
-    /// A place in a list under a keyword: `items/0`.
+    /// An index under a keyword, as in `items/0`.
     Of(&'static str, usize),
 }
 
@@ -48,7 +47,7 @@ impl Segment<'_> {
         }
     }
 
-    /// Tells it from others, but for equal texts in two places.
+    /// An identity key based on the text's address.
     fn key(self) -> (usize, usize) {
         match self {
             Segment::Name(name) => (name.as_ptr() as usize, name.len()),
@@ -56,7 +55,7 @@ impl Segment<'_> {
         }
     }
 
-    /// About what it takes: slashes in names take one more each, and to count them would take longer than all else.
+    /// The approximate length, ignoring escapes.
     fn length(self) -> usize {
         match self {
             Segment::Name(name) => name.len(),
@@ -65,15 +64,13 @@ impl Segment<'_> {
     }
 }
 
-/// A place below the root of what is compared: that, or a step down from another place.
+/// The index of a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Place(u32);
 
 impl Place {
-    /// What is compared, itself.
     pub const ROOT: Place = Place(u32::MAX);
 
-    /// The number of the step that leads there.
     fn step(self) -> Option<usize> {
         (self != Place::ROOT).then_some(self.0 as usize)
     }
@@ -86,7 +83,7 @@ struct Step<'s> {
     length: u32,
 }
 
-/// One difference, or all of those below a pair. There may be a million of them, so they are small.
+/// One difference, or a pair's list. Kept small, because there may be a million.
 #[derive(Clone, Copy)]
 pub struct Entry {
     place: Place,
@@ -119,7 +116,7 @@ impl Subject {
     }
 }
 
-/// Names a list of what lies below a pair.
+/// The index of a pair's list of findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ListId(u32);
 
@@ -129,7 +126,7 @@ struct List {
     nearest: Nearest,
 }
 
-/// That which breaks with the shortest path.
+/// The breaking difference with the shortest path.
 #[derive(Clone, Copy)]
 struct Nearest {
     length: u32,
@@ -144,11 +141,11 @@ impl Nearest {
     }
 }
 
-/// How many steps there were before one was taken.
+/// The number of steps before a path was entered.
 #[derive(Clone, Copy)]
 pub struct Entered(usize);
 
-/// How far the notes went.
+/// The arena's size at one moment.
 #[derive(Clone, Copy)]
 pub struct Mark {
     entries: usize,
@@ -156,39 +153,37 @@ pub struct Mark {
     used: usize,
 }
 
-/// All that was noted.
 pub struct Noted<'s> {
     policy: Policy,
-    /// Those that were found to be broken, each once.
+    /// The distinct rules that were recorded.
     rules: Vec<Rule>,
     steps: Vec<Step<'s>>,
-    /// The numbers of some of them, to find them again: each at a slot that its content gives.
+    /// A hash-indexed cache of recent steps.
     recent: Vec<u32>,
-    /// So many steps lead to something, and so many to something that is not struck any more.
+    /// The number of steps that any entry uses, and that finished lists use.
     used: usize,
     kept: usize,
-    /// What was noted and is in no list yet, and how much of it breaks.
+    /// Entries that are not in a list yet, and the number of breaking ones.
     entries: Vec<Entry>,
     breaking: usize,
     listed: Vec<Entry>,
     lists: Vec<List>,
 }
 
-/// More differences are not told.
+/// The limit on reported differences.
 const MAX_FOUND: usize = 20_000;
 
-/// Nor are more bytes of paths: each comes back in what it is about.
+/// The limit on path bytes. Each path is repeated in its element.
 pub const MAX_TEXT: usize = finding::MAX_TOLD / 2;
 
-/// Steps that can be found again: of few comparisons there are more than a handful.
+/// The initial size of the step cache.
 const FIRST_SLOTS: usize = 64;
 const MOST_SLOTS: usize = 8_192;
 
-/// Nor are they looked for any longer: lists within lists may hold one difference each.
+/// The limit on entries visited while flattening nested lists.
 const MAX_VISITS: usize = 2_000_000;
 
 impl<'s> Noted<'s> {
-    /// Nothing yet.
     pub fn new(policy: Policy) -> Noted<'s> {
         Noted {
             policy,
@@ -204,7 +199,7 @@ impl<'s> Noted<'s> {
         }
     }
 
-    /// Takes one step down. What is noted there is noted before [`Noted::leave`], which takes the second part.
+    /// Descends one segment. Pass the second result to `leave`.
     pub fn enter(&mut self, outer: Place, segment: Segment<'s>) -> (Place, Entered) {
         let entered = Entered(self.steps.len());
         if self.steps.len() > self.recent.len() && self.recent.len() < MOST_SLOTS {
@@ -224,7 +219,7 @@ impl<'s> Noted<'s> {
         (Place(self.steps.len() as u32 - 1), entered)
     }
 
-    /// Forgets the step if it led to nothing.
+    /// Drops the step if no entry uses it.
     pub fn leave(&mut self, entered: Entered) {
         self.steps.truncate(self.used.max(entered.0));
     }
@@ -233,7 +228,6 @@ impl<'s> Noted<'s> {
         place.step().map_or(0, |step| self.steps[step].length)
     }
 
-    /// Notes a difference.
     pub fn add(&mut self, place: Place, rule: Rule, old: Option<At>, new: Option<At>) {
         let number = self.rules.iter().position(|known| *known == rule).unwrap_or_else(|| {
             self.rules.push(rule);
@@ -243,7 +237,7 @@ impl<'s> Noted<'s> {
         self.push(Entry { place, what });
     }
 
-    /// Notes all of a list at a place.
+    /// Records a whole list at a path.
     pub fn add_all(&mut self, place: Place, id: ListId) {
         if !self.range(id).is_empty() {
             self.push(Entry { place, what: What::All(id) });
@@ -263,38 +257,35 @@ impl<'s> Noted<'s> {
         }
     }
 
-    /// Where the notes are now.
     pub fn mark(&self) -> Mark {
         Mark { entries: self.entries.len(), breaking: self.breaking, used: self.used }
     }
 
-    /// Whether anything noted since then breaks.
     pub fn breaks_since(&self, mark: Mark) -> bool {
         self.breaking > mark.breaking
     }
 
-    /// Strikes what was noted since then.
+    /// Discards the entries since a mark.
     pub fn strike_since(&mut self, mark: Mark) {
         self.entries.truncate(mark.entries);
         self.breaking = mark.breaking;
         self.used = self.kept.max(mark.used);
     }
 
-    /// Takes out what was noted since then.
     pub fn take_since(&mut self, mark: Mark) -> std::vec::Drain<'_, Entry> {
         self.breaking = mark.breaking;
         self.kept = self.used;
         self.entries.drain(mark.entries..)
     }
 
-    /// Notes again what was taken out.
+    /// Restores entries from `take_since`.
     pub fn put_back(&mut self, entries: &[Entry]) {
         for entry in entries {
             self.push(*entry);
         }
     }
 
-    /// Makes a list of what was noted since then.
+    /// Moves the entries since a mark into a list.
     pub fn list_since(&mut self, mark: Mark) -> ListId {
         let start = self.listed.len();
         self.kept = self.used;
@@ -305,13 +296,13 @@ impl<'s> Noted<'s> {
         ListId(self.lists.len() as u32 - 1)
     }
 
-    /// Takes out what was noted since then. Of that which breaks the nearest is told.
+    /// Removes the entries since a mark, and returns the nearest breaking one.
     pub fn nearest_since(&mut self, mark: Mark) -> Option<Found> {
         let all = self.list_since(mark);
         if self.breaks(all) { self.tell_nearest(all) } else { None }
     }
 
-    /// The same, but all of it is told, as far as anybody would read it.
+    /// Removes the entries since a mark, and returns them up to the limits.
     pub fn all_since(&mut self, mark: Mark) -> Vec<Found> {
         let (all, mut found) = (self.list_since(mark), Vec::new());
         self.tell(all, &mut found);
@@ -328,7 +319,6 @@ impl<'s> Noted<'s> {
         self.lists[id.0 as usize].nearest.is_one()
     }
 
-    /// Of what is listed from there on.
     fn nearest(&self, start: usize) -> Nearest {
         let breaking = (start..self.listed.len()).filter(|at| self.is_breaking(self.listed[*at]));
         let of = |at: usize| {
@@ -343,15 +333,15 @@ impl<'s> Noted<'s> {
         breaking.map(of).min_by_key(|nearest| nearest.length).unwrap_or(Nearest::NONE)
     }
 
-    /// Bytes that all of it takes.
+    /// The memory in use, in bytes.
     pub fn size(&self) -> usize {
         (self.entries.len() + self.listed.len()) * size_of::<Entry>()
             + self.steps.len() * size_of::<Step<'_>>()
             + self.lists.len() * size_of::<List>()
     }
 
-    /// Ends the notes: what is told, in the order in which it was found, but not more than a person or a program could
-    /// use. If anything breaks, so does something that is told; none where even that has too long a path.
+    /// Returns the differences in order, up to the limits. Includes a breaking one if any exists; None if its path is
+    /// too long.
     pub fn told(mut self) -> Option<Vec<Found>> {
         let all = self.list_since(Mark { entries: 0, breaking: 0, used: 0 });
         let mut found = Vec::new();
@@ -362,7 +352,7 @@ impl<'s> Noted<'s> {
         Some(found)
     }
 
-    /// Tells a list until it is enough. Says whether anything told breaks.
+    /// Flattens a list up to the limits. Returns whether a reported entry breaks.
     fn tell(&self, all: ListId, found: &mut Vec<Found>) -> bool {
         let (mut path, mut text, mut breaks) = (String::new(), 0, false);
         let mut under_way = vec![(self.range(all), 0)];
@@ -415,7 +405,7 @@ impl<'s> Noted<'s> {
         Found { rule: self.rules[usize::from(rule)], path, old: old.at(), new: new.at() }
     }
 
-    /// Writes the way to a place after a path. Says how much that took, in steps.
+    /// Appends a stored path to a string. Returns the steps spent.
     fn walk(&self, place: Place, path: &mut String, segments: &mut Vec<Segment<'s>>) -> usize {
         let (mut at, before) = (place, path.len());
         segments.clear();

@@ -1,9 +1,8 @@
-//! Recursion as releases after 8.3.1 compare it: in rounds, each pair of nodes once a round. A pair that is met
-//! within itself is taken to be what it was in the round before, and compatible in the first. Rounds go on until none
-//! was taken to be compatible, or until no pair's verdict changes any more (a fixpoint).
+//! Compares recursive schemas by fixpoint iteration, as releases after 8.3.1 do.
 //!
-//! The frugal way comes to the same with less: what breaks in one round breaks in all that follow, since they take less to
-//! be compatible, and rounds go on only while something was taken to be compatible that is not.
+//! Each pair is compared once per round. A recursive pair takes its result from the previous round, and is compatible
+//! in the first. Rounds end when no verdict changes. Frugal mode keeps breaking results, which are monotonic, and
+//! repeats only while an assumption has failed.
 
 use std::collections::HashMap;
 
@@ -12,14 +11,14 @@ use super::findings::{ListId, Place};
 use super::node::{At, Stop};
 use crate::compat::model::finding::Failure;
 
-/// What is known of pairs.
+/// The memo table.
 #[derive(Default)]
 pub struct Memory {
-    /// What this round found; none for pairs under way.
+    /// The results of this round; None for pairs in progress.
     now: Pairs,
-    /// What the round before found.
+    /// The results of the previous round.
     before: Pairs,
-    /// Those that were met within themselves, and taken to be compatible, in this round.
+    /// Recursive pairs that this round assumed to be compatible.
     hopes: Vec<Pair>,
 }
 
@@ -27,7 +26,7 @@ pub struct Memory {
 type Pair = (u32, u32);
 type Pairs = HashMap<Pair, Option<Known>>;
 
-/// What was found below a pair.
+/// The memoized findings of a pair.
 #[derive(Clone, Copy)]
 struct Known {
     found: ListId,
@@ -41,7 +40,7 @@ impl Checker<'_> {
     /// Compares the roots in rounds.
     pub fn compare_in_rounds(&mut self, old: At, new: At) -> Result<(), Stop> {
         let start = self.noted.mark();
-        // The frugal way compares other pairs in each round, and may need many that take little.
+        // Frugal mode may need many cheap rounds.
         let rounds = if self.is_frugal { usize::MAX } else { MAX_ROUNDS };
         for _ in 0..rounds {
             self.noted.strike_since(start);
@@ -59,7 +58,7 @@ impl Checker<'_> {
                 memory.now = broken.map(|(pair, known)| (*pair, *known)).collect();
             }
         }
-        let why = "these schemas refer to themselves in a way that does not settle";
+        let why = "the comparison of these recursive schemas does not converge";
         Err(Failure::Unsupported(why.to_owned()).into())
     }
 
@@ -75,7 +74,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Compares a pair, or repeats what is known of it at this place.
+    /// Compares a pair, or reuses its memoized findings.
     pub fn compare_once(&mut self, old: At, new: At) -> Result<(), Stop> {
         let pair = (self.number(old) as u32, self.number(new) as u32);
         match self.memory.now.get(&pair) {
@@ -107,7 +106,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Notes at this place what was found below a pair.
+    /// Records memoized findings at the current path.
     fn repeat(&mut self, known: Known) {
         self.is_unsettled |= known.is_unsettled;
         self.noted.add_all(self.place, known.found);
@@ -115,7 +114,7 @@ impl Checker<'_> {
 }
 
 impl Memory {
-    /// Bytes that it takes.
+    /// The memory in use, in bytes.
     pub fn size(&self) -> usize {
         let pairs = self.now.capacity() + self.before.capacity();
         pairs * (size_of::<(Pair, Option<Known>)>() + 1) * 8 / 7 + self.hopes.capacity() * size_of::<Pair>()

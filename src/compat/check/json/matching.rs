@@ -1,9 +1,9 @@
-//! Pairs off old and new branches so that as many as possible have a partner that fits.
+//! Maximum bipartite matching of old and new branches, with lazily computed edges.
 
 use std::collections::VecDeque;
 
-/// For each old branch the new one that it is paired with. Begins with pairs that are known to fit; no new branch may be
-/// in two of them. `fits` is asked of an old and a new branch, and no more than needed: it may take long.
+/// Returns the new partner of each old branch. Starts from a valid partial matching, and calls the costly `fits` only
+/// as needed.
 pub fn largest<E>(
     known: Vec<Option<usize>>,
     new_count: usize,
@@ -16,7 +16,7 @@ pub fn largest<E>(
         }
     }
     loop {
-        // From where there was no way, there is none until another pair is made.
+        // A dead end stays one until the matching changes.
         let mut seen = vec![false; pairs.of_old.len()];
         let mut grew = false;
         for old in 0..pairs.of_old.len() {
@@ -36,14 +36,14 @@ struct Pairs {
 }
 
 impl Pairs {
-    /// Finds a partner for an old branch that has none, if need be by giving others another one.
+    /// Searches for an augmenting path from an unmatched old branch.
     fn add<E>(
         &mut self,
         start: usize,
         seen: &mut [bool],
         fits: &mut impl FnMut(usize, usize) -> Result<bool, E>,
     ) -> Result<bool, E> {
-        // Which old branch would take a new one from its partner.
+        // The old branch from which each new one was reached.
         let mut taker = vec![start; self.of_new.len()];
         let mut queue = VecDeque::from([start]);
         seen[start] = true;
@@ -68,7 +68,7 @@ impl Pairs {
         Ok(false)
     }
 
-    /// Pairs the two. The partner that the old one had goes to its taker, and so on.
+    /// Flips the edges along an augmenting path.
     fn take(&mut self, mut old: usize, mut new: usize, taker: &[usize]) {
         loop {
             self.of_new[new] = Some(old);
@@ -86,7 +86,7 @@ mod tests {
 
     use super::*;
 
-    /// The size for each of some small graphs, beside that of all ways to pair.
+    /// Compares with brute force on small graphs.
     #[test]
     fn no_other_way_pairs_more() {
         fn most(rows: &[u32], taken: u32) -> usize {

@@ -10,7 +10,7 @@ pub struct At {
     pub id: NodeId,
 }
 
-/// Whose schema it is. Within `not` the two change places.
+/// The schema that a node belongs to. Inside `not`, the roles are swapped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Side {
     Writer,
@@ -23,7 +23,6 @@ impl Side {
         At { side: self, id }
     }
 
-    /// The same, where there is one.
     pub fn maybe(self, id: Option<NodeId>) -> Option<At> {
         id.map(|id| self.at(id))
     }

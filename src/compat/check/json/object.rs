@@ -1,4 +1,4 @@
-//! Objects: required properties, properties under the content model, dependencies, what is not listed, counts.
+//! Compares objects: required, declared and additional properties, dependencies and counts.
 
 use super::checker::Checker;
 use super::node::{At, Side, Stop};
@@ -7,15 +7,15 @@ use crate::compat::model::finding::Failure;
 use crate::compat::model::rule::json::{Bound, Listing, Part, Rest, Rule};
 use crate::schema::json::{Kind, NodeId, ObjectNode, Property, Text};
 
-/// What an object says of a property that it does not list.
+/// An object's rule for one undeclared property.
 enum Model {
     Open,
-    /// It is not free, and no schema speaks of it.
+    /// The property is not allowed.
     Closed,
     Covered(NodeId),
 }
 
-/// It is looked up in the other object and put in the registry's order.
+/// The cost of looking a property up and ordering it.
 const WORK_OF_PROPERTY: usize = 4;
 
 impl<'s> Checker<'s> {
@@ -108,7 +108,7 @@ impl<'s> Checker<'s> {
                 Rule::Listed(Part::Property, Listing::NothingRemovedFromClosed)
             }
             Model::Closed => {
-                // The object itself says why.
+                // The enclosing object explains the finding.
                 self.subjects.1 = outer.1;
                 Rule::Listed(Part::Property, Listing::RemovedFromClosed)
             }
@@ -118,7 +118,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// *_PROPERTY_*_ADDED_*: the old model says what may have stood there.
+    /// *_PROPERTY_*_ADDED_*: depends on the old content model.
     fn property_added(
         &mut self,
         old_side: Side,
@@ -198,7 +198,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// Open only without any pattern, be it unrelated: so the registry sees it.
+    /// The registry considers a model open only if it has no patterns at all.
     fn model(&mut self, side: Side, object: &'s ObjectNode, name: &str) -> Result<Model, Failure> {
         let is_open = object.patterns.is_empty() && object.additional.is_none() && object.permits_additional;
         let unevaluated = object.unevaluated.filter(|_| self.rules.compares_unevaluated);
@@ -212,7 +212,9 @@ impl<'s> Checker<'s> {
             match found {
                 Some(true) => return Ok(Model::Covered(*schema)),
                 Some(false) => {}
-                None => return Err(Failure::Unsupported(format!("the pattern {pattern} cannot be matched here"))),
+                None => {
+                    return Err(Failure::Unsupported(format!("the pattern {pattern} is not supported by the operator")));
+                }
             }
             if self.budget.work == 0 {
                 return Err(Failure::Unsupported("matching these patterns takes too long".to_owned()));

@@ -1,13 +1,12 @@
-//! Names with a percent sign. The registry puts the path of what breaks into a text that it then formats, and fails
-//! where Java takes a part of the name for a format. What does not break is not written.
+//! Reproduces a registry bug: it uses the path of a breaking difference as a Java format string, so a `%` in a name
+//! fails.
 
 use super::findings::Found;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::json_path::subject;
 use crate::compat::model::profile::Policy;
 
-/// What Java takes for a format and can fill in: a percent sign, a line break, and the two words that the registry has for
-/// it.
+/// The specifiers that format without an error.
 const FORMATS: [&str; 4] = ["%", "n", "1$s", "2$s"];
 
 /// Fails as the registry does.
@@ -15,7 +14,7 @@ pub fn check(all: &[Found], policy: Policy) -> Result<(), Failure> {
     let fails = |found: &&Found| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
     let Some(found) = all.iter().find(fails) else { return Ok(()) };
     let subject = subject(&format!("#/{}", found.path));
-    let why = format!("it refuses the change of {subject}, and cannot write a name with % into its answer");
+    let why = format!("it rejects the change to {subject}, but cannot format a name with % in its response");
     Err(Failure::RegistryError(why))
 }
 

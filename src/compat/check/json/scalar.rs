@@ -12,7 +12,7 @@ use crate::schema::json::{ConstNode, EnumNode, Number, NumberNode, StringNode, T
 const WORK_OF_VALUE: usize = 2;
 
 impl Checker<'_> {
-    /// StringSchemaDiff. Formats are not looked at.
+    /// StringSchemaDiff. Ignores formats.
     pub fn strings(&mut self, old: &StringNode, new: &StringNode) {
         self.bound(Bound::MaxLength, old.max_length, new.max_length);
         self.bound(Bound::MinLength, old.min_length, new.min_length);
@@ -31,7 +31,7 @@ impl Checker<'_> {
         self.limited(bound, old, new);
     }
 
-    /// Notes how a limit changed.
+    /// Records the change of a limit.
     fn limited<T: PartialOrd>(&mut self, bound: Bound, old: Option<T>, new: Option<T>) {
         let change = match (old, new) {
             (None, Some(_)) => Change::Added,
@@ -43,7 +43,7 @@ impl Checker<'_> {
         self.add_at(bound.keyword(), Rule::Bound(bound, change));
     }
 
-    /// NumberSchemaDiff. Draft 4's exclusive limits are not looked at.
+    /// NumberSchemaDiff. Ignores draft 4's exclusive limits.
     pub fn numbers(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
         self.limit(Bound::Maximum, old.maximum.as_ref(), new.maximum.as_ref());
         self.limit(Bound::Minimum, old.minimum.as_ref(), new.minimum.as_ref());
@@ -61,8 +61,8 @@ impl Checker<'_> {
         self.limited(bound, old.map(Number::double), new.map(Number::double));
     }
 
-    /// EXCLUSIVE_MAXIMUM_DECREASED is told by the new schema's `maximum`, not its `exclusiveMaximum`: without a
-    /// maximum the registry fails, and below a greater one it sees nothing.
+    /// The registry reads the new `maximum` instead of `exclusiveMaximum` here. It fails if that is absent, and misses
+    /// the change if it is larger.
     fn exclusive_maximum(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
         let (Some(old_limit), Some(new_limit)) = (&old.exclusive_maximum, &new.exclusive_maximum) else {
             self.limit(Bound::ExclusiveMaximum, old.exclusive_maximum.as_ref(), new.exclusive_maximum.as_ref());
@@ -77,7 +77,7 @@ impl Checker<'_> {
             return Ok(());
         }
         let Some(maximum) = &new.maximum else {
-            let why = "exclusiveMaximum was changed without a maximum, which its checker then looks for";
+            let why = "its checker fails if exclusiveMaximum changes and there is no maximum";
             return Err(Failure::RegistryError(why.to_owned()).into());
         };
         if old_limit.double() > maximum.double() {
@@ -108,7 +108,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Numbers that are reckoned with are read anew, digit by digit.
+    /// Charges for parsing both numbers.
     fn digits(&mut self, old: Option<&Number>, new: Option<&Number>) {
         self.budget.work(old.into_iter().chain(new).map(|number| number.text().len()).sum());
     }
@@ -123,7 +123,7 @@ impl Checker<'_> {
         }
         self.took_shortcut = true;
         if b.int() == 0 {
-            let why = format!("its checker takes the whole part of multipleOf {} and divides by it", b.text());
+            let why = format!("its checker truncates multipleOf {} to an integer and divides by it", b.text());
             return Err(Failure::RegistryError(why));
         }
         Ok(a.int().wrapping_rem(b.int()) == 0)
@@ -149,7 +149,7 @@ impl Checker<'_> {
     /// Constants must be equal; the registry fails where the old one is null.
     pub fn constants(&mut self, old: &ConstNode, new: &ConstNode) -> Result<(), Stop> {
         if old.key.is_none() {
-            return Err(Failure::RegistryError("its checker fails over the constant null".to_owned()).into());
+            return Err(Failure::RegistryError("its checker fails on const: null".to_owned()).into());
         }
         if old.key != new.key {
             self.add_at("const", Rule::EnumChanged);

@@ -15,12 +15,11 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::MAX_DEPTH;
 use crate::schema::protobuf::{Schema, Target};
 
-/// How many fields are compared again, at most, after their messages were compared once. The registry compares a
-/// message anew for each field that refers to it, which grows without bounds; after this many, what was found the
-/// first time stands for it.
+/// The limit on repeated field comparisons. The registry compares a message again for each field that uses it; beyond
+/// the limit we reuse the first result.
 const MAX_REPEATS: usize = 10_000;
 
-/// A field's or a difference's share of the work, in units of effort.
+/// The cost of a field or difference, in budget units.
 const WORK_OF_FIELD: usize = 16;
 
 /// Why the walk ends early. Small, since every step returns it.
@@ -39,12 +38,12 @@ impl From<Stop> for Failure {
     }
 }
 
-/// What comparing a pair of messages found.
+/// The result for a pair of messages.
 #[derive(Clone, Copy)]
 struct Outcome {
-    /// The worst that it does to data, where it breaks.
+    /// The worst data impact, if it breaks.
     breaks: Option<Harm>,
-    /// It found nothing, and would find nothing again.
+    /// There are no differences, regardless of context.
     settled: bool,
 }
 
@@ -55,18 +54,18 @@ pub(crate) struct Checker {
     /// The messages that only one side has by their names.
     pub one_sided: OneSided,
     pub same: Same,
-    /// What both refer to is the same: the registry does not look into it.
+    /// The references are identical, so the registry skips them.
     pub same_references: bool,
-    /// The writer's messages that are being compared, and how many were before them.
+    /// The writer's messages in progress, with their depth.
     open: HashMap<Target, usize>,
-    /// The outermost of those that was met again.
+    /// The smallest depth at which recursion was detected.
     met_again: usize,
     outcomes: HashMap<(Target, Target), Outcome>,
     /// How many fields were compared.
     work: usize,
-    /// How many of them again.
+    /// The number of repeated field comparisons.
     repeats: usize,
-    /// How many bytes all differences have.
+    /// The total size of the findings, in bytes.
     told: usize,
 }
 
@@ -105,7 +104,7 @@ impl Checker {
         self.compare_types(own(reader), own(writer))
     }
 
-    /// Types that stand side by side: messages first, then enums.
+    /// Compares sibling types: messages, then enums.
     fn compare_types<'a>(&mut self, reader: Vec<Node<'a>>, writer: Vec<Node<'a>>) -> Result<(), Stop> {
         self.compare_sibling_messages(&messages(&reader), &messages(&writer))?;
         self.compare_sibling_enums(&enums(&reader), &enums(&writer))
@@ -141,7 +140,7 @@ impl Checker {
         Ok(())
     }
 
-    /// MESSAGE_MOVED: another place among the messages beside it.
+    /// MESSAGE_MOVED: its index among its siblings changed.
     fn compare_places(&mut self, message: &MessageNode<'_>, after: usize, before: usize) -> Result<(), Stop> {
         if after == before {
             return Ok(());
@@ -183,7 +182,7 @@ impl Checker {
         Ok(())
     }
 
-    /// Two messages of one name. A writer's message that is being compared already is taken to be the same.
+    /// Compares two messages of the same name. A recursive one is assumed to be unchanged.
     fn compare_messages(&mut self, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<(), Stop> {
         let depth = self.open.len();
         if let Some(outer) = self.open.get(&writer.node.target) {
@@ -204,8 +203,8 @@ impl Checker {
         Ok(())
     }
 
-    /// The content of two messages of one name, of which at least one comes from a reference. Says what it does to data,
-    /// where a difference in them breaks the reader.
+    /// Compares two same-named messages, at least one of them imported. Returns the data impact if they are
+    /// incompatible.
     pub fn compare_referenced(
         &mut self,
         reader: &MessageNode<'_>,
@@ -233,7 +232,7 @@ impl Checker {
         Ok(breaks)
     }
 
-    /// Goes one step down; gives what leads back up.
+    /// Extends the path, and returns its previous length.
     pub fn enter(&mut self, step: &str) -> usize {
         let outer = self.path.len();
         self.path.push('/');
@@ -246,12 +245,11 @@ impl Checker {
         self.enter(&number.to_string())
     }
 
-    /// Where it is now: what leads back here.
     pub fn path_length(&self) -> usize {
         self.path.len()
     }
 
-    /// Goes back up.
+    /// Truncates the path.
     pub fn leave(&mut self, outer: usize) {
         self.path.truncate(outer);
     }
@@ -260,7 +258,7 @@ impl Checker {
         self.add_with(rule.harm(), rule, facts)
     }
 
-    /// The same where the place tells what it does to data.
+    /// Records a difference with a specific data impact.
     pub fn add_with(&mut self, harm: Harm, rule: Rule, facts: Operands) -> Result<(), Stop> {
         let path = if self.path == "#" { "#/".to_owned() } else { self.path.clone() };
         self.told += path.len() + facts.bytes();
@@ -275,8 +273,8 @@ impl Checker {
 /// The messages that only one side has by their names.
 #[derive(Default)]
 pub(crate) struct OneSided {
-    /// The writer's, each with the place of what is told of it.
+    /// Messages only in the writer, each with the index of its finding.
     pub gone: Vec<(usize, Target)>,
-    /// The reader's.
+    /// Messages only in the reader.
     pub came: Vec<Target>,
 }

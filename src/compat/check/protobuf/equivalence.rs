@@ -1,14 +1,14 @@
-//! Whether two messages hold the same data, whatever they are called and wherever they are declared.
+//! Structural equality of messages, ignoring their names and locations.
 
 use std::collections::{HashMap, HashSet};
 
 use super::node::{MessageNode, Node, messages};
 use crate::schema::protobuf::{Body, Field, FieldType, Label, Message, Named, Schema, Target};
 
-/// So many fields are held against each other; whatever comes after that is not known to be the same.
+/// The limit on fields compared. Beyond it, messages count as different.
 const MAX_WORK: usize = 1 << 18;
 
-/// Pairs of messages, the reader's first, that were held against each other.
+/// Memoized results for `(reader, writer)` pairs.
 #[derive(Default)]
 pub(crate) struct Same {
     alike: HashSet<(Target, Target)>,
@@ -18,16 +18,15 @@ pub(crate) struct Same {
     pub work: usize,
 }
 
-/// Messages that have to be the same for others to be so.
+/// Pairs whose equality is still to be checked.
 type Pairs<'a> = Vec<(MessageNode<'a>, MessageNode<'a>)>;
 
 impl Same {
-    /// Whether nothing more is found to be the same.
     pub fn is_spent(&self) -> bool {
         self.work > MAX_WORK
     }
 
-    /// Whether all fields have the same names, numbers, types and places, and so on through all that they hold.
+    /// Whether all fields have equal names, numbers, types and oneofs, recursively.
     pub fn is_same(&mut self, reader: MessageNode<'_>, writer: MessageNode<'_>) -> bool {
         let root = (reader.node.target, writer.node.target);
         let mut met = HashSet::new();
@@ -47,14 +46,13 @@ impl Same {
         true
     }
 
-    /// Whether two messages may be one, which has another name or place now. By nothing nobody knows one again.
+    /// Whether two non-empty messages are one that was renamed or moved.
     pub fn is_one(&mut self, reader: MessageNode<'_>, writer: MessageNode<'_>) -> bool {
         let has_its_name = reader.node.definition.name == writer.node.definition.name;
         (has_its_name || writer.message.size() > 0) && self.is_same(reader, writer)
     }
 
-    /// Whether two messages that are not the same may be one that changed. Any two may, once there was too
-    /// much work.
+    /// Whether two different messages may be versions of one. True once the budget is spent.
     pub fn may_be_one(&mut self, reader: MessageNode<'_>, writer: MessageNode<'_>) -> bool {
         let pair = (reader.node.target, writer.node.target);
         if let Some(known) = self.akin.get(&pair) {
@@ -67,7 +65,7 @@ impl Same {
     }
 }
 
-/// Of the numbers that both have, half or more stand for the same name; or one of them holds nothing.
+/// Whether at least half of the shared numbers have equal names, or one message is empty.
 fn have_much_in_common(reader: &Message, writer: &Message) -> bool {
     let names: HashMap<i32, &str> = writer.all_fields().map(|field| (field.number, &*field.name)).collect();
     let shared = reader.all_fields().filter_map(|field| Some((&*field.name, *names.get(&field.number)?)));
@@ -75,7 +73,7 @@ fn have_much_in_common(reader: &Message, writer: &Message) -> bool {
     names.is_empty() || reader.size() == 0 || !same.is_empty() && same.len() >= others.len()
 }
 
-/// But for what is in the messages that they name, and those declared in them.
+/// Compares one level, and queues referenced and nested messages.
 fn are_alike<'a>(reader: &MessageNode<'a>, writer: &MessageNode<'a>, next: &mut Pairs<'a>) -> bool {
     let is_proto3 = |node: Node<'_>| node.schema.file(node.definition).proto3;
     let (after, before) = (fields(reader), fields(writer));

@@ -11,17 +11,17 @@ use crate::schema::protobuf::{Body, FieldType, Message, Named, Schema};
 /// The reader's and the writer's field.
 type Fields<'a> = (&'a FieldNode<'a>, &'a FieldNode<'a>);
 
-/// What differs, and what it does to data.
+/// A rule and its data impact.
 type Found = (Rule, Harm);
 
-/// What kind of value a field holds. Enums are numbers; a message that says it is the entry of a map is one.
+/// The kind of a field's value. Enums count as scalars, and map entry messages as maps.
 enum Kind<'a> {
     Scalar(ScalarKind),
     Message(&'a Named, Option<MessageNode<'a>>),
     Map(Entry<'a>),
 }
 
-/// What a map holds, and where its types are declared.
+/// A map's key and value types, and their schema.
 struct Entry<'a> {
     key: &'a FieldType,
     value: &'a FieldType,
@@ -45,7 +45,7 @@ impl Checker {
         }
     }
 
-    /// What a field holds; of maps, the key and then the value.
+    /// Compares field types; for maps, the key and then the value.
     fn compare_kinds(&mut self, reader: &Kind<'_>, writer: &Kind<'_>, of: Fields<'_>) -> Result<(), Stop> {
         if let (Kind::Map(after), Kind::Map(before)) = (reader, writer) {
             self.compare_kinds(&after.key(), &before.key(), of)?;
@@ -57,7 +57,7 @@ impl Checker {
         }
     }
 
-    /// A difference of two fields that may be two things.
+    /// Records a difference between two fields that may be unrelated.
     fn add_of_fields(
         &mut self,
         (rule, harm): Found,
@@ -95,8 +95,7 @@ impl Checker {
         Ok(found)
     }
 
-    /// Whether two messages that fields refer to differ: by name without the package or, where one comes from a
-    /// reference, by what breaks in them. Says what that does to data.
+    /// Compares message types by local name or, if one is imported, by content. Returns the data impact if they differ.
     fn differs(&mut self, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<Option<Harm>, Stop> {
         if reader.node.definition.local_name != writer.node.definition.local_name {
             return Ok(Some(match (reader.node.origin(), writer.node.origin()) {
@@ -170,7 +169,7 @@ fn kind<'a>(field_type: &'a FieldType, schema: &'a Schema) -> Kind<'a> {
     }
 }
 
-/// Key and value of a message that says it is the entry of a map.
+/// The key and value of a map entry message.
 fn entry(message: &Message) -> Option<(&FieldType, &FieldType)> {
     let field = |name| message.fields.iter().find(|field| &*field.name == name).map(|field| &field.field_type);
     if message.map_entry { field("key").zip(field("value")) } else { None }

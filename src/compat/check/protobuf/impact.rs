@@ -1,11 +1,11 @@
-//! What a difference does to data: the registry refuses some that lose nothing.
+//! The data impact of Protobuf differences. The registry rejects some that lose nothing.
 
 use super::node::scalar_kind;
 use super::operands::type_name;
 use crate::compat::model::impact::Harm;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Scalar};
 
-/// Of two labels: one value is a list of one, and nobody needs to lack what may be lacking.
+/// Reading singular as repeated, or required as optional, loses nothing.
 pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Harm {
     match (reader.label, writer.label) {
         (Some(Label::Repeated), _) | (Some(Label::Optional), Some(Label::Required)) => Harm::None,
@@ -13,21 +13,20 @@ pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Harm {
     }
 }
 
-/// Of messages: where there may have been several, readers of one see all of them as one.
+/// A singular reader merges repeated messages.
 pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Harm {
     let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
     if is_repeated(writer) && !is_repeated(reader) { Harm::Possible } else { Harm::None }
 }
 
-/// Of a field that left its oneof, and is outside or in another one that took in nothing else.
+/// For a field that moved out of its oneof, or alone into another.
 pub(crate) fn of_leaving(was: &Field, is: &Field) -> Harm {
     let is_single = matches!(is.label, None | Some(Label::Optional));
     let is_the_same = is_single && type_name(&is.field_type) == type_name(&was.field_type);
     if is_the_same { Harm::None } else { Harm::Possible }
 }
 
-/// Of two types that every registry knows. Those of a single value, such as `Int32Value`, are read as their values are;
-/// all others are two things: time and duration have the same fields.
+/// Wrapper types such as `Int32Value` behave like their scalars. Other well-known types differ even with equal fields.
 pub(crate) fn of_well_known(reader: &Message, writer: &Message) -> Harm {
     use Scalar::{Bool, Bytes, Int32, Int64, String, Uint32, Uint64};
     match (single_value(reader), single_value(writer)) {
@@ -46,13 +45,12 @@ fn single_value(message: &Message) -> Option<Scalar> {
     }
 }
 
-/// Of types of two kinds.
+/// For types of different kinds.
 pub(crate) fn of_kinds(reader: &FieldType, writer: &FieldType) -> Harm {
     if may_be_alike(reader, writer) { Harm::Possible } else { Harm::Certain }
 }
 
-/// Whether they may have the same bytes. A map is written as messages with key and value, and bytes may be those of a
-/// message.
+/// Whether the wire formats may match: a map is a repeated message, and bytes may contain a message.
 fn may_be_alike(one: &FieldType, other: &FieldType) -> bool {
     match (one, other) {
         (FieldType::Map(one), FieldType::Map(other)) => may_be_alike(&one.1, &other.1),

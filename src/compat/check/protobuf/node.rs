@@ -38,9 +38,9 @@ impl<'a> Node<'a> {
 pub(crate) enum Origin {
     /// In the schema's own text.
     Own,
-    /// In one that it refers to.
+    /// In a referenced schema.
     Reference,
-    /// In one that every registry knows.
+    /// In a built-in file.
     WellKnown(TypeId),
 }
 

@@ -10,7 +10,7 @@ use crate::compat::model::impact::Harm;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Field, Label, Oneof};
 
-/// What became of a field, or of the member of a oneof.
+/// The change to a field or oneof member.
 enum Fate<'a> {
     Removed(FieldNode<'a>),
     Added(FieldNode<'a>),
@@ -65,7 +65,7 @@ fn places<'a>(message: &MessageNode<'a>) -> Places<'a> {
     message.message.placed_fields().map(|place| (place.0.number, place)).collect()
 }
 
-/// The reader's oneofs with members that the writer may set beside each other: all but one are lost.
+/// The reader's oneofs with members that the writer can set together, so that all but one are lost.
 fn joined<'a>(reader: &MessageNode<'a>, before: &Places<'_>) -> HashSet<&'a str> {
     let is_joined = |oneof: &&Oneof| {
         let came = numbers(&oneof.fields).filter_map(|number| before.get(&number));
@@ -76,7 +76,7 @@ fn joined<'a>(reader: &MessageNode<'a>, before: &Places<'_>) -> HashSet<&'a str>
     reader.message.oneofs.iter().filter(is_joined).map(|oneof| &*oneof.name).collect()
 }
 
-/// Oneofs of one name, member by member. The members of a oneof that is gone are not looked at.
+/// Compares same-named oneofs. The members of a removed oneof are skipped.
 fn compare_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<(), Stop> {
     let (after, before) = (&reader.message.oneofs, &writer.message.oneofs);
     let has_both = !after.is_empty() && !before.is_empty();
@@ -138,7 +138,7 @@ fn compare_members(
     Ok(())
 }
 
-/// Fields outside oneofs, by number. Those that moved into a oneof are not looked at.
+/// Compares fields outside oneofs by number, skipping those that moved into one.
 fn compare_other_fields(
     checker: &mut Checker,
     reader: &MessageNode<'_>,

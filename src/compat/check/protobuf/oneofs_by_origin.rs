@@ -1,5 +1,5 @@
-//! Fields and oneofs as releases after 8.3.1 compare them: all fields by number, wherever they stand, and the members
-//! of a oneof by where they came from. Oneofs are looked at by name, fields by number, both in ascending order.
+//! Fields and oneofs as releases after 8.3.1 compare them: all fields by number, and oneof members by their origin.
+//! Both are visited in ascending order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +21,7 @@ struct Place<'a> {
 /// The fields of a message by number; of two with one number, the last one counts.
 type Places<'a> = BTreeMap<i32, Place<'a>>;
 
-/// What became of a field.
+/// The change to a field.
 enum Fate<'a> {
     Lost(Place<'a>),
     Gained(Place<'a>),
@@ -44,7 +44,7 @@ pub(crate) fn compare(checker: &mut Checker, reader: &MessageNode<'_>, writer: &
     Ok(())
 }
 
-/// Gives what became of each field.
+/// Returns the change to each field.
 fn compare_oneofs<'a>(
     checker: &mut Checker,
     reader: &MessageNode<'a>,
@@ -60,7 +60,6 @@ fn compare_oneofs<'a>(
     Ok(fates)
 }
 
-/// By number.
 fn fates<'a>(after: &Places<'a>, before: &Places<'a>) -> Vec<Fate<'a>> {
     let numbers: BTreeSet<i32> = before.keys().chain(after.keys()).copied().collect();
     let fate = |number| match (before.get(&number).copied(), after.get(&number).copied()) {

@@ -1,5 +1,4 @@
-//! What the differences are about, named as the person who wrote the schema would. Of what one side does not have,
-//! the declaration is kept, since putting it back or out mends the difference.
+//! Builds the operands of Protobuf findings. They include a one-sided declaration, which hints need.
 
 use std::collections::HashMap;
 
@@ -18,7 +17,7 @@ pub(crate) fn message_removed(node: Node<'_>) -> Operands {
     Operands::new(message(node), "", declaration(node))
 }
 
-/// Places count from 1, among the messages around it.
+/// Positions count from 1 among sibling messages.
 pub(crate) fn message_moved(node: Node<'_>, before: usize, after: usize) -> Operands {
     Operands::new(message(node), (after + 1).to_string(), (before + 1).to_string())
 }
@@ -160,7 +159,7 @@ pub(crate) fn type_name(field_type: &FieldType) -> String {
     }
 }
 
-/// The same with the names under which types are declared, without the package.
+/// A field type by its declared name, without the package.
 fn declared_name(field_type: &FieldType, schema: &Schema) -> String {
     let target = match field_type {
         FieldType::Map(entry) => {

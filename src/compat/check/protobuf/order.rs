@@ -1,14 +1,11 @@
-//! In which order the registry's checker looks at what two schemas have: that of its hash tables.
-//!
-//! Names and numbers of both sides go into one hash set, the writer's first. Its order is fixed by their hash codes,
-//! so differences can be listed in the registry's order.
+//! Reproduces the registry's iteration order: a Java hash set of the writer's keys, then the reader's.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 
 use crate::schema::java_hash_order;
 
-/// What goes into the registry's hash tables.
+/// A key of the registry's hash tables.
 pub(crate) trait Key: Copy + Eq + Hash {
     fn hash(self) -> u32;
 }
@@ -58,7 +55,7 @@ pub(crate) fn pairs<K: Key>(
     pairs
 }
 
-/// Up to this many keys, looking at each is faster than hashing.
+/// Up to this many keys, linear search is faster than hashing.
 const FEW: usize = 32;
 
 struct Pairs<K> {

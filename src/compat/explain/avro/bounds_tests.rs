@@ -1,5 +1,4 @@
-//! Hostile and large schemas: each comparison is bounded, and large ordinary ones are no work. What is asserted is what
-//! was answered within the budget of pairs, not a time.
+//! Large and pathological schemas stay within the budget of pairs.
 
 use super::notation::*;
 use crate::compat::model::finding::{Failure, Finding};
@@ -80,7 +79,7 @@ fn chain(links: usize, innermost: &str) -> String {
 
 #[test]
 fn a_deep_chain_does_not_exhaust_the_stack() {
-    // Two MiB, what a thread of the operator has.
+    // The stack size of an operator thread.
     let thread = std::thread::Builder::new().stack_size(2 << 20);
     let compare_chains = || {
         let (old, new) = (schema(&chain(5_000, "string")), schema(&chain(5_000, "int")));

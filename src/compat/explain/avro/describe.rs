@@ -1,4 +1,4 @@
-//! From findings to differences: the library's paths, and the facts that sentences are made of.
+//! Converts raw findings into typed ones, with the library's paths.
 
 use std::collections::HashMap;
 
@@ -14,7 +14,7 @@ use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::avro::{Kind, Schema, TypeId};
 
-/// How many differences are told. The library's list can be exponentially long, since it repeats itself.
+/// The limit on findings. The library's list repeats itself, and can be exponentially long.
 const MOST: usize = 10_000;
 
 /// How many branches or symbols are named in one difference: thousands of differences may each have a long list.
@@ -44,7 +44,7 @@ pub(crate) fn differences(
     all
 }
 
-/// What differs in the end: a union's branch does because of its part.
+/// Identifies the root cause of a finding.
 type Cause = (Rule, Option<u32>, TypeId, TypeId);
 
 fn cause(findings: &Findings, finding: &RawFinding) -> Cause {
@@ -63,8 +63,7 @@ fn cause(findings: &Findings, finding: &RawFinding) -> Cause {
     (rule(part.breach), field, part.reader, writer)
 }
 
-/// Of several differences with one cause one tells for all, best one that is no whole. What else differs between the same
-/// two types is no other place.
+/// Picks one finding per root cause, preferably a leaf, and counts its occurrences.
 fn count_places(all: &mut [Finding], causes: impl Fn(usize) -> (Cause, Cause)) {
     let mut first = HashMap::new();
     for at in 0..all.len() {
@@ -90,7 +89,7 @@ fn rule(breach: Breach) -> Rule {
     }
 }
 
-/// One difference, whatever else there is.
+/// Describes a single finding.
 pub(crate) fn difference(
     reader: &Schema,
     writer: &Schema,
@@ -101,7 +100,7 @@ pub(crate) fn difference(
     Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort }.tell(finding)
 }
 
-/// What is told where the library throws: that alone, without a path.
+/// The only finding if the library throws. It has no path.
 pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Finding {
     let mut facts = Operands::default();
     if let (Kind::Record(record_kind), Kind::Record(writer)) = (reader.kind(record), writer.kind(found)) {
@@ -120,7 +119,7 @@ struct Teller<'s> {
     findings: &'s Findings,
     /// By the records of reader and writer.
     renamed: HashMap<(TypeId, TypeId), Vec<Renamed>>,
-    /// The symbols that the reader lacks, in words, by both enums.
+    /// Cached missing symbols, by pair of enums.
     missing: HashMap<(TypeId, TypeId), Operand>,
     effort: &'s mut Effort,
 }
@@ -128,7 +127,7 @@ struct Teller<'s> {
 impl Teller<'_> {
     fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
         match whole {
-            // What a part differs in is not told, and neither is why.
+            // The details of a replaced type are not reported.
             Some(whole) => Finding { because: None, whole: Some(Box::new(self.tell(whole))), ..self.tell(finding) },
             None => self.tell(finding),
         }
@@ -145,7 +144,7 @@ impl Teller<'_> {
         };
         let facts = self.facts(finding, &steps);
         let because = match finding.breach {
-            // A reason has none itself.
+            // A cause has no cause of its own.
             Breach::Branch { reason, .. } => self.findings.first(reason).map(|reason| Box::new(self.tell(reason))),
             _ => None,
         };
@@ -194,7 +193,7 @@ impl Teller<'_> {
         }
     }
 
-    /// The field for want of which the library compared an enum with a whole record ([`rules::falls_back_on_enum`]).
+    /// The missing field that made the library compare an enum with a record ([`rules::falls_back_on_enum`]).
     fn field_of_enum(&self, finding: &RawFinding, steps: &[Step]) -> Option<(TypeId, u32)> {
         let (Kind::Enum(_), Kind::Record(writer)) =
             (self.reader.kind(finding.reader), self.writer.kind(finding.writer))
@@ -207,14 +206,13 @@ impl Teller<'_> {
         matches!(source, rules::Source::Missing).then_some((record, at))
     }
 
-    /// What a reader's field that the writer lacks is called there by all appearances: `field order_id`. Empty where it
-    /// is new.
+    /// The writer's name for a field that was evidently renamed.
     fn former(&mut self, reader: TypeId, writer: TypeId, at: u32) -> Operand {
         let found = self.renamed(reader, writer, at).filter(|(_, is_sure)| *is_sure);
         found.map(|(name, _)| Operand::Element(Element::field(&name, None))).unwrap_or_default()
     }
 
-    /// The same where that is a guess: the name here, and the one there.
+    /// The reader's and the writer's name for a field that may have been renamed.
     fn perhaps(&mut self, finding: &RawFinding) -> Option<Box<(String, String)>> {
         let (Breach::Default { at }, Kind::Record(record)) = (finding.breach, self.reader.kind(finding.reader)) else {
             return None;
@@ -223,8 +221,7 @@ impl Teller<'_> {
         Some(Box::new((record.fields[at as usize].name.to_string(), names)))
     }
 
-    /// What a reader's field seems to be called in the writer, `tel or mobile` where it may be either, and whether its name
-    /// says so and an alias is all that it lacks.
+    /// The candidate old names, such as `tel or mobile`, and whether the rename is certain and needs only an alias.
     fn renamed(&mut self, reader: TypeId, writer: TypeId, at: u32) -> Option<(String, bool)> {
         let (Kind::Record(record), Kind::Record(written)) = (self.reader.kind(reader), self.writer.kind(writer)) else {
             return None;
@@ -239,7 +236,7 @@ impl Teller<'_> {
     }
 }
 
-/// Whether a place is in one branch of the writer's, where others are as good.
+/// Whether a path is inside one branch of a writer's union.
 fn is_of_union(steps: &[Step]) -> bool {
     let of_field = steps.iter().rev().take_while(|step| !matches!(step, Step::Field { .. }));
     of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Anew))
@@ -284,7 +281,7 @@ fn full_name(kind: &Kind) -> String {
     kind.names().map(|(name, _)| name.to_string()).unwrap_or_default()
 }
 
-/// A type as a person would say it: `int`, `array of string`, `record Address`, `null or string`.
+/// Describes a type: `int`, `array of string`, `record Address`, `null or string`.
 pub(crate) fn words(schema: &Schema, id: TypeId) -> String {
     let mut id = id;
     let mut words = String::new();
@@ -313,7 +310,7 @@ pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> Oper
     Operand::of_names(&symbols, MOST_LISTED)
 }
 
-/// A branch in few words: what its parts are made of is left out.
+/// Describes a branch without its nested types.
 fn branch_words(schema: &Schema, id: TypeId) -> String {
     match schema.kind(id) {
         kind @ (Kind::Array(part) | Kind::Map(part)) => {

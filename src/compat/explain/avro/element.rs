@@ -4,7 +4,7 @@ use crate::compat::check::avro::findings::Step;
 use crate::compat::model::element::{Element, Segment};
 use crate::schema::avro::{Field, Kind, Record, Schema};
 
-/// What a place is about: the innermost field on the way to it, and what of that field.
+/// The element at a path: the innermost field, or its items or values.
 pub(crate) fn at(schema: &Schema, steps: &[Step]) -> Element {
     let mut parts = Vec::new();
     for step in steps.iter().rev() {
@@ -24,7 +24,7 @@ pub(crate) fn at(schema: &Schema, steps: &[Step]) -> Element {
     Element(parts)
 }
 
-/// `field currency`, and of which record where that is not the whole schema.
+/// A field, qualified by its record unless that is the root.
 pub(crate) fn of_field(schema: &Schema, field: &Field, record: &Record) -> Element {
     match schema.kind(schema.root()) {
         Kind::Record(root) if root.name == record.name => Element::field(&field.name, None),

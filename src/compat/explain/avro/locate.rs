@@ -1,8 +1,7 @@
-//! What the two texts have of that which a difference speaks of.
+//! Locates an Avro finding in both texts.
 //!
-//! The path is followed in both texts at once. It is the library's, and not always a way through the reader's text: a
-//! pair that is met again keeps the path of the first time, and 1.11 starts anew within a writer's union. So what it
-//! leads to counts only if it has the name that the difference gives it; if not, that name is looked for.
+//! The library's path can be misleading: a repeated pair keeps its first path, and 1.11 restarts inside a writer's
+//! union. So the target must have the finding's name; otherwise the name is searched for.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -14,18 +13,18 @@ use crate::compat::source::spans::Spans;
 use crate::schema::avro::{Name, Primitive};
 use crate::schema::json_text::{Json, Member, Value};
 
-/// A schema's text, and what its names lead to.
+/// A parsed text with an index of its names.
 pub(crate) struct Outline<'s, 't> {
     source: &'s Source<'t>,
-    /// Definitions by where they start, and by where they are named.
+    /// Definitions by the offset of each definition and use.
     meant: HashMap<usize, &'s Json<'t>>,
     /// Definitions by their names, in full and without the namespace; none where there are several.
     named: HashMap<Box<str>, Option<&'s Json<'t>>>,
-    /// Places of fields by where their list starts, and their names: thousands may be asked for.
+    /// Field indexes by list offset and name.
     fields: HashMap<(usize, &'s str), usize>,
 }
 
-/// What stands somewhere in a text, and the definition whose namespace it is in.
+/// A JSON node and its enclosing definition.
 struct Found<'s, 't> {
     json: &'s Json<'t>,
     within: Option<usize>,
@@ -73,7 +72,7 @@ impl<'s, 't> Outline<'s, 't> {
         Outline { source, meant, named, fields: places }
     }
 
-    /// The definition of a type, or the field, that a subject names.
+    /// Finds the type definition or field of an element.
     fn find(&self, subject: &Element) -> Option<&'s Json<'t>> {
         let definition = |name: &str| self.named.get(name).copied().flatten();
         let element = subject.container();
@@ -85,7 +84,6 @@ impl<'s, 't> Outline<'s, 't> {
         fields.as_list()?.get(self.place(fields, name)?)
     }
 
-    /// Where in a list of fields the one of a name is.
     fn place(&self, fields: &Json, name: &str) -> Option<usize> {
         self.fields.get(&(fields.span().start, name)).copied()
     }
@@ -94,7 +92,7 @@ impl<'s, 't> Outline<'s, 't> {
         Here { json: &self.source.json, member: None }
     }
 
-    /// The type that stands somewhere: a name leads to its definition; none where that is in another text.
+    /// Resolves a name to its definition. None if that is in another file.
     fn settled<'o>(&'o self, here: Here<'o, 't>) -> Option<Here<'o, 't>> {
         let is_definition = here.json.as_text().is_none() && here.json.get_text("type").is_some_and(defines);
         match self.meant.get(&here.json.span().start) {
@@ -115,7 +113,7 @@ fn defines(word: &str) -> bool {
     matches!(word, "record" | "error" | "enum" | "fixed")
 }
 
-/// The name that stands here for a definition elsewhere, alone or as the `type` of an object.
+/// The referenced type name, bare or as the `type` of an object.
 fn used<'j>(json: &'j Json) -> Option<&'j str> {
     match json.as_text() {
         Some(name) => Some(name).filter(|name| Primitive::from_word(name).is_none()),
@@ -133,7 +131,7 @@ fn defined(json: &Json, enclosing: &str) -> Option<Name> {
     Some(Name::resolve(json.get_text("name")?, json.get_text("namespace").unwrap_or(enclosing)))
 }
 
-/// A place in a text.
+/// A cursor in a text.
 #[derive(Clone, Copy)]
 struct Here<'o, 't> {
     json: &'o Json<'t>,
@@ -156,20 +154,20 @@ impl<'o, 't> Here<'o, 't> {
     }
 }
 
-/// The name of a definition or a field; of what has none, all of it.
+/// The span of the name, or of the whole node if it has none.
 fn name_span(json: &Json) -> Range<usize> {
     json.member("name").or_else(|| json.member("type")).map_or_else(|| json.span(), Member::span)
 }
 
-/// Why a path leads nowhere.
+/// Why a path cannot be followed.
 enum Lost {
-    /// Into a text that is referred to.
+    /// It leads into a referenced schema.
     Outside,
     /// It does not fit the text.
     Astray,
 }
 
-/// What both texts have of it.
+/// The spans of a finding in both texts.
 pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Finding) -> Spans {
     let difference = difference.as_told();
     match Walk::new(reader, writer).follow(&difference.path, difference) {
@@ -188,7 +186,7 @@ pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Finding) ->
     }
 }
 
-/// The same as values, where the path leads there: types, fields, or what a definition has under a key.
+/// The JSON nodes of a finding in both texts.
 pub(crate) fn parts<'o, 't>(
     reader: &'o Outline<'_, 't>,
     writer: &'o Outline<'_, 't>,
@@ -200,16 +198,16 @@ pub(crate) fn parts<'o, 't>(
     }
 }
 
-/// What the reader has, and the writer in its place.
+/// The reader's node and the writer's counterpart.
 type Both<'o, 't> = (Here<'o, 't>, Option<Here<'o, 't>>);
 
-/// The way along a path.
+/// Follows a path through both texts.
 struct Walk<'o, 's, 't> {
     texts: (&'o Outline<'s, 't>, &'o Outline<'s, 't>),
     reader: Here<'o, 't>,
     /// None from where the writer has no such part.
     writer: Option<Here<'o, 't>>,
-    /// What a difference would be about here.
+    /// The element at the current position.
     subject: Element,
 }
 
@@ -286,10 +284,10 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
         Ok(())
     }
 
-    /// The key of a definition that a rule speaks of.
+    /// Descends to the key that a rule checks.
     fn of_definition(&self, key: &str, difference: &Finding) -> Result<Both<'o, 't>, Lost> {
         let reader = match self.settled_reader() {
-            // What the definition's name is stands elsewhere, but which one is meant stands here.
+            // The definition is in another file, but its name is used here.
             Err(Lost::Outside) if key == "name" => return Ok((self.reader, self.writer)),
             reader => reader?,
         };

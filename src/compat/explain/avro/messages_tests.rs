@@ -1,5 +1,4 @@
-//! Every rule, one example: what is said to the person who made the change, and what would mend it. Each hint is tried:
-//! with the change made, the engine no longer finds the difference.
+//! The message and the verified hint for one example of each rule.
 
 use rstest::rstest;
 
@@ -22,7 +21,7 @@ fn difference(old: &str, new: &str, direction: Direction) -> Finding {
     found.remove(0)
 }
 
-/// The first change that mends it.
+/// The first hint that fixes the change.
 fn hint(old: &str, new: &str, direction: Direction) -> Option<String> {
     let Mended { hint, text } = mended(new, old, &difference(old, new, direction), direction).into_iter().next()?;
     let candidate = parse(&text, &[], Reading::New, &rules().parsing).unwrap();
@@ -193,7 +192,7 @@ fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case]
     assert_eq!(hint(&old, &new, Forward).as_deref(), hinted);
 }
 
-/// The registry names what a type and another branch differ in; a person is told that the branch is gone.
+/// The registry compares with the remaining branch, but the message says that one was removed.
 #[rstest]
 #[case::all_of_it(kind("Payment"), "the schema", "is")]
 #[case::a_field(order(&["p: Payment"]), "field p", "is")]
@@ -233,7 +232,7 @@ fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &s
     );
 }
 
-/// Branches are told apart by their full names, though the registry takes one for its namesake.
+/// Messages use full names, although the registry matches short ones.
 #[test]
 fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
     let (first, second) = (record("v1.Card", &["pan: string"]), record("v2.Card", &["token: string"]));
@@ -268,7 +267,7 @@ fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
     );
 }
 
-/// With an alias every old address would be read as the defaults of a point, and nobody would know.
+/// An alias would silently read every address as a default point.
 #[rstest]
 #[case::records(record("Address", &["street: string"]), record("GeoPoint", &["lat: double", "lon: double"]),
     "field e is now record GeoPoint, which cannot be read from record Address")]
@@ -299,7 +298,7 @@ fn each_branch_that_is_gone_is_told() {
     assert_eq!(told, [("int", 1), ("string", 1)]);
 }
 
-/// Such are the `before` and `after` of a change that Debezium tells.
+/// Like `before` and `after` in a Debezium event.
 #[test]
 fn what_breaks_in_one_type_is_told_once() {
     let change = |kind: &str| {

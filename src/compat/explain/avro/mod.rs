@@ -1,5 +1,4 @@
-//! Whether Avro data written with one schema can be read with another, as the Java library that registries use answers
-//! (compat.md §1). Levels, versions and texts are not known here.
+//! Compares two Avro schemas as Java's library does, and explains the findings.
 
 #[cfg(test)]
 mod bounds_tests;

@@ -1,4 +1,4 @@
-//! Schemas in few words, for tests.
+//! A compact notation for Avro schemas in tests.
 
 use crate::compat::model::budget::Effort;
 use crate::compat::model::finding::{Failure, Finding};
@@ -82,7 +82,7 @@ fn quoted(words: &str) -> String {
     words.join(",")
 }
 
-/// A schema as a registry holds it.
+/// Parses a stored schema.
 pub(crate) fn schema(text: &str) -> Schema {
     parse(&kind(text), &[], Reading::Stored, &rules().parsing).unwrap()
 }

@@ -1,5 +1,4 @@
-//! Where Karapace and Apicurio judge Avro otherwise than Confluent: each row is an old and a new schema, and what the
-//! new reader says (BACKWARD).
+//! BACKWARD verdicts in which Karapace and Apicurio differ from Confluent.
 
 use rstest::rstest;
 
@@ -73,7 +72,7 @@ fn a_large_union_with_an_error_is_searched_branch_by_branch() {
     assert_eq!(said(&old, &union(&branches), &KARAPACE_6), OK);
 }
 
-/// What is let in when new, and what is read when old: Confluent's strict and lenient readings, the others' only one.
+/// Confluent parses new schemas strictly and stored ones leniently; the others use one mode.
 #[rstest]
 #[case::bad_default(record("R", &[r#"a: int = "x""#]), (false, true), (true, true), (false, false))]
 #[case::letters_of_other_scripts(record("é", &[]), (false, true), (false, false), (true, true))]
@@ -104,6 +103,7 @@ fn a_failure_names_the_field() {
     let old = read(&record("R", &["x: int", "y: int"]), profile, Reading::Stored).unwrap();
     let new = read(&record("R", &["y: int aka x"]), profile, Reading::New).unwrap();
     let failure = differences(&new, &old, &profile.avro.unwrap()).unwrap_err();
-    let words = r#"the registry fails over this pair: field "y" matches more than one field by name or alias ("y", "x")"#;
+    let words =
+        r#"the registry fails over this pair: field "y" matches more than one field by name or alias ("y", "x")"#;
     assert_eq!(failure.to_string(), words);
 }

@@ -1,6 +1,6 @@
-//! Fields that got another name: compat.md §7, A1. Only an alias says so for certain; without one, what was written
-//! under the old name is not found. What speaks for it then is that the names are the same words; all else is a guess:
-//! they share words, or one field stands where the other stood while no third one comes into question.
+//! Detects fields that were renamed without an alias.
+//!
+//! Names that differ only in style are a certain rename. Shared words or an equal position make it a guess.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,26 +10,23 @@ use crate::compat::model::budget::Effort;
 use crate::compat::model::names::{likeness, words};
 use crate::schema::avro::{Record, Schema, TypeId};
 
-/// A field of the reader that no field of the writer matches, and the one of the writer that it seems to have been; or one
-/// of several, each told by itself.
+/// An unmatched reader field, and one candidate for its old name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Renamed {
-    /// Its place in the reader's record.
+    /// The index in the reader's record.
     pub(crate) at: usize,
-    /// The other's place in the writer's record.
+    /// The index in the writer's record.
     pub(crate) was: usize,
-    /// Whether the names are the same words, spelled otherwise. If not, this is a guess.
+    /// Whether the names differ only in style.
     pub(crate) by_name: bool,
-    /// Whether it reads the other one as soon as it has an alias for it. If not, its type changed as well.
+    /// Whether an alias alone would make it readable.
     pub(crate) is_readable: bool,
 }
 
-/// So many fields of a side are held against each other by more than their spelling: where more came and went at once,
-/// nobody can tell which was which.
+/// With more unmatched fields than this, nothing is guessed.
 const MAX_LEFT: usize = 8;
 
-/// The fields of a reader's record that seem to be fields of the writer's under another name, in their order. Where that
-/// is a guess, they read what the writer wrote in those, but for the names of types.
+/// Returns the renames in field order. A guess also requires compatible types, ignoring type names.
 pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), effort: &mut Effort) -> Vec<Renamed> {
     let (fields, written) = (&reader.1.fields, &writer.1.fields);
     effort.spend(fields.len() + written.len());
@@ -79,13 +76,13 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), ef
 /// Whether a reader's type reads a writer's.
 type Reads = fn((&Schema, TypeId), (&Schema, TypeId), &mut Effort) -> bool;
 
-/// What a field may have been called: `tel or mobile`.
+/// The candidate old names: `tel or mobile`.
 pub(crate) fn former_names(found: &[Renamed], writer: &Record) -> String {
     let names: Vec<&str> = found.iter().map(|renamed| &*writer.fields[renamed.was].name).collect();
     names.join(" or ")
 }
 
-/// A field that the other side has no counterpart of: its place, and the last field of the writer before it that has one.
+/// An unmatched field's index, and the last matched writer field before it.
 #[derive(Clone, Copy)]
 struct Loose {
     at: usize,
@@ -130,14 +127,13 @@ impl Pair {
         self.new.at == other.new.at || self.gone.at == other.gone.at
     }
 
-    /// Whether the one stands where the other stood.
+    /// Whether both are at the same position.
     fn stands_there(&self) -> bool {
         self.new.after == self.gone.after
     }
 }
 
-/// The pairs whose fields can be meant for each other only: those whose names share most first, and what is left by its
-/// place. Where as many came as went in one place, each may have been any of them.
+/// Pairs fields by name similarity, then by position. If several were replaced at one position, all are candidates.
 fn guessed(mut pairs: Vec<Pair>) -> Vec<Renamed> {
     let mut found: Vec<Pair> = Vec::new();
     let mut shared: Vec<usize> = pairs.iter().map(|pair| pair.likeness).collect();

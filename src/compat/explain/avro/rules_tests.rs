@@ -1,5 +1,4 @@
-//! compat.md §1.2, §1.3, §1.5 and §6 as tables: each row is an old and a new schema, what the new reader says (BACKWARD)
-//! and what the old reader says (FORWARD).
+//! Avro's rules as tables: old schema, new schema, BACKWARD result, FORWARD result.
 
 use rstest::rstest;
 
@@ -146,7 +145,7 @@ fn unions(#[case] old: String, #[case] new: String, #[case] backward: &str, #[ca
     says(&old, &new, backward, forward);
 }
 
-/// What the reports of compat.md §6 ask, by their number there.
+/// Cases from public bug reports, by their number.
 #[rstest]
 #[case::r1(union(&[&record("R", &["a: string"])]), union(&[&record("R", &["a: string", "b: string"])]), "MISSING_UNION_BRANCH /0", OK)]
 #[case::r2(record("T", &[&format!("s: {}", union(&[&record("S", &["n: string"])]))]), record("T", &[&format!("s: {}", union(&[&record("S", &["n: string", "z: int"])]))]), "MISSING_UNION_BRANCH /fields/0/type/0", OK)]
@@ -176,7 +175,7 @@ fn reports(#[case] old: String, #[case] new: String, #[case] backward: &str, #[c
     says(&old, &new, backward, forward);
 }
 
-/// What the library does not look at, so that no registry refuses it. Advice speaks of each.
+/// Changes that the library ignores. Each gets advice.
 #[rstest]
 #[case::date_to_millis(logical("int", r#""date""#), logical("int", r#""time-millis""#))]
 #[case::millis_to_micros(logical("long", r#""timestamp-millis""#), logical("long", r#""timestamp-micros""#))]
@@ -187,7 +186,7 @@ fn blind_spots(#[case] old: String, #[case] new: String) {
     says(&old, &new, OK, OK);
 }
 
-/// field-tables.md §1 and §2.
+/// Common changes from tutorials.
 #[rstest]
 #[case::default_added(&["id: string", "amount: double", "status: string", r#"currency: string = "RUB""#], true, true)]
 #[case::no_default_added(&["id: string", "amount: double", "status: string", "note: string"], false, true)]
@@ -238,7 +237,7 @@ fn a_pair_first_met_in_a_union_is_told_with_a_path_from_there() {
     says(&two(4), &two(8), told, told);
 }
 
-/// compat.md §1.5: what was found while a pair was assumed to read is kept after the assumption failed.
+/// A result found under an assumption is kept after the assumption fails.
 #[test]
 fn the_librarys_assumptions_outlive_their_failure() {
     let list = |namespace: &str, z: &str| {

@@ -1,4 +1,4 @@
-//! What a part of a schema is, as the person who wrote it would say: `string or null`, `one of red, green`, `object`.
+//! Describes a subschema for messages: `string or null`, `one of red, green`, `object`.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -8,27 +8,25 @@ use crate::schema::json::{
     CombinedNode, Criterion, Kind, NodeId, Number, NumberNode, ObjectNode, Property, Schema, StringNode, Text, shown,
 };
 
-/// So many branches or values are named one by one.
+/// The number of branches or values that are named.
 const MOST_LISTED: usize = 10;
 
-/// So many properties tell an object without a name from others.
+/// The number of properties that identify an unnamed object.
 const MOST_PROPERTIES: usize = 3;
 
-/// They are chosen among so many.
+/// The number of properties to choose them from.
 const MOST_LOOKED_AT: usize = 50;
 
-/// Combinations within combinations that are told in full.
+/// The depth to which nested combinations are described.
 const MOST_LEVELS: usize = 2;
 
-/// Between branches of which one is enough.
 const OR: &str = " or ";
 
-/// What stands at a place.
 pub fn words(schema: &Schema, id: NodeId) -> Description {
     words_to(schema, id, MOST_LEVELS)
 }
 
-/// What a branch is called, by its `$ref` or its title.
+/// A branch's name from its `$ref` or title.
 pub fn name(schema: &Schema, branch: NodeId) -> Option<&str> {
     let node = schema.node(branch);
     let of_reference = match &node.kind {
@@ -38,7 +36,7 @@ pub fn name(schema: &Schema, branch: NodeId) -> Option<&str> {
     of_reference.or_else(|| node.notes.as_ref()?.title.as_deref())
 }
 
-/// The property by whose one value the objects among some branches are told apart.
+/// The discriminator property of object branches.
 pub fn tag<'s>(schema: &'s Schema, branches: &[NodeId]) -> Option<&'s str> {
     let objects = branches.iter().filter_map(|id| object(schema, *id));
     let value = |object: &'s ObjectNode, of: &Property| only_value(schema, object.property(&of.name, of.hash)?.schema);
@@ -82,7 +80,7 @@ pub fn value(key: &str) -> String {
     if key.starts_with('s') { serde_json::Value::from(value).to_string() } else { value }
 }
 
-/// The branches of one part that another one has no like of, by what they are called. What is no combination is one.
+/// The branches without a namesake in the other subschema. A plain subschema counts as one branch.
 pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
     fn branches((schema, id): (&Schema, NodeId)) -> Vec<NodeId> {
         match &schema.node(id).kind {
@@ -100,7 +98,7 @@ pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
     lists::first(MOST_LISTED, only.into_iter(), OR)
 }
 
-/// Whether two parts are called alike, in whatever order they name their branches.
+/// Whether two descriptions are equal, ignoring branch order.
 pub fn say_the_same(one: &Description, other: &Description) -> bool {
     match (one, other) {
         (Description::Choice(one), Description::Choice(other)) => {
@@ -183,7 +181,7 @@ fn words_to(schema: &Schema, id: NodeId, levels: usize) -> Description {
     }
 }
 
-/// Several keywords of one schema: its values or its type, and what else there is, by the keyword.
+/// Describes a synthetic allOf: its values or type, then its other keywords.
 fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Description {
     let rank = |id: &NodeId| match &schema.node(*id).kind {
         Kind::Const(_) => 0,
@@ -216,7 +214,7 @@ fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Desc
     }
 }
 
-/// What is said of limits for a type that stand beside others.
+/// Describes constraints that come without a `type`.
 fn no_type(kind: &Kind) -> Option<&'static str> {
     match kind {
         Kind::String(string) if !string.requires_string => Some("limits for strings"),
@@ -229,12 +227,12 @@ fn no_type(kind: &Kind) -> Option<&'static str> {
     }
 }
 
-/// What stands at a place, told apart from others beside it.
+/// Describes a branch distinctly from its siblings.
 pub fn branch_words(schema: &Schema, id: NodeId) -> Description {
     branch(schema, id, MOST_LEVELS, None)
 }
 
-/// What a branch is called, or each of those that it consists of itself.
+/// The names of a branch or of its nested alternatives.
 fn choices(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Vec<String> {
     match &schema.node(id).kind {
         Kind::Combined(inner)
@@ -266,7 +264,7 @@ fn branch(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Desc
     })
 }
 
-/// Whether a part says more than of which type data is.
+/// Whether a subschema has constraints besides its type.
 pub fn has_limits(kind: &Kind) -> bool {
     match kind {
         Kind::Empty | Kind::True | Kind::Null | Kind::Boolean => false,

@@ -1,5 +1,4 @@
-//! Formats of 2019-09 and later: the registry's loader leaves them out, so that only the text tells whether a part may
-//! refuse data by one.
+//! Reads `format` from the raw text, because the registry's loader drops it from draft 2019-09 on.
 
 use super::subsumption::Taking;
 use super::types::STRING;
@@ -11,12 +10,12 @@ use crate::schema::json::{Dialect, Part, Value, Written};
 /// How many `$ref`s are followed to one part.
 const MAX_REFERENCES: usize = 100;
 
-/// Whether a difference is of all that stands at a place, and so of its format too.
+/// Whether a difference concerns the whole subschema, including its format.
 pub fn is_of_whole(found: &Found) -> bool {
     matches!(found.rule, Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged)
 }
 
-/// Whether the reader has a format for texts that the writer has not, where a difference is of a whole.
+/// Whether only the reader has a string format at such a difference.
 pub fn may_refuse(
     found: &Found,
     (reader, writer): (&mut Written<'_>, &mut Written<'_>),
@@ -38,7 +37,7 @@ fn format_at<'v>(written: &mut Written<'v>, path: &str) -> Option<&'v str> {
     format.as_str().filter(|_| of.dialect() == Dialect::Later)
 }
 
-/// What a part has by a key, or what its `$ref` leads to, and which of them has it.
+/// A keyword's value and its owner, following `$ref`s.
 fn held<'v>(written: &mut Written<'v>, part: Part<'v>, key: &str) -> Option<(Part<'v>, &'v Value<'v>)> {
     let mut part = part;
     for _ in 0..MAX_REFERENCES {

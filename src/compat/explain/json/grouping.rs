@@ -1,5 +1,5 @@
-//! Which differences have one cause: the registry names one for each way that leads to a part, and two for a property
-//! that does not fit what the other side says of all that it does not list.
+//! Groups differences by cause. The registry reports one per path to a shared subschema, and two for a property that
+//! conflicts with `additionalProperties`.
 
 use std::collections::HashMap;
 
@@ -10,16 +10,16 @@ use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Listing, Part, Rule};
 use crate::schema::json::Schema;
 
-/// How a difference stands to the others.
+/// A difference's role in its group.
 #[derive(Clone, Copy)]
 pub struct Cause {
-    /// In how many places it is found; none where another one says as much.
+    /// The number of occurrences. Zero if another difference represents it.
     pub places: u32,
     /// Whether one side does not list the part.
     pub unlisted: Option<Unlisted>,
 }
 
-/// Tells what is compared apart as a person does.
+/// Identifies a subschema by its source location.
 type Place = (Side, usize, bool);
 
 fn place(at: At, reader: &Schema, writer: &Schema) -> Place {
@@ -28,7 +28,7 @@ fn place(at: At, reader: &Schema, writer: &Schema) -> Place {
     (at.side, written.unwrap_or(at.id.index()), written.is_some())
 }
 
-/// For each of the differences. Of equal ones the nearest to the root tells for all.
+/// The shallowest difference represents each group.
 pub fn causes(all: &[Found], reader: &Schema, writer: &Schema, policy: Policy) -> Vec<Cause> {
     let mut causes = vec![Cause { places: 0, unlisted: None }; all.len()];
     let is_told_within = listed_nowhere(all, policy, &mut causes);
@@ -46,14 +46,14 @@ pub fn causes(all: &[Found], reader: &Schema, writer: &Schema, policy: Policy) -
     causes
 }
 
-/// Notes which side does not list a part. Says for which differences those within it tell why.
+/// Marks one-sided properties and items. Returns the differences that nested ones explain.
 fn listed_nowhere(all: &[Found], policy: Policy, causes: &mut [Cause]) -> Vec<bool> {
     let mut is_told_within = vec![false; all.len()];
     let mut rest = all.len();
     while let Some(at) = rest.checked_sub(1) {
         rest = at;
         let Some(unlisted) = unlisted(&all[at]) else { continue };
-        // What was compared there was noted just before.
+        // The nested differences come immediately before.
         while rest > 0 && is_within(&all[rest - 1].path, &all[at].path) {
             rest -= 1;
             causes[rest].unlisted = Some(unlisted);
@@ -63,7 +63,7 @@ fn listed_nowhere(all: &[Found], policy: Policy, causes: &mut [Cause]) -> Vec<bo
     is_told_within
 }
 
-/// What was compared with a part that only one side lists.
+/// The catch-all schema that a one-sided property or item was compared with.
 fn unlisted(found: &Found) -> Option<Unlisted> {
     let Rule::Listed(part, listing) = found.rule else { return None };
     let rest = match listing {
@@ -95,7 +95,7 @@ mod tests {
 
     const LATER: &str = r#""$schema":"https://json-schema.org/draft/2020-12/schema","#;
 
-    /// What a person is told of where `integer` became `string` in the text, with the number of its places.
+    /// The reported findings and their counts when `integer` becomes `string`.
     fn told(text: &str) -> Vec<String> {
         let read = |text: &str| read(SchemaType::Json, text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
         let (old, new) = (read(text), read(&text.replace("integer", "string")));

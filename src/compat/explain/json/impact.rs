@@ -1,4 +1,4 @@
-//! Whether a difference that the registry refuses harms any data: some are false alarms (compat.md §3.4).
+//! Determines whether a rejected difference affects any data. Some are false positives.
 
 use super::subsumption::{Taking, takes_limits, takes_multiples};
 use crate::compat::check::json::findings::Found;
@@ -7,7 +7,6 @@ use crate::compat::model::impact::Harm;
 use crate::compat::model::rule::json::{Bound, Listing, Opening, Part, Rest, Rule};
 use crate::schema::json::{ArrayNode, Kind, NodeId, Number, NumberNode, Property, Schema};
 
-/// What a difference that breaks does to data.
 pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking<'_>) -> Harm {
     let kind = |at: At| match at.side {
         Side::Reader => &reader.node(at.id).kind,
@@ -82,7 +81,7 @@ pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking
     }
 }
 
-/// Whether a limit that is new may follow from another keyword of the part.
+/// Whether another keyword may already imply a new limit.
 fn may_say_as_much(rule: Rule, old: &Kind) -> bool {
     match (rule, old) {
         (Rule::Bound(Bound::MinLength | Bound::MaxLength, _), Kind::String(old)) => {
@@ -114,13 +113,12 @@ fn is_closed(old: &Kind, writer: &Schema) -> bool {
     }
 }
 
-/// How many items there may be, where none but listed ones are allowed: beside no list, `additionalItems` says nothing.
+/// The maximum length of a closed tuple.
 fn most_listed(array: &ArrayNode) -> Option<usize> {
     array.items.as_ref().filter(|_| !array.permits_additional).map(Vec::len)
 }
 
-/// What was closed before loses nothing where all that was listed still is. What was unevaluated may have been looked
-/// at elsewhere.
+/// Closing an already closed model is harmless if all declarations remain.
 fn harm_of_closing(new: &Kind, old: &Kind) -> Harm {
     let is_harmless = match (new, old) {
         (Kind::Object(new), Kind::Object(old)) => {
@@ -135,7 +133,7 @@ fn harm_of_closing(new: &Kind, old: &Kind) -> Harm {
     if is_harmless { Harm::None } else { Harm::Possible }
 }
 
-/// Of a schema for all items where some had one each.
+/// The impact of replacing a tuple with one schema for all items.
 fn harm_to_listed(all: At, old: &ArrayNode, taking: &mut Taking<'_>) -> Harm {
     let (listed, rest) = (old.items.as_deref().unwrap_or_default(), old.additional.or(old.unevaluated));
     let has_room = old.max_items.is_none_or(|most| usize::try_from(most).is_ok_and(|most| most > listed.len()));
@@ -155,11 +153,11 @@ fn harm_to_listed(all: At, old: &ArrayNode, taking: &mut Taking<'_>) -> Harm {
 
 fn harm_of_whole(new: Option<At>, old: Option<At>, taking: &mut Taking<'_>, reader: &Schema, writer: &Schema) -> Harm {
     let Some(new) = new else { return Harm::Certain };
-    // What is new stands where anything could stand.
+    // The old schema allowed any value here.
     let Some(old) = old else {
         return if taking.takes_anything(new) { Harm::None } else { Harm::Certain };
     };
-    // The pieces of a branch are not what was written.
+    // Split branches do not reflect the source.
     let is_whole = !reader.has_split_branches() && !writer.has_split_branches();
     match () {
         () if is_whole && taking.takes(new, old) => Harm::None,
@@ -203,7 +201,7 @@ fn limits(bound: Bound, new: &Kind, old: &Kind) -> bool {
     }
 }
 
-/// The schema for what is not listed.
+/// The schema for undeclared properties or items.
 pub fn rest(rest: Rest, of: &Kind) -> Option<NodeId> {
     match (rest, of) {
         (Rest::AdditionalProperties, Kind::Object(object)) => object.additional,

@@ -1,8 +1,7 @@
-//! What the two texts have of that which a difference speaks of.
+//! Locates a JSON Schema finding in both texts.
 //!
-//! The path is the registry's: through `$ref`s without a word, and by numbers of branches that are not those of the
-//! text. Where it can mean more than one place, it means none; at a combination it ends. Only a reason has a path with
-//! the numbers of the text.
+//! The registry's paths skip `$ref`s and renumber branches, so the search stops at a combination, and an ambiguous path
+//! has no location. Only root causes use the text's branch numbers.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -24,19 +23,19 @@ const MAX_SEGMENTS: usize = 2_000;
 /// A schema's text, read.
 pub(crate) struct Source<'t> {
     json: Json<'t>,
-    /// Places of names by where their list of `required` ones starts: thousands may be asked for.
+    /// Indexes of `required` entries, by list offset and name.
     required: HashMap<(usize, Cow<'t, str>), usize>,
-    /// Before it stands a mark of this many bytes.
+    /// The length of the byte order mark.
     skipped: usize,
 }
 
-/// A place in the text.
+/// A cursor in the text.
 #[derive(Clone, Copy)]
 struct Here<'s, 't> {
     json: &'s Json<'t>,
     /// The key that it is the value of.
     member: Option<&'s Member<'t>>,
-    /// It stands in a part with an own `$id`, by which names in it go.
+    /// It is inside a subschema with its own `$id`.
     is_apart: bool,
 }
 
@@ -47,7 +46,7 @@ impl<'t> Source<'t> {
         Some(Source { required: required(&json), json, skipped: text.len() - marked.len() })
     }
 
-    /// What the path leads to, where that is one place.
+    /// The target of a path, if it is unique.
     fn find(&self, path: &str, knows_branches: bool) -> Option<Here<'_, 't>> {
         let path = path.strip_prefix("#/")?;
         let segments: Vec<&str> = if path.is_empty() { Vec::new() } else { path.split('/').collect() };
@@ -71,7 +70,7 @@ impl<'t> Source<'t> {
         Here { json: &self.json, member: None, is_apart: false }
     }
 
-    /// The keyword that a rule speaks of, where its path does not name it.
+    /// Descends to a rule's keyword if the path omits it.
     fn keyword<'s>(&'s self, difference: &Finding, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
         let schema = self.referred(here)?;
         match difference.rule.of_json()? {
@@ -90,7 +89,7 @@ impl<'t> Source<'t> {
                 let mut combinations = COMBINATIONS.into_iter().filter_map(|name| schema.member(name));
                 combinations.next().filter(|_| combinations.next().is_none())
             }
-            // Their paths do.
+            // These paths include the keyword.
             Rule::SchemaAdded
             | Rule::SchemaRemoved
             | Rule::Bound(..)
@@ -125,7 +124,7 @@ impl<'t> Source<'t> {
         }
     }
 
-    /// What `$ref`s lead to; none where that is not in this text, or not certain.
+    /// Follows `$ref`s. None if the target is external or ambiguous.
     fn referred<'s>(&'s self, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
         let mut here = here;
         for _ in 0..MAX_REFERENCES {
@@ -162,7 +161,7 @@ impl<'t> Source<'t> {
         Some(here)
     }
 
-    /// The one part that calls itself so.
+    /// The unique subschema with this anchor.
     fn anchored(&self, name: &str) -> Option<Here<'_, 't>> {
         let is_called = |json: &Json| {
             let id = |key| json.get_text(key).and_then(|id: &str| id.strip_prefix('#')) == Some(name);
@@ -223,7 +222,7 @@ fn required<'t>(json: &Json<'t>) -> HashMap<(usize, Cow<'t, str>), usize> {
     places
 }
 
-/// All that a path may mean.
+/// Collects all possible targets of a path.
 struct Search<'s, 't> {
     source: &'s Source<'t>,
     /// Branches have the numbers of this text.
@@ -286,7 +285,7 @@ impl<'s, 't> Search<'s, 't> {
         }
     }
 
-    /// A property that is not declared here was compared with what stands for all others.
+    /// An undeclared property was compared with the catch-all schema.
     fn go_to_cover(&mut self, here: Here<'s, 't>, segments: &[&str]) {
         let Some((segment, rest)) = segments.split_first().filter(|(_, rest)| !rest.is_empty()) else { return };
         let is_declared =
@@ -312,7 +311,7 @@ impl<'s, 't> Search<'s, 't> {
     }
 }
 
-/// What both texts have of it: of the reason, where there is one that stands in them.
+/// The spans in both texts, preferably of the root cause.
 pub(crate) fn spans(reader: &Source, writer: &Source, difference: &Finding) -> Spans {
     let of_reason = difference.reason().map(|reason| spans_of(reader, writer, reason, true));
     let is_found = |spans: &Spans| spans.reader.is_some() || spans.writer.is_some();
@@ -325,7 +324,7 @@ fn spans_of(reader: &Source, writer: &Source, difference: &Finding, is_reason: b
     let keyword = here.and_then(|here| reader.keyword(difference, here));
     let its_keyword = there.and_then(|there| writer.keyword(difference, there));
     let is_note = difference.rule.of_json().is_some_and(Rule::is_note);
-    // The type may be the same, and what stands beside it makes another kind of schema of it.
+    // The type may be equal while a sibling keyword changes the kind of schema.
     let differs = match (keyword, its_keyword) {
         (Some(one), Some(other)) => one.key() != other.key() || !one.json.is_same(other.json),
         _ => true,

@@ -1,4 +1,4 @@
-//! What a person reads: every rule, one example, as the command line and the status tell it to whoever made the change.
+//! The message and hint for one example of each rule.
 
 use std::collections::HashSet;
 
@@ -25,8 +25,7 @@ fn of_a(schema: &str, draft: &str) -> String {
     format!(r#"{{"$schema":"{draft}","properties":{{"a":{schema}}}}}"#)
 }
 
-/// The sentence and the hint at a difference of this rule between two schemas of property `a`, by the first draft and
-/// release that tell one.
+/// The message and hint for a rule, from the first draft and release that report it.
 fn told(rule: &str, old: &str, new: &str) -> (String, String) {
     for (draft, profile) in
         [FIRST_DRAFT, LATER].into_iter().flat_map(|draft| [(draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
@@ -57,7 +56,7 @@ fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(Strin
     Some((sentence, hint.flatten().unwrap_or_default()))
 }
 
-/// What breaks: the rule, the schema of property `a` before and after, the sentence, the hint.
+/// Breaking changes: rule, old and new schema of property `a`, message, hint.
 #[rustfmt::skip]
 const BREAKING: &[[&str; 5]] = &[
     ["TYPE_CHANGED",
@@ -418,7 +417,7 @@ const BREAKING: &[[&str; 5]] = &[
         "keep anyOf of property a as in version 3"],
 ];
 
-/// What breaks nothing, without a hint.
+/// Compatible changes, which have no hint.
 #[rustfmt::skip]
 const HARMLESS: &[[&str; 4]] = &[
     ["ID_CHANGED",
@@ -533,7 +532,7 @@ const HARMLESS: &[[&str; 4]] = &[
         r#"{"type":"string"}"#, r#"{"type":["string","null"]}"#,
         "property a lists null in this schema and not in version 3"],
 ];
-/// Bounds, which are all told alike: the keyword, its rules, what it stands beside, a loose and a tight one.
+/// Bounds: keyword, rule prefix, sibling keywords, a loose and a strict value.
 const BOUNDS: [[&str; 5]; 10] = [
     ["maxLength", "MAX_LENGTH", r#""type":"string""#, "5", "3"],
     ["minLength", "MIN_LENGTH", r#""type":"string""#, "3", "5"],
@@ -547,8 +546,7 @@ const BOUNDS: [[&str; 5]; 10] = [
     ["maxContains", "MAX_CONTAINS", r#""type":"array","contains":{}"#, "5", "3"],
 ];
 
-/// What is said of the rest of an object or an array, which is told alike as well: the keyword, its rules, what it
-/// stands beside, and what is left.
+/// Catch-all keywords: keyword, rule prefix, sibling keywords, element.
 const RESTS: [[&str; 4]; 4] = [
     ["additionalProperties", "ADDITIONAL_PROPERTIES", r#""type":"object""#, "properties"],
     ["unevaluatedProperties", "UNEVALUATED_PROPERTIES", r#""type":"object""#, "properties"],
@@ -661,7 +659,7 @@ fn a_format_may_refuse_texts_in_every_draft() {
     assert_eq!(so(LATER, r#"{"enum":[1,2]}"#, r#"{"type":"integer","format":"int32"}"#), harmless);
 }
 
-/// That one branch says less than the whole did is no reason where all of them say as much.
+/// A weaker branch is not the cause if all branches together are as strict as before.
 #[test]
 fn what_only_moved_is_told_as_a_whole() {
     let whole = r#"{"properties":{"b":{"type":"string"}},"required":["b"]}"#;
@@ -676,7 +674,6 @@ fn what_only_moved_is_told_as_a_whole() {
     assert_eq!(told, expected);
 }
 
-/// What a hint asks for is not what is advised against afterwards.
 #[test]
 fn a_hint_leads_into_no_advice() {
     for [rule, old, new, _, hint] in BREAKING {
@@ -705,7 +702,7 @@ fn a_hint_leads_into_no_advice() {
     }
 }
 
-/// Whether all data is read in spite of a difference takes more than a look at what differs.
+/// The data impact needs the whole schema, not only the difference.
 #[rstest]
 #[case::needed_beside_what_is_always_there(
     r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#,

@@ -1,4 +1,4 @@
-//! JSON Schema: the registry's checker, rule by rule (compat.md §3).
+//! Compares two JSON Schemas as Confluent does, and explains the findings.
 
 pub mod describe;
 pub mod formats;
@@ -33,23 +33,20 @@ use subsumption::Taking;
 pub(crate) use locate::{Source, spans};
 pub use messages::sentence;
 
-/// What a comparison brought out.
+/// The result of a comparison.
 #[derive(Clone, Debug)]
 pub struct Compared {
     /// All differences.
     pub differences: Vec<Finding>,
-    /// Branches of a combination can be matched in several ways: which harmless differences the registry lists for
-    /// them, and in which order, varies there from run to run. What breaks does not.
+    /// The registry's non-breaking differences vary between runs, because branches can be matched in several ways.
     pub is_unsettled: bool,
-    /// The registry's own checker goes on for long over this pair.
+    /// The registry's own check of this pair is very slow.
     pub is_slow: bool,
-    /// Something was taken to be compatible, or compared as something else than it is: [`without_shortcuts`] may find
-    /// more.
+    /// The checker skipped or approximated something; [`without_shortcuts`] may find more.
     pub took_shortcut: bool,
 }
 
-/// Compares a reader's schema with a writer's: differences are in the registry's order where it has one. Of more than
-/// anybody reads the first are told, and one that breaks if any does.
+/// Lists the differences in the registry's order. A truncated list still has a breaking one, if any exists.
 pub fn compare(
     reader: &Schema,
     writer: &Schema,
@@ -68,7 +65,7 @@ pub fn compare(
     let (texts, mut written) = (OnceCell::new(), None);
     let causes = grouping::causes(&found, reader, writer, policy);
     for (found, cause) in found.into_iter().zip(causes) {
-        // Of what is too much to be told, one that breaks is still told.
+        // Past the size limit, keep one breaking difference, so that truncation cannot change the verdict.
         let is_told = text <= MAX_TOLD || found.rule.breaks(policy) && !breaks;
         if is_told {
             text += operands::work(&found, reader, writer);
@@ -99,15 +96,15 @@ pub fn compare(
         is_whole &= is_told;
     }
     if !is_whole {
-        // The one that tells for others may be missing.
+        // Truncation may have dropped a group's representative.
         differences.iter_mut().for_each(|difference| difference.places = difference.places.max(1));
     }
     effort.spend(explainer.spent() + taking.spent());
     Ok(Compared { differences, is_unsettled, is_slow, took_shortcut })
 }
 
-/// What breaks by these rules without the shortcuts of any release: if what is met again is compared again, `$ref`s are
-/// followed to their end, branches are whole, and numbers are what they are.
+/// Compares without the registry's quirks: recursion and `$ref` chains are followed, branches stay whole, and numbers
+/// are exact.
 pub fn without_shortcuts(
     reader: &Schema,
     writer: &Schema,
@@ -141,7 +138,7 @@ fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, t
     difference
 }
 
-/// A reason for a whole that differs. Where the whole does no harm, one that seems to do some is none.
+/// The root cause of a combination mismatch. A harmless mismatch cannot have a harmful cause.
 fn because(
     reason: Reason,
     whole: &Finding,

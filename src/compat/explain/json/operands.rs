@@ -1,5 +1,4 @@
-//! What a sentence about a difference is made of: which part of the schema it is about, and what stands there on
-//! either side.
+//! Builds the operands of JSON Schema findings.
 
 use std::collections::HashSet;
 
@@ -14,10 +13,10 @@ use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Bound, Rule};
 use crate::schema::json::{Kind, NodeId, Number, Schema};
 
-/// Of items that have a schema each, where the other side has one for all.
+/// Describes a tuple that is compared with one schema for all items.
 const ONE_BY_ONE: &str = "listed one by one";
 
-/// How much work it is to bring them together, beyond the text that comes of it.
+/// The cost of building the operands, besides their size.
 pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
     let values = |at: At| match &if at.side == Side::Reader { reader } else { writer }.node(at.id).kind {
         Kind::Enum(values) => values.keys.len() * 8,
@@ -27,7 +26,7 @@ pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
     found.old.map_or(0, values) + found.new.map_or(0, values)
 }
 
-/// The facts of a difference. `old` is the writer's side, `new` the reader's.
+/// `old` is the writer's side, and `new` the reader's.
 pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Operands {
     let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
     let (reader, writer) = match (found.new.map(part), found.old.map(part)) {
@@ -41,7 +40,7 @@ pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Operands {
     Operands { subject, reader, writer }
 }
 
-/// Whether it says that one side does not declare something, which another branch of it may declare.
+/// Whether another branch may declare the member that the finding calls undeclared.
 fn is_about_one_branch(found: &Found) -> bool {
     let is_about_listing = matches!(found.rule, Rule::Listed(..) | Rule::RequiredWithDefaultAddedToUnopen);
     is_about_listing && is_in_branch(&found.path) && !found.rule.breaks(Policy::Strict)
@@ -64,7 +63,7 @@ impl<'s> Part<'s> {
     }
 }
 
-/// What a rule is about, where both sides have something there.
+/// The operands when both sides have a node.
 fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     match found.rule {
         Rule::Bound(bound, _) => (limit(bound, new.kind()), limit(bound, old.kind())),
@@ -125,7 +124,7 @@ fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     }
 }
 
-/// What stands there on either side, with the keywords that it was written with where nothing else tells them apart.
+/// Describes both nodes, adding their keywords if the descriptions would be equal.
 fn wholes(new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     let words = match (new.kind(), old.kind()) {
         (Kind::Combined(_), Kind::Object(_)) | (Kind::Object(_), Kind::Combined(_)) => {
@@ -150,7 +149,7 @@ fn values(kind: &Kind) -> Vec<&str> {
     }
 }
 
-/// The properties that must stand beside the one that a path ends with.
+/// The dependent required properties of the property at the end of a path.
 fn needed<'k>(kind: &'k Kind, path: &str) -> Vec<&'k str> {
     let Kind::Object(object) = kind else { return Vec::new() };
     let property = path.rsplit('/').next().map(name).unwrap_or_default();
@@ -163,7 +162,7 @@ fn only_in<'s>(here: &[&'s str], there: &[&str]) -> Vec<&'s str> {
     here.iter().copied().filter(|one| !there.contains(one)).collect()
 }
 
-/// What the keyword of a limit says, empty where it is missing.
+/// The value of a limit keyword, if present.
 fn limit(bound: Bound, kind: &Kind) -> Operand {
     let string = if let Kind::String(string) = kind { Some(string) } else { None };
     let of = if let Kind::Number(number) = kind { Some(number) } else { None };

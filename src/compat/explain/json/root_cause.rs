@@ -1,8 +1,6 @@
-//! Why a combination does not fit: the registry only says that some branch does not. What is told instead is what
-//! breaks between that branch and the one of the other side that is most like it.
+//! Finds the root cause of a combination mismatch, for which the registry names no branch.
 //!
-//! Such pairs are compared once more, since the checker forgets what it tried in vain; for one difference that is one
-//! pair after another until one breaks, not each branch with each.
+//! Compares each branch with its closest counterpart until one pair breaks. The checker has discarded those findings.
 
 use super::subsumption::{MOST_PROPERTIES, Taking};
 use super::{describe, impact};
@@ -16,22 +14,21 @@ use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{CombinedNode, Criterion, Kind, Schema};
 
-/// What breaks within a difference between wholes.
+/// The root cause of a mismatch.
 pub struct Reason {
     /// Its path is that in the reader's text.
     pub found: Found,
     pub writer_path: String,
-    /// What the branch is called, where others could be meant.
+    /// The branch's name, if it is needed to identify it.
     pub branch: Option<String>,
-    /// The reader has no like of that branch of the writer's, which is all there is to say.
+    /// The reader has no counterpart of this branch.
     pub is_lost: bool,
-    /// Another branch may take the data, or refuse it on the writer's side as well.
+    /// Another branch may accept the data, or exclude it on the writer's side.
     pub is_uncertain: bool,
-    /// The writer may say the same in another branch.
+    /// The writer may have the constraint in another branch.
     pub may_have_moved: bool,
 }
 
-/// Looks for reasons.
 pub struct Explainer<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
@@ -41,32 +38,29 @@ pub struct Explainer<'s> {
     checker: Option<Checker<'s>>,
 }
 
-/// A branch, or what is no combination.
+/// A branch, or a plain subschema.
 #[derive(Clone, Copy)]
 struct Branch {
     at: At,
-    /// Its place among the others.
     place: usize,
 }
 
-/// The branch that is most like another one.
+/// The closest counterpart of a branch.
 struct Like {
     branch: Branch,
-    /// What breaks between them.
     breach: Found,
-    /// No other one is more like it.
+    /// Each is the other's closest counterpart.
     is_mutual: bool,
 }
 
-/// The two combinations; none where a side is none.
+/// None for a side that is not a combination.
 struct Sides<'s> {
     old: Option<&'s CombinedNode>,
     new: Option<&'s CombinedNode>,
 }
 
 impl Sides<'_> {
-    /// Else each new one has to. Of allOf those have to, and where branches were added or left out, those of the shorter
-    /// list.
+    /// Whether each old branch needs a match. For allOf it is the new ones, and for different lengths the shorter list.
     fn each_old_has_to_fit(&self) -> bool {
         let is_all = |one: &CombinedNode| one.criterion == Criterion::All;
         match (self.old, self.new) {
@@ -84,10 +78,10 @@ impl Sides<'_> {
     }
 }
 
-/// Combinations within combinations that are looked into.
+/// The depth limit for nested combinations.
 const MAX_LEVELS: usize = 20;
 
-/// A property with one value only says which branch it is.
+/// A single-valued property is a discriminator, so it outweighs other similarities.
 const WORTH_OF_VALUE: i32 = 100;
 
 impl<'s> Explainer<'s> {
@@ -95,7 +89,6 @@ impl<'s> Explainer<'s> {
         Explainer { reader, writer, rules, policy, checker: None }
     }
 
-    /// How much work it was until now.
     pub fn spent(&self) -> usize {
         self.checker.as_ref().map_or(0, |checker| checker.budget.spent_of(Budget::PARTS))
     }
@@ -119,7 +112,7 @@ impl<'s> Explainer<'s> {
         let is_whole = [Rule::TypeChanged, Rule::BranchesChanged].contains(&found.rule);
         let (old, new) = found.old.zip(found.new).filter(|_| is_whole)?;
         let sides = Sides { old: self.combined(old), new: self.combined(new) };
-        // A type that is gone says more than what else differs.
+        // A removed type is the most useful cause.
         if sides.old.or(sides.new).is_none() || taking.loses_type(new, old) || self.checker().budget.is_spent() {
             return None;
         }
@@ -149,13 +142,13 @@ impl<'s> Explainer<'s> {
         let is_one_of_many = !others.is_empty() || old_branches.iter().any(|other| is_other(&other, old_branch));
         let one_is_enough = sides.new.is_some_and(|combined| combined.criterion != Criterion::All);
         let branch = match are_apart {
-            // What they are told apart by is what differs.
+            // The discriminator itself changed.
             true => self.name(new_branch.at).map(str::to_owned),
             false => self.name_among(&sides, old_branch, new_branch),
         };
         let is_all = sides.old.is_some_and(|combined| combined.criterion == Criterion::All);
         let mut beside = old_branches.iter().filter(|other| is_all && other.at != old_branch.at);
-        // Of what is deeper it is known that the others do not speak.
+        // Other branches are known not to constrain deeper paths.
         let is_of_part = !like.breach.path.contains('/');
         Some(Reason {
             may_have_moved: beside.clone().any(|other| self.has_limits(other.at) && !self.lists_values(other.at)),
@@ -168,7 +161,7 @@ impl<'s> Explainer<'s> {
         })
     }
 
-    /// What tells a branch from those beside it: its name, a value that only it has, or its place in the list.
+    /// Identifies a branch by name, discriminator value or position.
     fn name_among(&self, sides: &Sides<'_>, old: Branch, new: Branch) -> Option<String> {
         let (combined, branch) = sides.new.map(|it| (it, new)).or(sides.old.map(|it| (it, old)))?;
         if let Some(name) = self.name(branch.at) {
@@ -186,7 +179,7 @@ impl<'s> Explainer<'s> {
         tagged.map(|words| format!("the {words}")).or(by_place)
     }
 
-    /// What a branch is called that none of the others is like; by its place too, where one sounds the same.
+    /// Names an unmatched branch, adding its position if the name is ambiguous.
     fn lost_name(&self, combined: Option<&CombinedNode>, branch: Branch, others: &[Branch]) -> String {
         let schema = self.schema(branch.at);
         let tag = combined.and_then(|combined| describe::tag(schema, &combined.branches));
@@ -201,8 +194,7 @@ impl<'s> Explainer<'s> {
         }
     }
 
-    /// The first branch that fits none of the others, and the one that is most like it. Best one that rules out data:
-    /// what is refused for nothing is not why the whole does harm.
+    /// The first unmatched branch and its closest counterpart, preferring one that affects data.
     fn unmatched(
         &mut self,
         sides: &Sides<'_>,
@@ -234,7 +226,7 @@ impl<'s> Explainer<'s> {
         harmless
     }
 
-    /// What breaks between two parts and rules out data: the nearest, if that does.
+    /// The nearest difference that affects data.
     fn harmful_breach(&mut self, old: At, new: At, nearest: &Found, taking: &mut Taking<'s>) -> Option<Found> {
         let (reader, writer, policy) = (self.reader, self.writer, self.policy);
         let mut does_harm = |found: &Found| impact::harm(found, reader, writer, taking) != Harm::None;
@@ -248,7 +240,7 @@ impl<'s> Explainer<'s> {
         all.into_iter().find(|found| found.rule.breaks(policy) && does_harm(found))
     }
 
-    /// Whether another branch that holds as well says something of the same property.
+    /// Whether a sibling allOf branch constrains the same property.
     fn is_told_elsewhere(&mut self, sides: &Sides<'_>, old: Branch, inner: &Found) -> bool {
         let Some(all) = sides.old.filter(|combined| combined.criterion == Criterion::All) else { return false };
         self.checker().budget.work(all.branches.len());
@@ -256,12 +248,12 @@ impl<'s> Explainer<'s> {
         others.any(|other| self.declares(other, &inner.path, 0))
     }
 
-    /// What breaks between two parts, the nearest to them; none where nothing does, or it takes too long.
+    /// The shallowest breaking difference. None if there is none or the budget is spent.
     fn nearest_breach(&mut self, old: At, new: At) -> Option<Found> {
         let checker = self.checker();
         let before = checker.noted.mark();
         if checker.compare(old, new).is_err() {
-            // It stopped in the middle of something, so there is nothing more to be had from it.
+            // The checker stopped midway and cannot be reused.
             checker.budget.steps = 0;
             return None;
         }
@@ -276,7 +268,7 @@ impl<'s> Explainer<'s> {
         })
     }
 
-    /// The branch of the same name; else of the same kind the one with most in common, or else in the same place.
+    /// The counterpart by name, else by similarity, else by position.
     fn likest(&mut self, of: Branch, among: &[Branch]) -> Option<Branch> {
         self.checker().budget.work(among.len());
         let name = self.name(of.at);
@@ -305,7 +297,7 @@ impl<'s> Explainer<'s> {
         common.sum()
     }
 
-    /// Whether a branch says something of the property that a path begins with.
+    /// Whether a branch declares the first property of a path.
     fn declares(&mut self, at: At, path: &str, level: usize) -> bool {
         let Some((_, rest)) = path.split_once('/').filter(|(first, _)| matches!(*first, "properties" | "required"))
         else {
@@ -328,7 +320,7 @@ impl<'s> Explainer<'s> {
         matches!(self.kind(at), Kind::Enum(_) | Kind::Const(_))
     }
 
-    /// Whether a branch says more than of which type data is.
+    /// Whether a branch has constraints besides its type.
     fn has_limits(&self, at: At) -> bool {
         match self.kind(at) {
             Kind::Combined(types) if types.is_synthetic && types.criterion != Criterion::All => {
@@ -373,7 +365,7 @@ fn branches(at: At, combined: Option<&CombinedNode>) -> Vec<Branch> {
     combined.branches.iter().enumerate().map(|(place, id)| Branch { at: At { id: *id, ..at }, place }).collect()
 }
 
-/// The way to what is within a branch. Where nobody wrote a list of schemas, the branch stands where the whole does.
+/// Joins a path through a branch. A synthetic combination adds no segment.
 fn joined(outer: &str, combined: Option<&CombinedNode>, branch: Branch, inner: &str) -> String {
     let listed = combined.and_then(|combined| Some((combined.criterion, combined.written_at(branch.place)?)));
     let branch = listed.map(|(criterion, place)| format!("{}/{place}", criterion.keyword())).unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Whether all data that fits one part of a schema certainly fits another one. A plain look at what both demand: where
-//! it takes more than that to tell, the answer is no.
+//! A conservative subschema test on the registry's model: true only if all old data is certainly valid under the new
+//! node.
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -12,23 +12,22 @@ use crate::schema::json::{
     shown,
 };
 
-/// Looks at parts of two schemas, and not for long.
+/// The state of a bounded subschema test.
 pub struct Taking<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
     steps_left: usize,
     depth: usize,
-    /// Some part was not looked at.
+    /// A limit was reached.
     is_cut: bool,
 }
 
-/// Parts and properties that are looked at, for all that is asked about one comparison: a few milliseconds.
+/// The step limit for one comparison: a few milliseconds.
 const MAX_STEPS: usize = 50_000;
 
-/// Parts within parts.
 const MAX_DEPTH: usize = 30;
 
-/// Properties by which branches are told apart.
+/// The number of properties searched for a discriminator.
 pub const MOST_PROPERTIES: usize = 30;
 
 impl<'s> Taking<'s> {
@@ -36,12 +35,11 @@ impl<'s> Taking<'s> {
         Taking { reader, writer, steps_left: MAX_STEPS, depth: 0, is_cut: false }
     }
 
-    /// How many steps were taken.
     pub fn spent(&self) -> usize {
         MAX_STEPS - self.steps_left
     }
 
-    /// Whether all that fits the old part fits the new one.
+    /// Whether the new node accepts all data of the old one.
     pub fn takes(&mut self, new: At, old: At) -> bool {
         self.within(false, |taking| taking.takes_all(new, old))
     }
@@ -77,7 +75,7 @@ impl<'s> Taking<'s> {
         }
     }
 
-    /// Whether one branch lists values, and those that the types of the others leave of them fit.
+    /// Whether an allOf enumerates values, and the new node accepts all that its types allow.
     fn takes_listed(&mut self, new: At, old: At, all: &CombinedNode) -> bool {
         let types = self.types(old);
         branches(old, all).any(|branch| {
@@ -87,7 +85,7 @@ impl<'s> Taking<'s> {
         })
     }
 
-    /// Whether these are all the values that there can be: such as the whole numbers from 1 to 3.
+    /// Whether the values exhaust the old range, such as the integers from 1 to 3.
     fn lists_all(&mut self, values: &EnumNode, old: &Kind) -> bool {
         self.look_at(values.keys.len());
         let keys: HashSet<Cow<'_, str>> = values.keys.iter().map(|key| by_value(key)).collect();
@@ -102,13 +100,13 @@ impl<'s> Taking<'s> {
         }
     }
 
-    /// Whether anything at all fits.
+    /// Whether the node is unconstrained.
     pub fn takes_anything(&self, new: At) -> bool {
         matches!(self.kind(new), Kind::Empty | Kind::True)
     }
 
-    /// Whether some data that fits the old part certainly does not fit the new one: data of another type, or a value
-    /// that is not listed. Nobody writes parts that nothing fits.
+    /// Whether the new node certainly rejects some old data, by type or enumeration. Assumes that the old node is
+    /// satisfiable.
     pub fn loses(&mut self, new: At, old: At) -> bool {
         self.within(false, |taking| taking.loses_some(new, old))
     }
@@ -143,7 +141,7 @@ impl<'s> Taking<'s> {
         is_lost && !self.is_cut
     }
 
-    /// Of a oneOf no other branch may take any of it.
+    /// For oneOf, the other branches must also reject the data.
     fn one_takes(&mut self, branches: &[At], criterion: Criterion, old: At) -> bool {
         self.look_at(branches.len());
         let Some(taking) = branches.iter().position(|new| self.takes(*new, old)) else { return false };
@@ -151,7 +149,7 @@ impl<'s> Taking<'s> {
         criterion == Criterion::Any || others.all(|at| self.are_apart(branches[at], old))
     }
 
-    /// Whether nothing fits both: they are of other types, or a property that must be there has another value in each.
+    /// Whether two nodes are disjoint by type or by a required discriminator.
     pub fn are_apart(&mut self, one: At, other: At) -> bool {
         if self.types(one) & self.types(other) == 0 {
             return true;
@@ -184,7 +182,7 @@ impl<'s> Taking<'s> {
             (Kind::Array(a), Kind::Array(b)) => {
                 (!a.requires_array || b.requires_array) && self.takes_array((new.side, a), (old.side, b))
             }
-            // Without a type, limits are only for data of theirs.
+            // Without `type`, constraints apply only to values of their own type.
             (Kind::String(a), _) if !a.requires_string => self.types(old) & STRING == 0,
             (Kind::Number(a), _) if !a.requires_number => self.types(old) & (NUMBER) == 0,
             (Kind::Object(a), _) if !a.requires_object => self.types(old) & OBJECT == 0,
@@ -193,7 +191,6 @@ impl<'s> Taking<'s> {
         }
     }
 
-    /// A value, as the loader keeps it.
     fn takes_value(&mut self, new: At, key: &str) -> bool {
         let is_of = |types: Types| type_of(key) & !types == 0;
         match self.kind(new) {
@@ -248,7 +245,7 @@ impl<'s> Taking<'s> {
         !asks_for_more && takes_all
     }
 
-    /// The types that a part allows, or more where that takes a closer look.
+    /// A superset of the types that a node allows.
     pub fn types(&mut self, at: At) -> Types {
         self.within(ALL, |taking| taking.types_of(at))
     }
@@ -277,7 +274,7 @@ impl<'s> Taking<'s> {
         }
     }
 
-    /// Looks one part deeper, if there is time for it.
+    /// Recurses, or returns `otherwise` at a limit.
     fn within<T>(&mut self, otherwise: T, look: impl FnOnce(&mut Self) -> T) -> T {
         if self.steps_left == 0 || self.depth == MAX_DEPTH {
             self.is_cut = true;
@@ -290,7 +287,7 @@ impl<'s> Taking<'s> {
         found
     }
 
-    /// Takes note of a look at many things at once.
+    /// Charges several steps.
     fn look_at(&mut self, many: usize) {
         self.steps_left = self.steps_left.saturating_sub(many);
     }
@@ -312,7 +309,7 @@ fn branches(at: At, combined: &CombinedNode) -> impl Iterator<Item = At> {
     combined.branches.iter().map(move |id| At { id: *id, ..at })
 }
 
-/// By how the loader keeps a value.
+/// The type of a value key.
 fn type_of(key: &str) -> Types {
     let is_whole = |double: &str| double.parse::<f64>().is_ok_and(|double| double.fract() == 0.0);
     match key.split_at_checked(1) {
@@ -337,13 +334,13 @@ fn takes_string(new: &StringNode, old: &StringNode) -> bool {
         && (new.format.is_none() || new.format == old.format)
 }
 
-/// What is as long as this value.
+/// A string schema with exactly this value's length.
 fn only_text(key: &str) -> StringNode {
     let length = i32::try_from(shown(key).chars().count()).ok();
     StringNode { min_length: length, max_length: length, ..StringNode::default() }
 }
 
-/// What only this value fits.
+/// A number schema for exactly this value.
 fn only_number(key: &str) -> NumberNode {
     let number = Some(Number::plain(&shown(key)));
     NumberNode {
@@ -361,7 +358,7 @@ fn takes_number(new: &NumberNode, old: &NumberNode) -> bool {
         && (new.exclusive == [false; 2] || new.exclusive == old.exclusive)
 }
 
-/// Whether the limits of a number are no tighter, whichever keyword says them.
+/// Whether the new numeric range contains the old one.
 pub fn takes_limits(new: &NumberNode, old: &NumberNode) -> bool {
     let (old_min, old_above) = (old.minimum.as_ref(), old.exclusive_minimum.as_ref());
     let (old_max, old_below) = (old.maximum.as_ref(), old.exclusive_maximum.as_ref());
@@ -390,7 +387,7 @@ pub fn takes_limits(new: &NumberNode, old: &NumberNode) -> bool {
             .is_none_or(|new| is(old_max, less, new) || is(old_below, no_more, new) || greatest < new.double())
 }
 
-/// Whether nothing but whole numbers fits.
+/// Whether only integers are valid.
 fn is_whole(number: &NumberNode) -> bool {
     let is_multiple = |of: &Number| of.double() != 0.0 && of.double().fract() == 0.0;
     number.requires_integer || number.requires_number && number.multiple_of.as_ref().is_some_and(is_multiple)

@@ -1,5 +1,4 @@
-//! The rules as tables: a change, and what it brings out both ways. Rows stand for compat.md §3.1, its blind spots
-//! (§3.4) and the reports of §6.
+//! JSON Schema's rules, gaps and reported bugs as tables, in both directions.
 
 use super::compare;
 use super::messages::sentence;
@@ -32,7 +31,7 @@ fn listed(profile: &Profile, reader: &str, writer: &str) -> Vec<String> {
     found.iter().map(|d| format!("{}{} {}", mark(d.breaks), d.rule, d.path)).collect()
 }
 
-/// A name, the old schema, the new one, what new reads of old, and what old reads of new. `X` breaks.
+/// Name, old schema, new schema, backward findings, forward findings. `X` marks a breaking one.
 type Row = (&'static str, &'static str, &'static str, &'static [&'static str], &'static [&'static str]);
 
 fn check(rows: &[Row]) {
@@ -227,7 +226,7 @@ fn lenient_is_offered_where_it_is_known_and_not_in_force() {
     }
 }
 
-/// A default behind a `$ref` does not count: the registry looks at what stands beside it.
+/// The registry ignores a default behind a `$ref`.
 #[test]
 fn what_became_required_is_to_be_left_optional_and_nothing_else() {
     let with = |rest: &str| {
@@ -311,7 +310,7 @@ fn branches_that_the_registry_writes_alike_are_one() {
     check(WRITTEN_ALIKE);
 }
 
-/// So that a branch is refused for nothing is not why a combination is that loses data in another branch, or there as well.
+/// A false positive in one branch must not hide data loss in another.
 #[test]
 fn the_reason_of_a_whole_is_one_that_does_harm() {
     let rows = [
@@ -408,7 +407,7 @@ fn bombs_are_answered_within_bounds() {
     }
 }
 
-/// Words for a branch that is the whole schema again would be as long as there are ways around.
+/// A recursive description would grow exponentially.
 #[test]
 fn branches_that_are_the_whole_schema_are_told_in_few_words() {
     let text = |keyword: &str| {
@@ -441,7 +440,7 @@ fn every_difference_has_a_sentence_and_what_mends_it_does() {
                 let told = sentence(&difference, Sides::new(Direction::Backward, "version 3"));
                 assert_ne!(told, difference.rule.name(), "{name}");
                 assert!(!told.contains("  ") && !told.contains("is  "), "{name}: {told}");
-                // What mends the reason for another difference may not be enough for that.
+                // Fixing one root cause may not fix the whole mismatch.
                 let is_plain = difference.breaks && difference.because.is_none();
                 let change = mended(new, &difference, direction, Policy::Strict);
                 let Some(Mended { text, .. }) = change.filter(|_| is_plain) else { continue };
@@ -457,7 +456,7 @@ fn every_difference_has_a_sentence_and_what_mends_it_does() {
     assert!(changes > 30, "{changes}");
 }
 
-/// The registry compares `enum` beside `type` as branches that nobody wrote.
+/// The registry turns `enum` beside `type` into a synthetic allOf.
 #[test]
 fn values_that_an_enum_beside_a_type_lost_are_told() {
     let old = r#"{"properties":{"a":{"type":"string","enum":["A","B","C"]}}}"#;
@@ -479,7 +478,7 @@ fn values_that_an_enum_beside_a_type_lost_are_told() {
     assert!(differences(&read(old), &read(&text), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
 }
 
-/// Objects that each refer to the next two: what differs is reached on exponentially many ways.
+/// Each object references the next two, which gives exponentially many paths.
 fn mutual(count: usize, kind: &str) -> Schema {
     let object = |at: usize| {
         let (next, other) = ((at + 1) % count, (at + 2) % count);

@@ -1,4 +1,4 @@
-//! The types of JSON as a set. Whole numbers are apart from fractions.
+//! A bit set of JSON types that separates integers from other numbers.
 
 /// One bit for each.
 pub type Types = u8;
@@ -7,7 +7,7 @@ pub const NULL: Types = 1;
 pub const BOOLEAN: Types = 2;
 pub const STRING: Types = 4;
 pub const INTEGER: Types = 8;
-/// What is a number and no integer.
+/// A number that is not an integer.
 pub const FRACTION: Types = 16;
 pub const OBJECT: Types = 32;
 pub const ARRAY: Types = 64;

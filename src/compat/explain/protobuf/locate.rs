@@ -1,7 +1,5 @@
-//! What the two texts have of that which a difference speaks of.
-//!
-//! A path leads through both texts alike, but what it leads to may be told of a type in a reference that has the same
-//! name. So what is found counts only if it is what the difference says of that side.
+//! Locates a Protobuf finding in both texts. The target must match the finding's operand, because the path may mean an
+//! imported type of the same name.
 
 use std::ops::Range;
 
@@ -14,13 +12,13 @@ use crate::compat::source::protobuf::{Place, last_word};
 use crate::compat::source::spans::Spans;
 use crate::schema::protobuf::{Body, Definition, Field, Oneof, Schema};
 
-/// What both texts have of it.
+/// The spans of a finding in both texts.
 pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Finding) -> Spans {
     let Operands { reader: here, writer: there, .. } = &difference.facts;
     Spans { reader: part(reader, difference, here.literal()), writer: part(writer, difference, there.literal()) }
 }
 
-/// What one side has of it. `told` is what the difference says of that side.
+/// The span on one side, given the finding's operand for that side.
 fn part(schema: &Schema, difference: &Finding, told: &str) -> Option<Range<usize>> {
     let Finding { path, facts, .. } = difference;
     let place = Place::find(schema, path);

@@ -1,4 +1,4 @@
-//! What a person reads: every rule, one example, and that what a hint names does mend.
+//! The message and the verified hint for one example of each rule.
 
 use rstest::rstest;
 
@@ -33,7 +33,7 @@ fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, Str
     (difference, sentence)
 }
 
-/// Columns: old, new, direction, rule, what is told.
+/// Columns: old, new, direction, rule, message.
 #[rstest]
 #[case(
     "package a;",
@@ -304,13 +304,7 @@ fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, Str
     "FIELD_STRING_OR_BYTES_LABEL_CHANGED",
     r#"field "A.a" changed from optional to required"#
 )]
-#[case(
-    "message A {}",
-    "message A { oneof o { int32 a = 1; } }",
-    Backward,
-    "ONEOF_ADDED",
-    r#"oneof "A.o" was added"#
-)]
+#[case("message A {}", "message A { oneof o { int32 a = 1; } }", Backward, "ONEOF_ADDED", r#"oneof "A.o" was added"#)]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A {}",
@@ -501,7 +495,13 @@ fn every_rule_is_told(
     "REQUIRED_FIELD_REMOVED",
     r#"make field "A.a" optional"#
 )]
-#[case("message A { required int32 a = 1; }", "message A {}", Backward, "REQUIRED_FIELD_REMOVED", r#"keep field "A.a""#)]
+#[case(
+    "message A { required int32 a = 1; }",
+    "message A {}",
+    Backward,
+    "REQUIRED_FIELD_REMOVED",
+    r#"keep field "A.a""#
+)]
 #[case(
     "message A { optional google.protobuf.Any a = 1; }",
     "message A { optional B a = 1; } message B { optional string kind = 1; optional bytes body = 2; }",
@@ -617,7 +617,7 @@ fn what_a_hint_names_mends(
     }
 }
 
-/// Undoing what is new, or what a referenced schema changed, is no advice.
+/// No hint suggests undoing an addition or editing a referenced schema.
 #[rstest]
 #[case("", "message A {}", Forward, "MESSAGE_REMOVED")]
 #[case(

@@ -1,5 +1,4 @@
-//! Confluent's Protobuf checker (compat.md §2): all differences between what a writer wrote with and what a reader
-//! reads with, in the checker's order.
+//! Compares two Protobuf schemas as Confluent does, and explains the findings.
 
 pub mod locate;
 pub mod messages;

@@ -1,5 +1,4 @@
-//! Messages that have another name or stand elsewhere, and hold the same: the registry compares messages by name, and sees
-//! one go and another one come.
+//! Recognises renamed and moved messages, which the registry reports as one removal and one addition.
 
 use std::collections::{HashMap, HashSet};
 
@@ -10,11 +9,11 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Harm;
 use crate::schema::protobuf::{Definition, Schema, Target};
 
-/// Where more messages are new, another schema is meant and no renames.
+/// With more new messages than this, renames are not searched for.
 const MAX_CAME: usize = 5_000;
 
 impl OneSided {
-    /// Says of each message that is gone what the reader calls it, where it has it. What it imports is left unnamed.
+    /// Adds the reader's name to each finding for a removed message that it still has. An imported one gets no name.
     pub fn note(&self, told: &mut [Finding], same: &mut Same, reader: &Schema, writer: &Schema) {
         if self.gone.is_empty() || self.came.len() > MAX_CAME {
             return;
@@ -42,7 +41,7 @@ impl OneSided {
                     difference.facts.reader = name_in(reader, found.node.definition).into();
                 }
                 None => {
-                    // Readers skip what holds it, or say of the field what is wrong with it.
+                    // Readers skip the enclosing field, or that field has its own finding.
                     if is_part(&gone, &parts) {
                         difference.harm = Harm::None;
                     }
@@ -54,7 +53,7 @@ impl OneSided {
     }
 }
 
-/// Whether a message is the one that is gone, by its name and package: only what is imported can be.
+/// Whether an imported message has the removed one's full name.
 fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, gone: &MessageNode<'_>) -> bool {
     let (is, gone) = (is.node.definition, gone.node.definition);
     !reader.declares(is) && is.local_name == gone.local_name && reader.file(is).package == writer.file(gone).package
@@ -69,8 +68,7 @@ fn name_in(schema: &Schema, message: &Definition) -> String {
     }
 }
 
-/// The messages that are written within others, not by themselves: some other has a field of them. The first message of a
-/// schema is written by itself, whatever else refers to it.
+/// The messages that are only used as field types. The first message always counts as a record type.
 fn parts(schema: &Schema) -> HashSet<Target> {
     let all = messages(&crate::compat::check::protobuf::node::all(schema));
     let held = all.iter().flat_map(|of| {
@@ -90,7 +88,7 @@ fn is_within(name: &str, outer: &str) -> bool {
     name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// Whether a message is a part, with all that are declared in it and go with it.
+/// Whether a message and its nested messages are only used as field types.
 fn is_part(gone: &MessageNode<'_>, parts: &HashSet<Target>) -> bool {
     let mut next = vec![*gone];
     while let Some(message) = next.pop() {
@@ -114,7 +112,7 @@ fn message(schema: &Schema, target: Target) -> Option<MessageNode<'_>> {
     messages(&[Node::new(schema, target)]).pop()
 }
 
-/// Number and name of each, which are the same in messages that are.
+/// The number and name of each field.
 fn fields<'a>(of: &MessageNode<'a>) -> Vec<(i32, &'a str)> {
     let mut fields: Vec<_> = of.message.all_fields().map(|one| (one.number, &*one.name)).collect();
     fields.sort_unstable();

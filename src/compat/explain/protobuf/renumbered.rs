@@ -8,7 +8,7 @@ use crate::compat::model::operands::Operand;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::last_step;
 
-/// Says of members that are gone from a oneof which numbers they have, where their message has them under others.
+/// Adds the new number to each finding for a renumbered oneof field.
 pub(crate) fn note(told: &mut [Finding]) {
     let is_of = |one: &Finding, rule| one.rule.of_protobuf() == Some(rule);
     let came = told.iter().filter(|one| is_of(one, Rule::OneofFieldAdded) || is_of(one, Rule::FieldAdded));

@@ -1,4 +1,4 @@
-//! Every rule both ways, what the rules do not look at, and reports from the field, a row each.
+//! Protobuf's rules, gaps and reported bugs as tables, in both directions.
 
 use rstest::rstest;
 
@@ -29,7 +29,7 @@ fn between(reader: &Schema, writer: &Schema, rules: ProtobufRules) -> Vec<Findin
     differences(reader, writer, &rules, &mut Effort::default()).unwrap()
 }
 
-/// The differences in words: a rule that breaks nothing stands in parentheses.
+/// Formats findings, with non-breaking ones in parentheses.
 fn listed(differences: &[Finding]) -> String {
     let shown = |difference: &Finding| match difference.breaks {
         true => format!("{} {}", difference.rule, difference.path),
@@ -54,7 +54,7 @@ fn proto3(text: &str) -> String {
     format!("syntax = 'proto3'; {text}")
 }
 
-/// What the schema refers to is not looked for when messages are compared by name.
+/// The comparison by name does not search imports.
 #[test]
 fn a_message_that_is_imported_now_holds_the_same() {
     let old = read("package p; message M { optional N a = 1; } message N { optional int32 b = 1; }", &[]);
@@ -320,7 +320,7 @@ fn oneofs(#[case] old: &str, #[case] new: &str, #[case] until_8_3: &str, #[case]
     assert_eq!(both_ways(&old, &new, by_origin()).0, after);
 }
 
-/// What the checker does not look at: none of these is a difference.
+/// Changes that the checker ignores.
 #[rstest]
 #[case::syntax(
     "syntax = 'proto2'; message A { optional M b = 1; } message M {}",

@@ -53,7 +53,11 @@ impl Mender<'_, '_> {
         let new = self.source.record_of(subject)?.get("fields")?.as_list()?;
         let old = self.before.record_of(subject)?.get("fields")?.as_list()?;
         let (is, was) = (only_one_not_in(old, new)?, only_one_not_in(new, old)?);
-        let hint = format!("replace field \"{}\" with field \"{}\" from {old_name}", is.get_text("name")?, was.get_text("name")?);
+        let hint = format!(
+            "replace field \"{}\" with field \"{}\" from {old_name}",
+            is.get_text("name")?,
+            was.get_text("name")?
+        );
         Some(Mended { hint, text: self.put(is, was)? })
     }
 

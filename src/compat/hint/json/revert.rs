@@ -178,7 +178,11 @@ impl Restorer<'_> {
             return self.keep(KINDS, &new_path, &outer(self.old_path)?, &subject(&new_path));
         }
         let name = is.as_deref()?.rsplit('/').next()?;
-        self.put_back(referred(self.new, new_place)?, &referred(self.old, old_place)?, &format!("definition \"{name}\""))
+        self.put_back(
+            referred(self.new, new_place)?,
+            &referred(self.old, old_place)?,
+            &format!("definition \"{name}\""),
+        )
     }
 
     fn put_back(&self, place: String, old_place: &str, what: &str) -> Option<Mended> {

@@ -1,11 +1,11 @@
-//! What the Avro library names (compat.md §1.3). All of it breaks readers.
+//! The incompatibility types of the Avro library. All are breaking.
 
 /// A difference that the library has a name for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
-    /// Two named types have other names, and the reader's has no alias for the writer's.
+    /// The names differ, and the reader has no alias for the writer's.
     NameMismatch,
-    /// Two fixed types are of other sizes.
+    /// The sizes of two fixed types differ.
     SizeMismatch,
     /// The reader's enum lacks symbols of the writer's, and has no default.
     MissingSymbols,
@@ -15,7 +15,7 @@ pub enum Rule {
     TypeMismatch,
     /// No branch of the reader's union reads what the writer may write.
     MissingBranch,
-    /// The library fails instead of answering, which registries take as incompatible. The name is ours.
+    /// The library throws, which registries report as incompatible. The rule name is ours.
     Exception,
 }
 

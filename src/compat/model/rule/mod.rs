@@ -1,5 +1,4 @@
-//! The rules by which registries refuse a schema, each by the registry's own name: the tables of compat.md, and nothing
-//! of how they are checked. What is made of a rule is matched in full, so that a new one is missed nowhere.
+//! The registries' rule names. Match on them exhaustively, so that a new rule cannot be missed.
 
 pub mod avro;
 pub mod json;
@@ -31,7 +30,7 @@ impl Rule {
         }
     }
 
-    /// Where it is one of Avro.
+    /// The Avro rule, if it is one.
     pub(crate) fn of_avro(self) -> Option<avro::Rule> {
         match self {
             Rule::Avro(rule) => Some(rule),
@@ -39,7 +38,7 @@ impl Rule {
         }
     }
 
-    /// Where it is one of JSON Schema.
+    /// The JSON Schema rule, if it is one.
     pub(crate) fn of_json(self) -> Option<json::Rule> {
         match self {
             Rule::Json(rule) => Some(rule),
@@ -47,7 +46,7 @@ impl Rule {
         }
     }
 
-    /// Where it is one of Protobuf.
+    /// The Protobuf rule, if it is one.
     pub(crate) fn of_protobuf(self) -> Option<protobuf::Rule> {
         match self {
             Rule::Protobuf(rule) => Some(rule),

@@ -1,4 +1,4 @@
-//! What Confluent's Protobuf checker names, and what of it breaks readers (compat.md §2.1).
+//! Confluent's Protobuf difference types.
 
 use crate::compat::model::impact::Harm;
 use Verdict::{Breaks, Harmless, Refused};
@@ -34,11 +34,11 @@ pub enum Rule {
     FieldMovedToExistingOneof,
 }
 
-/// What the registry answers, and whether it has a reason.
+/// The registry's verdict on a rule, and whether data is affected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
     Breaks,
-    /// Refused, though nothing is lost: bytes name no packages, and a reader skips what it does not know.
+    /// Rejected, although no data is lost.
     Refused,
     Harmless,
 }
@@ -49,12 +49,12 @@ impl Rule {
         self.row().0
     }
 
-    /// Whether the registry refuses it.
+    /// Whether the registry rejects it.
     pub fn breaks(self) -> bool {
         self.row().1 != Harmless
     }
 
-    /// What it does to data where it breaks, unless the place tells more.
+    /// The default data impact, if it is breaking.
     pub fn harm(self) -> Harm {
         if self.row().1 == Refused { Harm::None } else { Harm::Certain }
     }

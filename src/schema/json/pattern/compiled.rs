@@ -1,5 +1,4 @@
-//! Patterns that are asked for again and again: compiled once, while there is room. Compiling and matching are work,
-//! which whoever asks has to bound.
+//! A size-limited cache of compiled patterns. Callers must bound the reported work.
 
 use std::collections::HashMap;
 
@@ -16,8 +15,7 @@ pub(crate) struct Patterns<'s> {
 const MAX_SIZE: usize = 8 << 20;
 
 impl<'s> Patterns<'s> {
-    /// Whether a pattern is found in a name, none where that cannot be told; and how much work it was, some tens of
-    /// nanoseconds each.
+    /// Searches a name for a pattern. Returns None if that is unsupported, and the work in budget units.
     pub fn look_in(&mut self, pattern: &'s str, name: &str) -> (Option<bool>, usize) {
         let compiling = if self.compiled.contains_key(pattern) { 0 } else { self.compile(pattern) };
         let (found, matching) = self.compiled[pattern].as_ref().map_or((None, 0), |pattern| pattern.look_in(name));

@@ -1,4 +1,4 @@
-//! What stands behind a backslash.
+//! Parses escape sequences.
 
 use icu_properties::PropertyParser;
 use icu_properties::props::GeneralCategoryGroup;
@@ -47,7 +47,7 @@ impl Parser<'_> {
         })
     }
 
-    /// A character or a class that a backslash stands before; the backslash is behind.
+    /// Parses an escaped character or class, after the backslash.
     pub(crate) fn escaped_set(&mut self) -> Parsed<Set> {
         let Some(c) = self.next() else { return Err(Syntax("a backslash at its end")) };
         let negated = |set: Set| Set::Not(Box::new(set));
@@ -85,7 +85,7 @@ impl Parser<'_> {
                     match self.next() {
                         Some('}') => break,
                         Some(digit) => {
-                            let digit = digit.to_digit(16).ok_or(Syntax("an escape that is no number"))?;
+                            let digit = digit.to_digit(16).ok_or(Syntax("an invalid numeric escape"))?;
                             code = code.saturating_mul(16).saturating_add(digit);
                         }
                         None => return Err(Syntax("an escape that is not closed")),
@@ -109,7 +109,7 @@ impl Parser<'_> {
     fn hex(&mut self, digits: usize) -> Parsed<char> {
         let mut code = 0;
         for _ in 0..digits {
-            let digit = self.next().and_then(|c| c.to_digit(16)).ok_or(Syntax("an escape that is no number"))?;
+            let digit = self.next().and_then(|c| c.to_digit(16)).ok_or(Syntax("an invalid numeric escape"))?;
             code = code * 16 + digit;
         }
         char::from_u32(code).ok_or(Unknown)
@@ -123,7 +123,7 @@ impl Parser<'_> {
             digits += 1;
             self.at += 1;
         }
-        if digits == 0 { Err(Syntax("an escape that is no number")) } else { char::from_u32(code).ok_or(Unknown) }
+        if digits == 0 { Err(Syntax("an invalid numeric escape")) } else { char::from_u32(code).ok_or(Unknown) }
     }
 
     fn property(&mut self) -> Parsed<Set> {

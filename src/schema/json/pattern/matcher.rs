@@ -1,4 +1,4 @@
-//! Runs a compiled pattern by going back on a stack of its own.
+//! A backtracking matcher with an explicit stack.
 
 use icu_properties::CodePointMapData;
 use icu_properties::props::GeneralCategory;
@@ -8,7 +8,7 @@ use super::{End, Pattern, Set, Step};
 /// Enough for any sensible pattern on any sensible name.
 const MAX_WORK: usize = 200_000;
 
-/// Longer names than this are not looked at.
+/// Longer names are not matched.
 const MAX_TEXT: usize = 10_000;
 
 /// Whether the pattern is found, unless that takes too long; and the work that it took.
@@ -36,7 +36,7 @@ struct Run<'p> {
     marks: Vec<usize>,
 }
 
-/// What to do when a way fails.
+/// An entry of the backtracking stack.
 enum Back {
     Try(usize, usize),
     Save(usize, Option<usize>),
@@ -53,7 +53,7 @@ impl Run<'_> {
         Some(false)
     }
 
-    /// Where a match of the steps from `step` ends, at `end` if that is given; the outer none gives up.
+    /// The end of a match from `step`, which must be `end` if given. The outer None means the limit was reached.
     fn from(&mut self, step: usize, at: usize, end: Option<usize>) -> Option<Option<usize>> {
         let mut back = vec![Back::Try(step, at)];
         while let Some(way) = back.pop() {
@@ -190,7 +190,7 @@ impl Run<'_> {
 }
 
 impl Set {
-    /// Whether a character is in it. Counts the sets that are looked at.
+    /// Tests membership, and counts the sets visited.
     fn has(&self, c: char, sets: &mut usize) -> bool {
         *sets += 1;
         match self {

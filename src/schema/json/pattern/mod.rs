@@ -1,5 +1,4 @@
-//! Regular expressions as `java.util.regex` reads them: which ones it refuses, and whether one is found in a
-//! property's name. Bounded: a pattern is compiled to few instructions, and a match takes few steps.
+//! Regular expressions with the syntax of `java.util.regex`. Compilation and matching are bounded.
 
 mod compiled;
 mod escape;
@@ -22,7 +21,7 @@ struct Pattern {
     marks: usize,
 }
 
-/// Refuses what Java would refuse. What is only not known here passes.
+/// Rejects patterns that Java rejects. Unsupported ones pass.
 pub(super) fn check(pattern: &str) -> Result<(), ParseError> {
     match parser::parse(pattern) {
         Err(parser::Trouble::Syntax(what)) => Err(wrong(&format!("the pattern {pattern} has {what}"))),
@@ -31,7 +30,7 @@ pub(super) fn check(pattern: &str) -> Result<(), ParseError> {
 }
 
 impl Pattern {
-    /// Compiles a pattern; none where it has something that is not known here.
+    /// Compiles a pattern. None if it uses an unsupported feature.
     fn new(pattern: &str) -> Option<Pattern> {
         let (tree, groups) = parser::parse(pattern).ok()?;
         let mut compiler = Compiler { program: Vec::new(), parts: 0, marks: 0 };
@@ -40,7 +39,7 @@ impl Pattern {
         Some(Pattern { program: compiler.program, groups, marks: compiler.marks })
     }
 
-    /// Whether it is found anywhere in the text, none where that would take too long to tell; and how much work it was.
+    /// Searches a text. Returns None at the work limit, and the work spent.
     fn look_in(&self, text: &str) -> (Option<bool>, usize) {
         matcher::is_found(self, text)
     }
@@ -51,7 +50,7 @@ impl Pattern {
     }
 }
 
-/// What a pattern is made of.
+/// The syntax tree of a pattern.
 #[derive(Clone, Debug)]
 enum Tree {
     Empty,
@@ -113,14 +112,14 @@ enum Step {
         group: usize,
         any_case: bool,
     },
-    /// First one place, and if that fails the other.
+    /// Tries the first target, then the second.
     Split(usize, usize),
     Jump(usize),
     /// Remembers where a round of a loop begins.
     Mark(usize),
-    /// Goes on only if the round took something.
+    /// Continues only if the loop consumed input.
     Moved(usize),
-    /// The steps up to the given place are tried by themselves.
+    /// A lookaround over the following steps.
     Look {
         end: usize,
         ahead: bool,
@@ -135,7 +134,7 @@ enum Step {
 /// More than any sensible pattern has.
 const MAX_STEPS: usize = 20_000;
 
-/// Parts that are looked at to compile a pattern: what stands for nothing can be repeated for ever.
+/// The limit on nodes compiled, because empty ones can repeat without adding steps.
 const MAX_PARTS: usize = 10 * MAX_STEPS;
 
 struct Compiler {

@@ -13,9 +13,9 @@ const MAX_DEPTH: usize = 60;
 const MAX_COUNT: usize = 5_000;
 
 pub(crate) enum Trouble {
-    /// Java refuses it.
+    /// Java rejects it.
     Syntax(&'static str),
-    /// Java may take it; it is not known here.
+    /// Java may accept it, but this parser does not support it.
     Unknown,
 }
 
@@ -33,7 +33,7 @@ pub(super) fn parse(pattern: &str) -> Parsed<(Tree, usize)> {
     Ok((tree, parser.groups))
 }
 
-/// The signs of a pattern. Those between `\Q` and `\E` stand for themselves: as in Java they are escaped first.
+/// Escapes the characters between `\Q` and `\E` first, as Java does.
 fn unquoted(pattern: &str) -> Vec<char> {
     let mut chars = Vec::with_capacity(pattern.len());
     let mut signs = pattern.chars();
@@ -181,7 +181,7 @@ impl Parser<'_> {
             return Err(Syntax("a repetition that is not closed"));
         }
         if most.is_some_and(|most| most < least) {
-            return Err(Syntax("a repetition from more to less"));
+            return Err(Syntax("a repetition whose minimum exceeds its maximum"));
         }
         if least > MAX_COUNT || most.is_some_and(|most| most > MAX_COUNT) {
             return Err(Unknown);
@@ -265,7 +265,7 @@ impl Parser<'_> {
                 _ => break,
             }
         }
-        Err(Syntax("a group with a name that is none"))
+        Err(Syntax("an invalid group name"))
     }
 
     pub(super) fn read_flags(&mut self) -> Parsed<()> {
@@ -340,7 +340,7 @@ impl Parser<'_> {
         };
         match to {
             Set::Range(high, _) if high >= low => Ok(Set::Range(low, high)),
-            Set::Range(..) => Err(Syntax("a range from more to less")),
+            Set::Range(..) => Err(Syntax("a reversed range")),
             _ => Err(Syntax("a range that ends in a class")),
         }
     }

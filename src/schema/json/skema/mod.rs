@@ -1,6 +1,5 @@
-//! Drafts 2019-09 and 2020-12 as the registry loads them: json-sKema reads one small schema a keyword, and the
-//! registry's translation puts them together as objects of everit's model (compat.md §3.2). Pieces of one class are
-//! merged; what is left are branches of an `allOf` that nobody wrote.
+//! Loads drafts 2019-09 and 2020-12 as the registry does: json-sKema creates one piece per keyword, which is translated
+//! to everit's model. Pieces of one class are merged; the rest become a synthetic `allOf`.
 
 mod values;
 
@@ -29,8 +28,7 @@ pub fn reads(url: &str) -> bool {
         .any(|known| rest.starts_with(known))
 }
 
-/// Loads the outermost schema and all that it reaches. Schemas nest no deeper than told, also where they refer to
-/// others.
+/// Loads the root and everything that it references, up to a depth limit.
 pub fn load<'v>(
     resources: &mut Resources<'v>,
     root: &'v Value<'v>,
@@ -57,40 +55,39 @@ pub fn load<'v>(
 
 struct Loader<'r, 'v> {
     nodes: Vec<Node>,
-    /// Bytes of the user's in them.
+    /// The bytes of user-supplied text in the nodes.
     text: usize,
     resources: &'r mut Resources<'v>,
-    /// What is being translated, outermost first.
+    /// The targets in progress, outermost first.
     under_way: Vec<UnderWay<'v>>,
     done: HashMap<*const Value<'v>, NodeId>,
     depth: usize,
     max_depth: usize,
     /// As the registry does, in [`Loader::combined`].
     splits_branches: bool,
-    /// It mattered.
+    /// A branch was split.
     has_split: bool,
-    /// What is loaded now is not kept.
+    /// Nodes are only validated, not kept.
     is_checking: bool,
-    /// Whether keywords that nobody knows are kept: branches of combinations are told apart by them.
+    /// Whether to keep unknown keywords, which distinguish branches.
     keeps_rest: bool,
 }
 
-/// What a `$ref` led to, or the outermost schema, while it is being translated. It is built twice: the second one is
-/// what some `$ref`s within it lead to, so that recursion shows one level more in the registry's paths.
+/// A `$ref` target or root in progress. The registry builds it twice, which adds one level of recursion to its paths.
 struct UnderWay<'v> {
     value: *const Value<'v>,
     first: NodeId,
     second: NodeId,
 }
 
-/// What holds a schema, as far as that matters for a `$ref` in it.
+/// The kind of parent, which affects recursive `$ref`s.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Holder {
     Property,
     Other,
 }
 
-/// What a `$ref` leads to is translated anew for each, as the registry does; from this many nodes on it is shared.
+/// Like the registry, we copy a target for each `$ref`, but share it beyond this many nodes.
 const SHARED_FROM: usize = 20_000;
 
 /// The same for bytes of names and values.
@@ -125,7 +122,7 @@ impl<'v> Loader<'_, 'v> {
                 let pieces = self.pieces(place, object, holder)?;
                 self.joined(object, pieces)
             }
-            _ => Err(wrong("a schema is an object or a boolean")),
+            _ => Err(wrong("a schema must be an object or a boolean")),
         }
     }
 
@@ -216,7 +213,7 @@ impl<'v> Loader<'_, 'v> {
         Ok(pieces)
     }
 
-    /// What one keyword demands; none where the translation drops it.
+    /// Translates one keyword. None if the translation drops it.
     fn keyword(
         &mut self,
         place: Place,
@@ -293,7 +290,7 @@ impl<'v> Loader<'_, 'v> {
         }))
     }
 
-    /// Definitions are loaded though nothing may refer to them: what is wrong in them is refused.
+    /// Validates definitions, even unused ones.
     fn check(&mut self, place: Place, definitions: &'v Value<'v>) -> Result<(), ParseError> {
         let was_checking = std::mem::replace(&mut self.is_checking, true);
         for (name, definition) in map(definitions)?.iter() {
@@ -322,8 +319,7 @@ impl<'v> Loader<'_, 'v> {
         }
     }
 
-    /// Pieces that were not merged become branches by themselves: the translation does not keep them apart from
-    /// the branches of the combination that they stand in.
+    /// The translation flattens a branch's unmerged pieces into the enclosing combination.
     fn combined(&mut self, place: Place, criterion: Criterion, value: &'v Value<'v>) -> Result<Kind, ParseError> {
         let (mut branches, mut pieces_of) = (Vec::new(), Vec::new());
         let kept = std::mem::replace(&mut self.keeps_rest, true);

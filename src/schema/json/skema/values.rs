@@ -1,4 +1,4 @@
-//! What a keyword says that holds no schema, and which keywords are known.
+//! Loads keywords that contain no subschema.
 
 use crate::schema::json::error::{ParseError, wrong};
 use crate::schema::json::keys::key;
@@ -53,18 +53,18 @@ pub(super) fn notes(object: &Object) -> Option<Box<Notes>> {
 }
 
 pub(super) fn text(value: &Value) -> Result<Text, ParseError> {
-    value.as_str().map(Text::from).ok_or_else(|| wrong("this is not a string"))
+    value.as_str().map(Text::from).ok_or_else(|| wrong("expected a string"))
 }
 
 pub(super) fn list<'a, 'v>(value: &'a Value<'v>) -> Result<&'a [Value<'v>], ParseError> {
     match value {
         Value::Array(items) => Ok(items),
-        _ => Err(wrong("this is not a list")),
+        _ => Err(wrong("expected a list")),
     }
 }
 
 pub(super) fn map<'a, 'v>(value: &'a Value<'v>) -> Result<&'a Object<'v>, ParseError> {
-    value.as_object().ok_or_else(|| wrong("this is not an object"))
+    value.as_object().ok_or_else(|| wrong("expected an object"))
 }
 
 pub(super) fn names(value: &Value) -> Result<Vec<Text>, ParseError> {
@@ -74,14 +74,14 @@ pub(super) fn names(value: &Value) -> Result<Vec<Text>, ParseError> {
 pub(super) fn boolean(value: &Value) -> Result<bool, ParseError> {
     match value {
         Value::Bool(is) => Ok(*is),
-        _ => Err(wrong("this is not a boolean")),
+        _ => Err(wrong("expected a boolean")),
     }
 }
 
 pub(super) fn any_number(value: &Value) -> Result<Number, ParseError> {
     match value {
         Value::Number(text) => Ok(Number::skema(text)),
-        _ => Err(wrong("this is not a number")),
+        _ => Err(wrong("expected a number")),
     }
 }
 

@@ -1,4 +1,4 @@
-//! What is known of data by the schema that it was written with.
+//! The prover's assumptions: the constraints that data satisfies under the writer's schema.
 
 use std::collections::HashSet;
 
@@ -10,23 +10,23 @@ use crate::compat::advice::json::types::{listed, type_of_value};
 use crate::compat::explain::json::types::ALL;
 use crate::schema::json::{Dialect, Object, Part, Value};
 
-/// Parts that are known to fit at once. More add nothing that is looked at.
+/// The limit on subschemas assumed at once. Further ones are dropped.
 const MAX_PARTS: usize = 50;
-/// How often data is told apart by the branches and types that it may be of.
+/// The limit on case splits by branch or type.
 const MAX_SPLITS: usize = 4;
 
-/// Data that fits all of these parts.
+/// Data that is valid under all of these subschemas.
 #[derive(Clone)]
 pub(crate) struct Known<'v> {
-    /// Objects only; `$ref`s are followed, and the branches of allOf are parts of their own.
+    /// Object schemas only, with `$ref`s followed and allOf flattened.
     pub parts: Vec<Of<'v>>,
-    /// What it does not fit: the other branches of a oneOf.
+    /// Subschemas that it does not match: the other branches of a oneOf.
     pub excluded: Vec<Of<'v>>,
-    /// The types that it may be of.
+    /// Its possible types.
     pub types: u8,
-    /// Combinations that were told apart by their branches.
+    /// Combinations that have been split into cases.
     split: Vec<usize>,
-    /// No part was left out.
+    /// No subschema was dropped.
     is_whole: bool,
 }
 
@@ -35,12 +35,11 @@ impl<'v> Known<'v> {
         self.parts.iter().filter_map(|(_, part)| part.value.as_object())
     }
 
-    /// The properties that are there in any case.
     pub(crate) fn required(&self) -> HashSet<&'v str> {
         self.objects().flat_map(|object| list(object, "required")).filter_map(Value::as_str).collect()
     }
 
-    /// Those where a keyword, if it is there, was met as readers of a draft mean it.
+    /// The subschemas in which a keyword means the same as in the reader's draft.
     pub(crate) fn objects_heeding(&self, keyword: &str, reader: Dialect) -> impl Iterator<Item = &'v Object<'v>> {
         let heeding = move |(_, part): &Of<'v>| {
             let object = part.value.as_object()?;
@@ -50,17 +49,17 @@ impl<'v> Known<'v> {
         self.parts.iter().filter_map(heeding)
     }
 
-    /// Each list of values that it is one of.
+    /// Each enumeration that contains the data.
     pub(crate) fn listed(&self) -> impl Iterator<Item = &'v [Value<'v>]> {
         self.parts.iter().filter_map(|(_, part)| listed(part.dialect(), part.value.as_object()?))
     }
 
-    /// Whether a value that is listed is of a type that fits as well.
+    /// Whether an enumerated value has a possible type.
     pub(crate) fn may_be(&self, value: &Value<'_>) -> bool {
         self.types & type_of_value(value) != 0
     }
 
-    /// Whether nothing but these parts may speak of properties: no branch that was not told apart, and no condition.
+    /// Whether no unsplit branch or conditional could declare further properties.
     fn speaks_of_all(&self) -> bool {
         let is_open = |object: &Object<'v>| {
             let one_of = list(object, "oneOf");
@@ -70,24 +69,23 @@ impl<'v> Known<'v> {
         self.is_whole && !self.objects().any(is_open)
     }
 
-    /// How many items are listed one by one.
+    /// The tuple length.
     pub(crate) fn listed_items(&self) -> usize {
         let objects = self.parts.iter().filter_map(|(_, part)| Some((part.dialect(), part.value.as_object()?)));
         objects.map(|(draft, object)| Items::of(draft, object).listed.len()).max().unwrap_or_default()
     }
 
-    /// Whether there are so many properties in any case.
     pub(crate) fn requires_at_least(&self, count: &Value<'_>) -> bool {
         let required = self.required().len();
         matches!(count, Value::Number(count) if count.parse::<usize>().is_ok_and(|count| count <= required))
     }
 
-    /// The same data where it is of these types.
+    /// Restricts the data to these types.
     pub(crate) fn of_types(&self, types: u8) -> Known<'v> {
         Known { types: self.types & types, ..self.clone() }
     }
 
-    /// The same for equal knowledge.
+    /// A cache key.
     pub(crate) fn id(&self) -> Box<[usize]> {
         let address = |(_, part): &Of<'v>| std::ptr::from_ref(part.value) as usize;
         let mut ids: Vec<usize> = self.parts.iter().map(address).collect();
@@ -99,7 +97,7 @@ impl<'v> Known<'v> {
 }
 
 impl<'v> Prover<'_, '_, 'v> {
-    /// What is known where data fits all of these; none where nothing does.
+    /// Assumes these subschemas. None if they contradict each other.
     pub(crate) fn known(&mut self, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
         self.with(
             &Known { parts: Vec::new(), excluded: Vec::new(), types: ALL, split: Vec::new(), is_whole: true },
@@ -107,7 +105,7 @@ impl<'v> Prover<'_, '_, 'v> {
         )
     }
 
-    /// What is known of data that fits these as well.
+    /// Adds assumptions.
     pub(crate) fn with(&mut self, known: &Known<'v>, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
         let mut known = known.clone();
         for (side, part) in fitting {
@@ -136,8 +134,7 @@ impl<'v> Prover<'_, '_, 'v> {
         (known.types != 0).then_some(known)
     }
 
-    /// The cases that the data may be: by the branches of an anyOf or oneOf, else by its types. None where there is but
-    /// one.
+    /// Splits into cases by the branches of an anyOf or oneOf, or else by type. None if there is only one.
     pub(crate) fn cases(&mut self, known: &Known<'v>) -> Option<Vec<Known<'v>>> {
         if known.split.len() == MAX_SPLITS {
             return None;
@@ -171,7 +168,7 @@ impl<'v> Prover<'_, '_, 'v> {
         Some(types.map(|types| known.of_types(types)).collect())
     }
 
-    /// What is known of a property; none where there is no such property.
+    /// The assumptions for a property. None if it cannot be present.
     pub(crate) fn property(&mut self, known: &Known<'v>, name: &str) -> Option<Known<'v>> {
         let mut fitting = Vec::new();
         let mut is_spoken_of = !known.speaks_of_all();
@@ -199,7 +196,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.known(fitting)
     }
 
-    /// What is known of properties that no part speaks of; none where there are no such properties.
+    /// The assumptions for undeclared properties. None if they are forbidden.
     pub(crate) fn rest(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
         let mut rest = self.children(known, |object| object.get("additionalProperties"));
         if rest.is_empty() && known.speaks_of_all() {
@@ -208,13 +205,13 @@ impl<'v> Prover<'_, '_, 'v> {
         self.known(rest)
     }
 
-    /// What properties or items have to fit that no part speaks of.
+    /// The subschemas that apply to unevaluated properties or items.
     fn unevaluated(&mut self, known: &Known<'v>, keyword: &str) -> Vec<Of<'v>> {
         let all = self.children(known, |object| object.get(keyword));
         all.into_iter().filter(|(_, part)| part.dialect() == Dialect::Later).collect()
     }
 
-    /// What is known of the item at a place, or of those after all that are listed; none where there is none.
+    /// The assumptions for a tuple position, or for the items after the tuple. None if there can be none.
     pub(crate) fn item(&mut self, known: &Known<'v>, at: Option<usize>) -> Option<Known<'v>> {
         let mut items = self.children_by_draft(known, |draft, object| {
             let items = Items::of(draft, object);
@@ -227,7 +224,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.known(items)
     }
 
-    /// A schema within each part that has it.
+    /// Selects a child from each assumed subschema.
     pub(crate) fn children(
         &mut self,
         known: &Known<'v>,
@@ -236,7 +233,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.children_by_draft(known, |_, object| get(object))
     }
 
-    /// The same where it depends on the draft.
+    /// Like `children`, for a keyword that depends on the draft.
     pub(crate) fn children_by_draft(
         &mut self,
         known: &Known<'v>,
@@ -247,13 +244,13 @@ impl<'v> Prover<'_, '_, 'v> {
         parts.map(|(side, part, value)| (side, self.adviser.written(side).child(part, value))).collect()
     }
 
-    /// What is known of every item, where no part lists them one by one.
+    /// The assumptions for every item of an array that is not a tuple.
     pub(crate) fn any_item(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
         if known.listed_items() > 0 { None } else { self.item(known, None) }
     }
 }
 
-/// The items that a part lists, and what all others fit.
+/// A tuple's items, and the schema for the remaining ones.
 pub(crate) struct Items<'v> {
     pub listed: &'v [Value<'v>],
     pub rest: Option<&'v Value<'v>>,

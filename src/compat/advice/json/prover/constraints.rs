@@ -1,4 +1,4 @@
-//! Whether one demand follows from what is known: a rule for each kind of keyword.
+//! Proves one constraint of the reader from the assumptions, with a rule per keyword.
 
 use std::collections::HashSet;
 
@@ -62,7 +62,7 @@ impl<'v> Prover<'_, '_, 'v> {
                     || branches.into_iter().flatten().all(|branch| self.fits_value(known, demand, branch))
             }
             "unevaluatedProperties" => is_anything(value) || self.left_unevaluated(known, demand).is_none(),
-            // What they belong to speaks for them.
+            // Checked together with `if` and `contains`.
             "then" | "else" | "minContains" | "maxContains" => true,
             "minProperties" if known.requires_at_least(value) => true,
             "maxProperties" if self.lists_at_most(known, value) => true,
@@ -85,7 +85,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.fits(known, reader)
     }
 
-    /// Whether nothing but what is listed may be there, and no more of that.
+    /// Whether the object is closed and declares at most `count` properties.
     fn lists_at_most(&mut self, known: &Known<'v>, count: &Value<'_>) -> bool {
         let is_named = known.objects().any(|object| members(object, "patternProperties").is_some());
         if is_named || self.rest(known).is_some() {
@@ -119,7 +119,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.all_properties_fit(known, demand, demand.value, is_spoken_of, has_not)
     }
 
-    /// Whether all properties that are spoken of fit a value: those that are listed, that match a pattern, and the rest.
+    /// Whether the declared, pattern and remaining properties all satisfy a subschema.
     fn all_properties_fit(
         &mut self,
         known: &Known<'v>,
@@ -141,7 +141,7 @@ impl<'v> Prover<'_, '_, 'v> {
         }) && self.rest(known).is_none_or(|known| self.fits_value(&known, demand, value))
     }
 
-    /// What has to be there, or to fit, where a property is there.
+    /// A dependency that applies if a property is present.
     fn depends(&mut self, known: &Known<'v>, demand: Demand<'v>, name: &str, value: &'v Value<'v>) -> bool {
         if self.property(known, name).is_none() {
             return true;
@@ -180,7 +180,7 @@ impl<'v> Prover<'_, '_, 'v> {
             .is_none_or(|value| self.item(known, None).is_none_or(|known| self.fits_value(&known, demand, value)))
     }
 
-    /// Items that the reader says nothing of, here or in what its data has to fit as well.
+    /// Items that the reader does not evaluate, here or in a sibling subschema.
     fn other_items_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
         let Some(reader) = self.known(vec![(demand.side, demand.part)]) else { return false };
         let first = reader.listed_items();
@@ -189,7 +189,7 @@ impl<'v> Prover<'_, '_, 'v> {
                 .all(|at| self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, demand, demand.value)))
     }
 
-    /// One branch takes the data, and no other one does.
+    /// Exactly one branch accepts the data.
     fn fits_only_one(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
         let parts = self.adviser.parts(demand.side, demand.part, branches(demand.value));
         let side = demand.side;
@@ -202,7 +202,7 @@ impl<'v> Prover<'_, '_, 'v> {
         })
     }
 
-    /// Whether nothing of which this is known fits a part: by its type, or as it fits what is refused already.
+    /// Whether the data cannot match a subschema, by type or by an excluded branch.
     fn is_excluded(&mut self, known: &Known<'v>, part: Of<'v>) -> bool {
         if self.adviser.room(part, 0) & known.types == 0 {
             return true;
@@ -213,12 +213,12 @@ impl<'v> Prover<'_, '_, 'v> {
         refused.into_iter().any(|refused| self.fits(&fitting, refused))
     }
 
-    /// Whether one part has the same in all these keywords.
+    /// Whether one assumed subschema has equal values for all these keywords.
     fn is_demanded_alike(&mut self, known: &Known<'v>, demand: Demand<'v>, keywords: &[&str]) -> bool {
         known.parts.iter().any(|of| keywords.iter().all(|keyword| self.is_alike(*of, demand, keyword)))
     }
 
-    /// Whether one part asks for as many items that fit the same; or that fit, where more may.
+    /// Whether an assumed `contains` implies the reader's, including its counts.
     fn contains_as_many(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
         let (least, most) = contained(demand.part.dialect(), demand.object);
         let is_within = |(_, part): &Of<'v>| {
@@ -230,7 +230,7 @@ impl<'v> Prover<'_, '_, 'v> {
             || most == f64::INFINITY && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, demand))
     }
 
-    /// Whether items of which a part asks for some fit what is demanded of some.
+    /// Whether the items that match an assumed `contains` also match the reader's.
     fn contains_such(&mut self, (side, part): Of<'v>, demand: Demand<'v>) -> bool {
         let item = part.value.as_object().and_then(|object| object.get("contains"));
         let Some(item) = item.filter(|_| drafts::has(part.dialect(), "contains")) else { return false };
@@ -257,7 +257,7 @@ fn divides_one(value: &Value<'_>) -> bool {
     matches!(value, Value::Number(of) if Number::plain("1").is_multiple_of(&Number::plain(of)) == Some(true))
 }
 
-/// How many items have to fit `contains`, and how many may.
+/// The minimum and maximum count for `contains`.
 fn contained(dialect: Dialect, object: &Object<'_>) -> (f64, f64) {
     let count = |keyword, otherwise: f64| match number(object, keyword) {
         Some(count) if dialect == Dialect::Later => count.parse().unwrap_or(otherwise),
@@ -274,7 +274,7 @@ fn branches<'v>(value: &'v Value<'v>) -> &'v [Value<'v>] {
     if let Value::Array(branches) = value { branches } else { &[] }
 }
 
-/// The reader lists all values that the writer has, whether that lists them or not.
+/// The reader's enumeration contains every value that the writer allows.
 fn lists_no_other<'v>(known: &Known<'v>, reader: Demand<'v>) -> bool {
     let Some(taken) = listed(reader.part.dialect(), reader.object) else { return false };
     let taken: HashSet<Box<str>> = taken.iter().map(key).collect();
@@ -282,7 +282,7 @@ fn lists_no_other<'v>(known: &Known<'v>, reader: Demand<'v>) -> bool {
     known.listed().any(|values| values.iter().all(is_taken)) || are_all(&taken, known)
 }
 
-/// Whether a keyword of one object lets no more pass than it does in another. All data may be whole numbers.
+/// Whether a limit is at least as strict as another. The last argument says that all data is integral.
 fn is_as_tight(keyword: &str, one: &Object<'_>, than: &Object<'_>, is_whole: bool) -> bool {
     let double = |object: &Object<'_>| number(object, keyword)?.parse::<f64>().ok();
     match (keyword, double(one), double(than)) {

@@ -1,10 +1,8 @@
-//! Whether all data of one side certainly fits the other, whatever the registry says; and A7: where the registry takes
-//! a change, and nothing shows that all data fits.
+//! Proves that all data of one schema is valid under the other, independently of the registry.
 //!
-//! The other rules here know by name what the registry does not look at. What they do not know of would pass in
-//! silence; so all that the reader demands is held against what is known of the writer's data, and a demand that does
-//! not follow from it is told, unless another advice speaks of that place already. To show something takes no guess:
-//! what is not understood is not shown. Where all is shown, no rule has anything to say.
+//! The named rules cover known gaps in the registry's check. For the rest, each constraint of the reader must follow
+//! from the writer's, or it is reported as `Code::AcceptedThoughUnreadable`. Unsupported keywords count as unproven. A
+//! complete proof suppresses the named rules.
 
 mod assumptions;
 mod constraints;
@@ -23,13 +21,13 @@ use crate::compat::model::direction::Direction;
 use crate::schema::json::{Object, Part, Value};
 use assumptions::Known;
 
-/// A part, and which of the two schemas it is of.
+/// A subschema and the side that it belongs to.
 type Of<'v> = (Side, Part<'v>);
 
-/// How far parts within parts are followed. What is deeper is taken to be shown.
+/// The depth limit. Deeper constraints are assumed to hold.
 const MAX_DEPTH: usize = 100;
 
-/// What a part of the reader demands with one keyword.
+/// One keyword of a reader's subschema.
 #[derive(Clone, Copy)]
 struct Demand<'v> {
     side: Side,
@@ -39,15 +37,15 @@ struct Demand<'v> {
     value: &'v Value<'v>,
 }
 
-/// Holds a reader's demands against what is known.
+/// Checks the reader's constraints against the assumptions.
 struct Prover<'p, 'a, 'v> {
     adviser: &'p mut Adviser<'a, 'v>,
     direction: Direction,
-    /// Something was taken for shown that nobody looked at.
+    /// A limit was reached, so the proof is incomplete.
     is_cut: bool,
-    /// What is known, and the part that it was held against: shown, or assumed while that goes on.
+    /// Goals that are proven, or assumed while their proof is in progress.
     assumed: HashSet<Question>,
-    /// In the order in which they were assumed. What was shown by an assumption that does not hold is not shown.
+    /// Goals in the order of assumption, so that those depending on a failed one can be retracted.
     trail: Vec<Question>,
     refuted: HashSet<Question>,
     told: HashSet<Question>,
@@ -57,14 +55,14 @@ struct Prover<'p, 'a, 'v> {
 type Question = (Box<[usize]>, usize);
 
 impl<'a, 'v> Adviser<'a, 'v> {
-    /// Whether readers take all data in a direction; none where that takes too long to tell.
+    /// Whether readers accept all data in a direction. None if a limit is reached.
     pub(super) fn is_shown(&mut self, direction: Direction) -> Option<bool> {
         let (mut prover, reader, writer) = self.prover(direction);
         let is_shown = prover.known(vec![writer]).is_none_or(|known| prover.fits(&known, reader));
         (!is_shown || !prover.is_over() && !prover.is_cut).then_some(is_shown)
     }
 
-    /// Tells what readers may refuse in a direction.
+    /// Reports the unproven constraints of a direction.
     pub(super) fn not_shown(&mut self, direction: Direction) {
         let (mut prover, reader, writer) = self.prover(direction);
         if let Some(known) = prover.known(vec![writer]) {
@@ -72,7 +70,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         }
     }
 
-    /// Whether a part may take data that its counterpart does not: it does so unless that is shown not to be.
+    /// True unless the counterpart provably accepts all of this subschema's data.
     pub(super) fn may_take_more(&mut self, one: Of<'v>, counterpart: Of<'v>) -> bool {
         let mut prover = Prover::new(self, Direction::Backward);
         prover.known(vec![one]).is_some_and(|known| !prover.fits(&known, counterpart))
@@ -103,7 +101,7 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
         }
     }
 
-    /// Whether all data of which this is known fits a part.
+    /// Whether the assumptions imply a subschema.
     fn fits(&mut self, known: &Known<'v>, (side, reader): Of<'v>) -> bool {
         let part = self.adviser.followed(side, reader);
         if self.is_over() || is_anything(part.value) || self.adviser.spent(1) {
@@ -138,7 +136,7 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
             && self.adviser.beside(side, part).is_none_or(|target| self.fits(known, target))
     }
 
-    /// Whether a demand is met, or is met in each of the cases that the data may be.
+    /// Proves a constraint directly, or in each case of a split.
     fn is_met(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
         if self.meets(known, demand) {
             return true;

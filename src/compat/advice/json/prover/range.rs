@@ -1,14 +1,14 @@
-//! Between which numbers a schema lets data be.
+//! The numeric range of a schema.
 
 use crate::schema::json::{Object, Value};
 
 /// Up to 2^53 a double holds every whole number.
 pub(crate) const LARGEST_WHOLE: f64 = 9_007_199_254_740_992.0;
 
-/// A limit, and whether it is allowed itself.
+/// An inclusive or exclusive bound.
 pub(crate) struct Limit {
     pub double: f64,
-    /// Beyond 2^53, neighbours are one double.
+    /// The exact value, because doubles lose integers beyond 2^53.
     whole: Option<i128>,
     is_in: bool,
 }
@@ -45,13 +45,13 @@ pub(crate) fn upper(object: &Object<'_>) -> Option<Limit> {
     limit(object, "maximum", "exclusiveMaximum", 1)
 }
 
-/// Turned around, so that the tighter one is the lower one here too.
+/// Negated, so that a smaller value is stricter for both bounds.
 pub(crate) fn lower(object: &Object<'_>) -> Option<Limit> {
     limit(object, "minimum", "exclusiveMinimum", -1)
 }
 
 fn limit(object: &Object<'_>, inclusive: &str, exclusive: &str, sign: i128) -> Option<Limit> {
-    // Draft 4 only says whether the limit itself is out.
+    // In draft 4 the exclusive keyword is a boolean.
     let is_in = !matches!(object.get(exclusive), Some(Value::Bool(true)));
     let of = |keyword, is_in| Limit::of(number(object, keyword)?, sign, is_in);
     match (of(inclusive, is_in), of(exclusive, false)) {
@@ -60,7 +60,7 @@ fn limit(object: &Object<'_>, inclusive: &str, exclusive: &str, sign: i128) -> O
     }
 }
 
-/// What a keyword says, as it is written.
+/// A numeric keyword's value as written.
 pub(crate) fn number<'o>(object: &'o Object<'_>, keyword: &str) -> Option<&'o str> {
     if let Some(Value::Number(text)) = object.get(keyword) { Some(text) } else { None }
 }

@@ -1,4 +1,4 @@
-//! A7: tells what readers may refuse though the registry takes it, unless another advice speaks of it.
+//! Reports unproven constraints as advice, unless other advice covers the path.
 
 use super::assumptions::Known;
 use super::unevaluated::Left;
@@ -9,7 +9,7 @@ use crate::compat::model::direction::Direction;
 use crate::schema::json::Value;
 
 impl<'v> Prover<'_, '_, 'v> {
-    /// Tells each demand that is not shown to be met, where it stands.
+    /// Reports each unproven constraint at its path.
     pub(crate) fn tell(&mut self, known: &Known<'v>, reader: Of<'v>, place: usize) {
         if self.is_over() || self.adviser.spent_at(place) || self.fits(known, reader) {
             return;
@@ -31,7 +31,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.depth -= 1;
     }
 
-    /// The inner demands of what leads to other parts; else the demand itself.
+    /// Descends into a keyword's subschemas, or reports the keyword itself.
     fn tell_demand(&mut self, known: &Known<'v>, demand: Demand<'v>, place: usize) {
         let Demand { side, part, keyword, value, .. } = demand;
         match (keyword, value) {
@@ -76,7 +76,7 @@ impl<'v> Prover<'_, '_, 'v> {
         }
     }
 
-    /// What `unevaluatedProperties` refuses of the data.
+    /// Reports a property that `unevaluatedProperties` rejects.
     fn tell_unevaluated(&mut self, known: &Known<'v>, demand: Demand<'v>, place: usize) {
         let Some(left) = self.left_unevaluated(known, demand) else { return };
         let Left::Property(name) = left else { return self.give(known, place, demand.keyword, false) };
@@ -88,17 +88,17 @@ impl<'v> Prover<'_, '_, 'v> {
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
-                    "{subject} of {version} is not listed any more, and unevaluatedProperties refuses what is not: the \
-                     registry does not see it, and {so}"
+                    "{subject} of {version} is no longer declared, so unevaluatedProperties applies to it; the \
+                     registry misses this, but {so}"
                 ),
-                format!("keep {subject}, unless no data of {version} has it"),
+                format!("keep {subject}, unless no data written with {version} has it"),
             ),
             Direction::Forward => (
                 format!(
-                    "{subject} is new, and unevaluatedProperties of {version} refuses what is not listed there: the \
-                     registry does not see it, and {so}"
+                    "{subject} was added, and unevaluatedProperties of {version} applies to it; the registry \
+                     misses this, but {so}"
                 ),
-                format!("write {subject} once readers with {version} are gone"),
+                format!("write {subject} only when no reader uses {version}"),
             ),
         };
         self.adviser.give(Code::IgnoredKeyword, path, message, remedy);
@@ -117,29 +117,30 @@ impl<'v> Prover<'_, '_, 'v> {
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
-                    "the registry takes this schema, but {subject} is required and data of {version} may lack it: {so}"
+                    "the registry accepts this schema, but {subject} is required and data written with {version} \
+                     may lack it: {so}"
                 ),
-                format!("leave {subject} optional, unless all data of {version} has it"),
+                format!("keep {subject} optional, unless all data written with {version} has it"),
             ),
             Direction::Forward => (
                 format!(
-                    "the registry takes this schema, but {subject} is required in {version} and new data may lack it: \
-                     {so}"
+                    "the registry accepts this schema, but {subject} is required in {version} and new data may \
+                     lack it: {so}"
                 ),
-                format!("go on writing {subject} until readers with {version} are gone"),
+                format!("keep writing {subject} until no reader uses {version}"),
             ),
         };
         let path = self.adviser.path(place, &format!("required/{name}"));
         self.adviser.give(Code::AcceptedThoughUnreadable, path, message, remedy);
     }
 
-    /// Unless another advice speaks of the same data already. That branches overlap does not say that none may fit.
+    /// Adds advice unless other advice covers the path. Overlap advice does not cover data that matches no branch.
     fn give(&mut self, known: &Known<'v>, place: usize, keyword: &str, fits_none: bool) {
         let path = self.adviser.path(place, keyword);
         let data = place_in_data(&path);
         let is_it = |(code, told): &(Code, String)| {
             let is_of_overlap = *code == Code::BranchesOverlap;
-            // That it may be missing says nothing of what it may be.
+            // That advice covers only the property's presence.
             if *code == Code::RequiredWithDefault {
                 return false;
             }
@@ -162,18 +163,20 @@ impl<'v> Prover<'_, '_, 'v> {
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
-                    "the registry takes this schema, but nothing shows that all data of {version} fits {what}: {so}"
+                    "the registry accepts this schema, but data written with {version} is not guaranteed to \
+                     satisfy {what}: {so}"
                 ),
                 match is_new {
-                    true => format!("try it on data of {version}, or leave {keyword} out of {subject}"),
-                    false => format!("try it on data of {version}, or keep {what} as it was"),
+                    true => format!("test it on data written with {version}, or remove {keyword} from {subject}"),
+                    false => format!("test it on data written with {version}, or keep {what} as it was"),
                 },
             ),
             Direction::Forward => (
                 format!(
-                    "the registry takes this schema, but nothing shows that all new data fits {what} in {version}: {so}"
+                    "the registry accepts this schema, but new data is not guaranteed to satisfy {what} in \
+                     {version}: {so}"
                 ),
-                format!("keep {what} as in {version} until its readers are gone"),
+                format!("keep {what} as in {version} until no reader uses it"),
             ),
         };
         self.adviser.told_of.push((Code::AcceptedThoughUnreadable, data));

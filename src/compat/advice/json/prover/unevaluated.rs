@@ -1,23 +1,23 @@
-//! `unevaluatedProperties` refuses, or holds to a schema, what no part of a schema speaks of.
+//! Proves `unevaluatedProperties`, which applies to properties that no subschema declares.
 
 use super::assumptions::Known;
 use super::{Demand, Of, Prover};
 use crate::compat::advice::json::access::{list, members};
 use crate::schema::json::Object;
 
-/// What data may have beside what a reader's parts speak of.
+/// Properties in the data that the reader may leave unevaluated.
 #[derive(Clone, Copy)]
 pub(crate) enum Left<'v> {
     /// This property.
     Property(&'v str),
     /// Properties that match this pattern.
     Matching(&'v str),
-    /// Any that the writer says nothing of.
+    /// Properties that the writer does not declare.
     Others,
 }
 
 impl<'v> Prover<'_, '_, 'v> {
-    /// The first that data may have and the reader neither speaks of nor takes.
+    /// The first possible property that the reader neither evaluates nor accepts.
     pub(crate) fn left_unevaluated(&mut self, known: &Known<'v>, demand: Demand<'v>) -> Option<Left<'v>> {
         let named = |keyword| {
             let all = known.objects().filter_map(move |object| members(object, keyword));
@@ -42,7 +42,7 @@ impl<'v> Prover<'_, '_, 'v> {
         })
     }
 
-    /// Whether a part, or one within it that the data fits, certainly speaks of a property.
+    /// Whether a subschema, or a branch that the data matches, certainly evaluates a property.
     fn speaks_of(&mut self, known: &Known<'v>, (side, part): Of<'v>, left: Left<'v>, is_around: bool) -> bool {
         let part = self.adviser.followed(side, part);
         let Some(object) = part.value.as_object() else { return false };

@@ -1,4 +1,4 @@
-//! Values that one side lists one by one, and the other side bounds.
+//! Compares an enumeration on one side with bounds on the other.
 
 use std::collections::HashSet;
 
@@ -10,7 +10,7 @@ use crate::compat::explain::json::types::{BOOLEAN, INTEGER, NULL};
 use crate::schema::json::{Number, Object, Value};
 
 impl<'v> Prover<'_, '_, 'v> {
-    /// Whether the writer lists its values, and each of them meets a demand.
+    /// Whether the writer enumerates its values, and each satisfies a constraint.
     pub(crate) fn listed_meet(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
         let listed: Vec<&'v [Value<'v>]> = known.listed().collect();
         listed.into_iter().any(|values| {
@@ -45,7 +45,7 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 }
 
-/// Whether these are all the values that there can be: such as the whole numbers from 1 to 3.
+/// Whether the values exhaust the writer's range, such as the integers from 1 to 3.
 pub(crate) fn are_all(taken: &HashSet<Box<str>>, known: &Known<'_>) -> bool {
     let has = |value: Value<'_>| taken.contains(&key(&value));
     match known.types {

@@ -40,7 +40,7 @@ impl Bound {
         matches!(self, Bound::Maximum | Bound::Minimum | Bound::ExclusiveMaximum | Bound::ExclusiveMinimum)
     }
 
-    /// Whether a greater value lets less pass.
+    /// Whether it is a lower bound.
     fn is_least(self) -> bool {
         match self {
             Bound::MinLength

@@ -1,24 +1,24 @@
-//! What only one side lists, and what is said of all that is not listed: the content model.
+//! The rules of the content model: one-sided members, and the catch-all for undeclared ones.
 
 use super::Verdict::{self, Breaks, BreaksUnlessLenient, Harmless};
 
-/// What is listed one by one.
+/// A declared member of an object or tuple.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
     Property,
     Item,
 }
 
-/// What the side that does not list a part says of it.
+/// A one-sided member, classified by the other side's content model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Listing {
-    /// It takes anything, where anything could stand.
+    /// An unconstrained member was added to an open model.
     AnythingAddedToOpen,
     AddedToOpen,
     AddedToClosed,
     AddedIsCovered,
     AddedNotCovered,
-    /// It was forbidden.
+    /// A forbidden member was removed from a closed model.
     NothingRemovedFromClosed,
     RemovedFromClosed,
     RemovedFromOpen,
@@ -26,7 +26,7 @@ pub enum Listing {
     RemovedNotCovered,
 }
 
-/// A keyword for what is not listed.
+/// A catch-all keyword for undeclared members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rest {
     AdditionalProperties,
@@ -38,10 +38,10 @@ pub enum Rest {
 /// How such a keyword changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Opening {
-    /// More is allowed than is listed.
+    /// Undeclared members became allowed.
     Added,
     Removed,
-    /// It no longer has to fit a schema.
+    /// Undeclared members no longer have a schema.
     Extended,
     Narrowed,
 }
@@ -89,7 +89,7 @@ impl Rest {
         self.row().0
     }
 
-    /// Of what it speaks.
+    /// The kind of member that it applies to.
     pub fn part(self) -> Part {
         match self {
             Rest::AdditionalProperties | Rest::UnevaluatedProperties => Part::Property,

@@ -1,5 +1,4 @@
-//! The differences that the registry names, and which of them break (compat.md §3.1). What is made of one is matched
-//! without a rest, so that a new rule is missed nowhere.
+//! Confluent's JSON Schema difference types. Match on them exhaustively, so that a new rule cannot be missed.
 
 mod bound;
 pub mod content_model;
@@ -35,18 +34,18 @@ pub enum Rule {
     RequiredAdded,
     RequiredWithDefaultAdded,
     RequiredRemoved,
-    /// Names that have to stand beside a property.
+    /// Dependent required properties.
     NeededAdded,
     NeededRemoved,
     NeededExtended,
     NeededNarrowed,
     NeededChanged,
-    /// What else has to fit where a property stands.
+    /// Dependent schemas.
     DependencyAdded,
     DependencyRemoved,
     /// Only one side lists a property or an item.
     Listed(Part, Listing),
-    /// The same of a property in later releases, by whether the reader requires it.
+    /// An added property in later releases, which distinguish optional from required.
     OptionalAddedToOpen,
     RequiredAddedToOpen,
     RequiredWithDefaultAddedToOpen,
@@ -67,7 +66,7 @@ pub enum Rule {
     /// More branches of an allOf.
     ProductExtended,
     ProductNarrowed,
-    /// More branches of which one is enough.
+    /// More branches of an anyOf or oneOf.
     SumExtended,
     SumNarrowed,
     /// More is forbidden.
@@ -75,7 +74,7 @@ pub enum Rule {
     NotNarrowed,
 }
 
-/// What becomes of data because of it, by what the registry answers.
+/// The registry's verdict on a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
     Breaks,
@@ -89,7 +88,7 @@ impl Rule {
         self.row().0
     }
 
-    /// Whether the reader cannot read what the writer wrote because of it.
+    /// Whether the registry rejects it under a policy.
     pub fn breaks(self, policy: Policy) -> bool {
         match self.row().1 {
             Breaks => true,
@@ -154,12 +153,12 @@ impl Rule {
         }
     }
 
-    /// Whether it is about what only describes.
+    /// Whether it concerns only an annotation.
     pub fn is_note(self) -> bool {
         matches!(self, Rule::IdChanged | Rule::TitleChanged | Rule::DescriptionChanged | Rule::DefaultChanged)
     }
 
-    /// Whether a property came, with a type, to a model that left it free.
+    /// Whether a typed property was added to an open model.
     pub fn is_property_added_to_open(self) -> bool {
         matches!(
             self,
@@ -178,12 +177,12 @@ impl Rule {
         ) || self.is_property_added_to_open()
     }
 
-    /// Whether both sides have a limit, and another one.
+    /// Whether both sides have the limit, with different values.
     pub fn has_two_limits(self) -> bool {
         matches!(self, Rule::Bound(_, Change::Tightened) | Rule::MultipleOfChanged)
     }
 
-    /// Whether it only names limits: that is true whether they rule out data or not.
+    /// Whether its message only states limits, and so is accurate at any data impact.
     pub fn names_limits(self) -> bool {
         match self {
             Rule::Bound(bound, change) => change == Change::Added && bound != Bound::MinContains,
@@ -192,7 +191,7 @@ impl Rule {
         }
     }
 
-    /// Whether the writer may say the same by keywords that nobody looks at to tell what harm it does.
+    /// Whether sibling keywords of the writer can cancel its data impact.
     pub fn hangs_on_neighbours(self) -> bool {
         match self {
             Rule::NeededAdded | Rule::NeededExtended | Rule::NeededChanged | Rule::DependencyAdded => true,
@@ -203,7 +202,7 @@ impl Rule {
         }
     }
 
-    /// Whether the registry takes a required property for its default.
+    /// Whether the registry accepts a required property because of its default.
     pub fn counts_on_default(self) -> bool {
         matches!(
             self,
