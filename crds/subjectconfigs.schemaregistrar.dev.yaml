@@ -49,13 +49,15 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "How one subject of a Kafka Schema Registry may change: its compatibility level."
+        description: >-
+          The configuration of one subject in a Kafka schema registry, such as its
+          compatibility level.
         properties:
           spec:
-            description: "How one subject of a registry may change: its compatibility level."
+            description: The configuration of one subject.
             properties:
               compatibility:
-                description: "How far the next version of the subject may differ from what it has. BACKWARD: readers with the next version can read what was written with the latest. FORWARD: readers with the latest can read what is written with the next. FULL: both. BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE: the same with every version, not only the latest. NONE: anything goes. Unset: not managed, what the registry has stays."
+                description: "The compatibility level. BACKWARD: the new version can read data written with the latest. FORWARD: the latest can read data written with the new version. FULL: both. BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE: the same against every version. NONE: no check. Unset: not managed."
                 enum:
                 - NONE
                 - BACKWARD
@@ -69,7 +71,7 @@ spec:
                 default:
                   kind: SchemaRegistry
                   name: default
-                description: "The registry that holds the subject. Immutable. Default: the SchemaRegistry named default in the same namespace."
+                description: "The registry of the subject. Immutable. Default: the SchemaRegistry named default in the same namespace."
                 properties:
                   kind:
                     default: SchemaRegistry
@@ -86,7 +88,7 @@ spec:
                     type: string
                 type: object
               subject:
-                description: "The subject, such as orders-value, as the registry spells it. Immutable. Unset: the name of this resource."
+                description: "The subject, such as orders-value. Immutable. Unset: the name of this resource."
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -101,25 +103,23 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: What the registry holds for the subject.
+            description: The observed configuration of the subject.
             properties:
               advice:
                 description: Warnings about the subject's configuration.
                 items:
-                  description: One thing worth knowing.
+                  description: A warning that blocks nothing.
                   properties:
                     code:
-                      description: One word for it, such as RegistryIgnoredChange.
+                      description: The advice code, such as RegistryIgnoredChange.
                       maxLength: 64
                       type: string
                     message:
-                      description: What it means and what can be done.
+                      description: The risk and the suggested action.
                       maxLength: 1024
                       type: string
                     path:
-                      description: >-
-                        Where in the schema, such as /fields/1. Absent where it is about the schema as
-                        a whole.
+                      description: The location in the schema, such as /fields/1. Absent for the schema as a whole.
                       maxLength: 512
                       type: string
                   required:
@@ -129,10 +129,10 @@ spec:
                 maxItems: 32
                 type: array
               compatibility:
-                description: The compatibility level in force when last read.
+                description: The effective compatibility level when last read.
                 properties:
                   level:
-                    description: The level in force.
+                    description: The effective level.
                     enum:
                     - NONE
                     - BACKWARD
@@ -152,8 +152,8 @@ spec:
                 type: object
               conditions:
                 description: >-
-                  What is true of the resource. Ready is always there once it was looked at;
-                  Stalled (only a person can help) and Reconciling (work is under way) while true.
+                  Ready is always present after the first reconcile. Stalled (a user has to act)
+                  and Reconciling (in progress) are present while true.
                 items:
                   description: One aspect of the resource's state.
                   properties:
@@ -163,16 +163,16 @@ spec:
                       maxLength: 64
                       type: string
                     message:
-                      description: "One line for a person: what is the case, and what to do about it."
+                      description: A one-line explanation, with the action to take.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that the condition speaks of.
+                      description: The generation of the resource that the condition describes.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: One word that says why.
+                      description: The machine-readable reason for the status.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -185,7 +185,7 @@ spec:
                       - Unknown
                       type: string
                     type:
-                      description: The aspect, such as Ready, Compatible, Stalled, Reconciling or Drifted.
+                      description: The condition type, such as Ready, Compatible, Stalled, Reconciling or Drifted.
                       maxLength: 316
                       type: string
                   required:
@@ -201,25 +201,23 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               history:
-                description: How the versions that the subject had stand to the level that it was given.
+                description: The result of checking the existing versions against the level.
                 properties:
                   advice:
-                    description: "What is worth knowing about the versions together. SubjectFrozen: no next version could pass."
+                    description: "Warnings about the history. SubjectFrozen: no new version could pass the level."
                     items:
-                      description: One thing worth knowing.
+                      description: A warning that blocks nothing.
                       properties:
                         code:
-                          description: One word for it, such as RegistryIgnoredChange.
+                          description: The advice code, such as RegistryIgnoredChange.
                           maxLength: 64
                           type: string
                         message:
-                          description: What it means and what can be done.
+                          description: The risk and the suggested action.
                           maxLength: 1024
                           type: string
                         path:
-                          description: >-
-                            Where in the schema, such as /fields/1. Absent where it is about the schema as
-                            a whole.
+                          description: The location in the schema, such as /fields/1. Absent for the schema as a whole.
                           maxLength: 512
                           type: string
                       required:
@@ -229,11 +227,11 @@ spec:
                     maxItems: 32
                     type: array
                   comparedVersions:
-                    description: The versions that were looked at, such as 1, 2, 3.
+                    description: The versions that were checked, such as 1, 2, 3.
                     maxLength: 256
                     type: string
                   level:
-                    description: The level that they were held to.
+                    description: The level that they were checked against.
                     enum:
                     - NONE
                     - BACKWARD
@@ -248,22 +246,20 @@ spec:
                     maxLength: 1024
                     type: string
                   violations:
-                    description: >-
-                      What breaks the level. A long list is cut; the summary says how many versions
-                      there are.
+                    description: The violations of the level. A long list is truncated.
                     items:
-                      description: One thing that breaks a level within a history.
+                      description: A violation between two existing versions.
                       properties:
                         against:
-                          description: The earlier version, against which the later one breaks the level.
+                          description: The earlier version.
                           format: int64
                           type: integer
                         message:
-                          description: What breaks.
+                          description: The change and its consequence.
                           maxLength: 1024
                           type: string
                         path:
-                          description: Where in the schema, such as /fields/2.
+                          description: The location in the schema, such as /fields/2.
                           maxLength: 512
                           type: string
                         rule:
@@ -298,24 +294,24 @@ spec:
                 maxItems: 16
                 type: array
               observedGeneration:
-                description: The generation that the status speaks of; -1 before the first look.
+                description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
                 type: integer
               plan:
-                description: "What would be written, where the registry has management: Observe."
+                description: "The pending change, if the registry has management: Observe."
                 maxLength: 1024
                 type: string
               putBacks:
-                description: When someone else's change of the level was undone, within the last hour.
+                description: The times at which an external change was reverted, within the last hour.
                 items:
-                  description: One such moment.
+                  description: A timestamp.
                   format: date-time
                   maxLength: 64
                   type: string
                 maxItems: 8
                 type: array
               subject:
-                description: The subject that was looked at in the registry.
+                description: The resolved subject.
                 maxLength: 1024
                 type: string
             type: object

@@ -1,5 +1,5 @@
-# For a subject that has versions already. By default (IfLatest) it is taken over only if this schema is its latest
-# version; with Update a schema that is none of its versions becomes the next one, if the level allows that.
+# Adopts a subject that already has versions. By default (IfLatest) the schema must be its latest version.
+# With Update, a new schema becomes the next version if the level allows it.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

@@ -1,5 +1,5 @@
-# A JSON Schema. Draft 7 is what every registry understands; not all take a newer one.
-# Keys in another order, or other indentation, are the same schema: no version is made of that.
+# A JSON Schema. Every registry supports draft 7; some reject newer drafts.
+# Changing key order or indentation registers no version.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

@@ -1,5 +1,5 @@
-# What happens when someone else registers a newer version. By default (Report) the Schema says so and waits for a person;
-# Ignore accepts it, for producers that register by themselves; Revert makes this schema the latest again, where the registry can.
+# Policies for a newer version from another client. Report (default) stalls the Schema; Ignore accepts the version,
+# for producers that auto-register; Revert makes this schema the latest again, if the registry supports that.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

@@ -1,5 +1,5 @@
-# How the subject orders-value may change: new readers can read what was written before.
-# A subject that never had a level of its own goes by the registry-wide one. When this is deleted, the level stays as it is.
+# The compatibility level of orders-value: new readers must be able to read old data.
+# Without its own level, a subject uses the global one. Deleting this resource keeps the level.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: SubjectConfig
 metadata:

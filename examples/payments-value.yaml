@@ -1,5 +1,5 @@
-# A Protobuf schema, for a subject whose name cannot be the name of a Kubernetes resource.
-# The subject can be any string that the registry takes. It is immutable, and so is registryRef.
+# A Protobuf schema, for a subject whose name is not a valid Kubernetes name.
+# The subject can be any string that the registry accepts. It is immutable, like registryRef.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

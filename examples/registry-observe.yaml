@@ -1,5 +1,5 @@
-# How a live registry is first approached: everything is planned and shown (kubectl get rschema -o wide, column PLAN), and
-# nothing is written. Schemas name it with registryRef; once their plans are what you want, set management to Full.
+# A dry run against a live registry: `kubectl get rschema -o wide` shows the plans, and nothing is written.
+# Schemas select it with registryRef. Set management to Full when the plans are right.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: SchemaRegistry
 metadata:

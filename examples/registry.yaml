@@ -1,5 +1,5 @@
-# The registry that the other examples are about: Schemas and SubjectConfigs without a registryRef go to the one named
-# default of their namespace. In a cluster the URL is more like http://schema-registry.kafka:8081.
+# The registry of the other examples. Resources without a registryRef use the one named default in their namespace.
+# Replace the URL, for example with http://schema-registry.kafka:8081.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: SchemaRegistry
 metadata:

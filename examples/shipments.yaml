@@ -1,5 +1,5 @@
-# A schema and its level, to be changed in one commit: the level is set first, so that NONE lets a breaking change through. Set it back with
-# the next one, to a level that is not transitive: such a level would hold all later schemas to the versions before the change.
+# A schema and its level, changed in one commit. The level is set first, so NONE lets a breaking change in.
+# Restore a non-transitive level afterwards: a transitive one would also check the versions before the break.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: SubjectConfig
 metadata:

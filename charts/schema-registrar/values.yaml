@@ -3,23 +3,23 @@ image:
   repository: schema-registrar
   # Default: the chart's appVersion.
   tag: ""
-  # Such as sha256:1f2e…, and then the tag does not count.
+  # Such as sha256:1f2e…. Overrides the tag.
   digest: ""
   pullPolicy: IfNotPresent
 
 # Names of Secrets with credentials for the image's registry: [{name: my-credentials}]
 imagePullSecrets: []
 
-# The definitions of Schema, SubjectConfig and SchemaRegistry.
+# The CustomResourceDefinitions.
 crds:
-  # false: somebody else installs and upgrades them (crds/ in the sources).
-  # Definitions that this chart installed stay in any case, also after `helm uninstall`, and the resources with them.
+  # Set to false to install and upgrade them yourself, from crds/.
+  # CRDs that the chart installed, and their resources, are kept even after `helm uninstall`.
   enabled: true
 
 log:
   # json or text
   format: json
-  # A level, or levels by part: info,kube=warn. One that cannot be read is told in the log, and info holds.
+  # A level, or levels by module: info,kube=warn. An invalid filter falls back to info.
   filter: info,kube_runtime=warn
 
 # Allow registry and token URLs with link-local addresses, where cloud metadata services listen.
@@ -28,7 +28,7 @@ allowLinkLocal: false
 # Environment variables of the operator: [{name: HTTPS_PROXY, value: "http://proxy:3128"}]
 extraEnv: []
 
-# Replace the name of the chart, or the whole of it and the release, in the names of what is installed.
+# Override the chart name or the full name of the installed objects.
 nameOverride: ""
 fullnameOverride: ""
 
@@ -40,7 +40,7 @@ service:
   port: 8080
   annotations: {}
 
-# The operator keeps the text of every Schema in memory. A processor limit would only make it slower.
+# The operator keeps the text of every Schema in memory. A CPU limit would only make it slower.
 resources:
   requests:
     cpu: 50m
@@ -48,7 +48,7 @@ resources:
   limits:
     memory: 512Mi
 
-# User and group of the process. null: the image's own, or one that the platform gives (OpenShift).
+# User and group of the process. null: the image's own, or one that the platform assigns (OpenShift).
 runAsUser: 65532
 
 podAnnotations: {}

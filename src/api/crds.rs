@@ -43,13 +43,13 @@ fn default_the_status(root: &mut JSONSchemaProps) {
 }
 
 /// Visits a schema and all nested field and item schemas.
-fn walk(schema: &mut JSONSchemaProps, mend: &mut impl FnMut(&mut JSONSchemaProps)) {
-    mend(schema);
+fn walk(schema: &mut JSONSchemaProps, visit: &mut impl FnMut(&mut JSONSchemaProps)) {
+    visit(schema);
     for field in schema.properties.iter_mut().flat_map(|properties| properties.values_mut()) {
-        walk(field, mend);
+        walk(field, visit);
     }
     if let Some(JSONSchemaPropsOrArray::Schema(items)) = &mut schema.items {
-        walk(items, mend);
+        walk(items, visit);
     }
 }
 

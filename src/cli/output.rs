@@ -10,25 +10,25 @@ const WIDTH: usize = 120;
 
 /// The display settings of standard output.
 #[derive(Clone, Copy, Debug)]
-pub struct Look {
+pub struct Terminal {
     pub is_coloured: bool,
     /// In columns.
     pub width: usize,
 }
 
-impl Look {
-    pub fn of_standard_output() -> Look {
+impl Terminal {
+    pub fn of_standard_output() -> Terminal {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let is_terminal = io::stdout().is_terminal();
-        Look {
+        Terminal {
             is_coloured: has_colours(is_terminal, variable("NO_COLOR").is_some(), variable("TERM").as_deref()),
             width: width(variable("COLUMNS").as_deref()),
         }
     }
 }
 
-fn has_colours(is_terminal: bool, is_refused: bool, terminal: Option<&str>) -> bool {
-    is_terminal && !is_refused && terminal != Some("dumb")
+fn has_colours(is_terminal: bool, no_color: bool, terminal: Option<&str>) -> bool {
+    is_terminal && !no_color && terminal != Some("dumb")
 }
 
 fn width(columns: Option<&str>) -> usize {
@@ -61,7 +61,7 @@ pub fn bounded(text: &str) -> String {
 }
 
 /// Replaces control characters without changing byte offsets.
-pub fn harmless(text: &str) -> String {
+pub fn without_controls(text: &str) -> String {
     // The renderer handles ASCII controls. C1 controls have two bytes, like the replacement.
     text.chars().map(|character| if is_upper_control(character) { '·' } else { character }).collect()
 }
@@ -92,11 +92,11 @@ mod tests {
     #[case::a_terminal_without_name(true, false, None, true)]
     fn colours_are_for_terminals(
         #[case] is_terminal: bool,
-        #[case] is_refused: bool,
+        #[case] no_color: bool,
         #[case] terminal: Option<&str>,
         #[case] expected: bool,
     ) {
-        assert_eq!(has_colours(is_terminal, is_refused, terminal), expected);
+        assert_eq!(has_colours(is_terminal, no_color, terminal), expected);
     }
 
     #[rstest]
@@ -119,7 +119,7 @@ mod tests {
     #[test]
     fn a_text_for_display_keeps_its_places() {
         let text = "a\u{9b}31m\u{85}b";
-        assert_eq!(harmless(text), "a·31m·b");
-        assert_eq!(harmless(text).len(), text.len());
+        assert_eq!(without_controls(text), "a·31m·b");
+        assert_eq!(without_controls(text).len(), text.len());
     }
 }

@@ -6,12 +6,12 @@ use super::advice::{self, Advice, Advised, Change, Code};
 use super::formats::{self, Parsed, Unreadable};
 use super::hint;
 use super::hint::model::{Candidate, Older, Terms};
-use super::model::budget::Effort;
+use super::model::budget::Budget;
 use super::model::direction::{Direction, UpgradeOrder};
-use super::model::impact::{Harm, Taken};
-use super::model::levels::{Verdict, Violation, compared, directions, judge};
+use super::model::impact::{Impact, Coverage};
+use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
 use super::model::profile::{CONFLUENT_8_3, Profile};
-use super::verdicts::{Answer, Past, judge_one_by_one};
+use super::verdicts::{Answer, Past, evaluate_lazily};
 use crate::api::{Level, SchemaType};
 use crate::schema::{Reading, Version};
 
@@ -79,24 +79,24 @@ pub fn assess(request: &Request<'_>) -> Assessment {
     let newest = request.history.numbers().pop();
     let in_detail =
         newest.filter(|_| request.detail == Detail::Everything).and_then(|it| request.compare_one(&schema, it));
-    let (mut assessment, differences, effort) = in_detail.unwrap_or_else(|| request.compare_all(&schema));
+    let (mut assessment, differences, budget) = in_detail.unwrap_or_else(|| request.compare_all(&schema));
     let Advised { advice, order } = request.advice(&schema, newest);
     let mut known = HashSet::new();
     for one in differences {
         // A difference cannot harm data that is proven to be readable.
         let difference =
-            one.difference.knowing(Taken::by(order.filter(|_| Some(one.version) == newest), one.direction));
-        let message = formats::sentence_about(&difference, one.direction, &request.history.name(one.version));
+            one.difference.with_coverage(Coverage::by(order.filter(|_| Some(one.version) == newest), one.direction));
+        let message = formats::render_against(&difference, one.direction, &request.history.name(one.version));
         // The registry's checker repeats itself.
         if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
             assessment.findings.push(Assessed { violation: Violation { difference, ..one }, message, hint: None });
         }
     }
-    request.add_hints(&mut assessment, effort);
+    request.add_hints(&mut assessment, budget);
     Assessment { advice, order: order.and_then(|order| request.order_over_history(order, &assessment)), ..assessment }
 }
 
-type Compared = (Assessment, Vec<Violation>, Effort);
+type Compared = (Assessment, Vec<Violation>, Budget);
 
 fn unexplained(verdict: Verdict, levels: [Answer; 7], failure: Option<String>) -> Assessment {
     Assessment { verdict, levels, failure, findings: Vec::new(), order: None, advice: Vec::new() }
@@ -115,10 +115,10 @@ impl Request<'_> {
 
     fn compare_all(&self, schema: &Result<Parsed, Unreadable>) -> Compared {
         let (Terms { level, profile, policy }, live) = (self.terms, self.history.numbers());
-        let judgement =
-            judge_one_by_one(schema, &live, live.iter().rev().filter_map(|it| self.past(*it)), level, profile, policy);
-        let violations = if let Verdict::Incompatible(all) = &judgement.verdict { all.clone() } else { Vec::new() };
-        (unexplained(judgement.verdict, judgement.levels, None), violations, judgement.effort)
+        let evaluation =
+            evaluate_lazily(schema, &live, live.iter().rev().filter_map(|it| self.past(*it)), level, profile, policy);
+        let violations = if let Verdict::Incompatible(all) = &evaluation.verdict { all.clone() } else { Vec::new() };
+        (unexplained(evaluation.verdict, evaluation.levels, None), violations, evaluation.budget)
     }
 
     fn compare_one(&self, schema: &Result<Parsed, Unreadable>, version: Version) -> Option<Compared> {
@@ -126,7 +126,7 @@ impl Request<'_> {
         let [backward, forward] = [(new, &old), (&old, new)]
             .map(|(reader, writer)| formats::differences(reader, writer, self.terms.profile, self.terms.policy));
         let at = |level| {
-            judge(level, &[version], |direction, _| {
+            evaluate(level, &[version], |direction, _| {
                 if direction == Direction::Backward { &backward } else { &forward }.as_deref().map_err(Clone::clone)
             })
         };
@@ -140,7 +140,7 @@ impl Request<'_> {
                 all.into_iter().flatten().map(move |difference| Violation { version, direction, difference })
             },
         );
-        Some((assessment, all.collect(), Effort::default()))
+        Some((assessment, all.collect(), Budget::default()))
     }
 
     /// Under a transitive level, older versions restrict the order too. None if one of them could not be compared.
@@ -156,7 +156,7 @@ impl Request<'_> {
         };
         let fails = |direction| {
             let harms =
-                |one: &Assessed| one.violation.direction == direction && one.violation.difference.harm != Harm::None;
+                |one: &Assessed| one.violation.direction == direction && one.violation.difference.harm != Impact::None;
             assessment.findings.iter().any(harms) || older(direction) == Some(Answer::Incompatible)
         };
         [Direction::Backward, Direction::Forward]
@@ -165,12 +165,12 @@ impl Request<'_> {
             .then(|| order.unless(fails))
     }
 
-    fn add_hints(&self, assessment: &mut Assessment, mut effort: Effort) {
+    fn add_hints(&self, assessment: &mut Assessment, mut budget: Budget) {
         let (level, live) = (self.terms.level, self.history.numbers());
         let passes_latest = assessment.at(level.of_latest()) == Answer::Compatible;
         let mut breaking: Vec<_> =
             assessment.findings.iter_mut().filter(|one| one.violation.difference.breaks).collect();
-        if breaking.is_empty() || effort.is_spent() {
+        if breaking.is_empty() || budget.is_spent() {
             return;
         }
         // Only some get a hint: first the root causes at the requested level, alternating between directions.
@@ -178,7 +178,7 @@ impl Request<'_> {
         breaking.sort_by_cached_key(|Assessed { violation, .. }| {
             let rank = &mut ranks[usize::from(violation.direction == Direction::Forward)];
             *rank += 1;
-            (violation.difference.is_told_elsewhere(), !directions(level).contains(&violation.direction), *rank)
+            (violation.difference.is_duplicate(), !directions(level).contains(&violation.direction), *rank)
         });
         let versions = compared(if level == Level::None { Level::Full } else { level }, &live);
         let past: Vec<_> =
@@ -189,7 +189,7 @@ impl Request<'_> {
         let violations: Vec<_> = breaking.iter().map(|one| one.violation.clone()).collect();
         let most = self.max_hints.min(MAX_HINTED_BYTES / self.candidate.text.len().max(1));
         let hints =
-            hint::suggest(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut effort);
+            hint::suggest(&self.candidate, &older.collect::<Vec<_>>(), &violations, most, &self.terms, &mut budget);
         breaking.iter_mut().zip(hints).for_each(|(one, hint)| one.hint = hint);
         if let (Some(first), Some(newest)) =
             (breaking.first_mut().filter(|it| passes_latest && it.hint.is_none()), live.last())
@@ -210,8 +210,8 @@ impl Request<'_> {
             Direction::Forward => (&older, &latest),
         };
         let all = formats::differences(reader, writer, self.terms.profile, self.terms.policy).ok()?;
-        let (rule, facts) = (violation.difference.rule, &violation.difference.facts);
-        let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *facts);
+        let (rule, operands) = (violation.difference.rule, &violation.difference.facts);
+        let is_known = all.iter().any(|one| one.breaks && one.rule == rule && one.facts == *operands);
         is_known.then(|| {
             format!("version {newest} already has this violation; fix it too, or set {of_latest} for the subject")
         })
@@ -241,13 +241,13 @@ impl Request<'_> {
     fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
         let profile = &CONFLUENT_8_3;
         let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;
-        let taken = Taken::by(order, Direction::Backward);
+        let taken = Coverage::by(order, Direction::Backward);
         let all = formats::differences(new, old, profile, self.terms.policy).unwrap_or_default();
-        let lost = all.into_iter().filter(|one| one.breaks && !one.is_told_elsewhere()).map(|one| one.knowing(taken));
-        lost.filter(|one| one.harm != Harm::None)
+        let lost = all.into_iter().filter(|one| one.breaks && !one.is_duplicate()).map(|one| one.with_coverage(taken));
+        lost.filter(|one| one.harm != Impact::None)
             .map(|one| Advice {
                 code: Code::ValuesMayNotFit,
-                message: formats::sentence(&one, Direction::Backward, version),
+                message: formats::render(&one, Direction::Backward, version),
                 path: one.path,
                 remedy: None,
             })

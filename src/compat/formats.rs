@@ -2,7 +2,7 @@
 
 use super::explain::sides::Sides;
 use super::explain::{avro, json, protobuf};
-use super::model::budget::Effort;
+use super::model::budget::Budget;
 use super::model::direction::Direction;
 use super::model::element::Element;
 use super::model::finding::{Failure, Finding};
@@ -124,7 +124,7 @@ pub fn differences(
     profile: &Profile,
     policy: Policy,
 ) -> Result<Vec<Finding>, Failure> {
-    differences_within(reader, writer, profile, policy, &mut Effort::default())
+    differences_within(reader, writer, profile, policy, &mut Budget::default())
 }
 
 /// Like [`differences`], and charges the work to a budget.
@@ -133,19 +133,19 @@ pub fn differences_within(
     writer: &Parsed,
     profile: &Profile,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Finding>, Failure> {
     let without_rules = || Failure::Unsupported(format!("{} has no rules for this format", profile.name));
     match (reader, writer) {
         (Parsed::Avro(reader), Parsed::Avro(writer)) => {
-            avro::differences(reader, writer, &profile.avro.ok_or_else(without_rules)?, effort)
+            avro::differences(reader, writer, &profile.avro.ok_or_else(without_rules)?, budget)
         }
         (Parsed::Json(reader), Parsed::Json(writer)) => {
             let rules = profile.json.ok_or_else(without_rules)?;
-            json::compare(reader, writer, &rules, policy, effort).map(|compared| compared.differences)
+            json::compare(reader, writer, &rules, policy, budget).map(|compared| compared.differences)
         }
         (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
-            protobuf::differences(reader, writer, &profile.protobuf.ok_or_else(without_rules)?, effort)
+            protobuf::differences(reader, writer, &profile.protobuf.ok_or_else(without_rules)?, budget)
         }
         _ => Ok(vec![another_type(reader, writer)]),
     }
@@ -154,26 +154,26 @@ pub fn differences_within(
 /// Only NONE allows a subject to change its schema type.
 fn another_type(reader: &Parsed, writer: &Parsed) -> Finding {
     let spelled = |schema: &Parsed| schema.schema_type().to_string();
-    let facts = Operands::new(Element::default(), spelled(reader), spelled(writer));
-    Finding::new(Rule::SchemaTypeChanged, String::new(), true, facts)
+    let operands = Operands::new(Element::default(), spelled(reader), spelled(writer));
+    Finding::new(Rule::SchemaTypeChanged, String::new(), true, operands)
 }
 
 /// Renders a finding's message. `version` is the old schema's.
-pub fn sentence(difference: &Finding, direction: Direction, version: Version) -> String {
-    sentence_about(difference, direction, &format!("version {version}"))
+pub fn render(difference: &Finding, direction: Direction, version: Version) -> String {
+    render_against(difference, direction, &format!("version {version}"))
 }
 
 /// Like [`sentence`], with a name for the old schema.
-pub fn sentence_about(difference: &Finding, direction: Direction, old: &str) -> String {
+pub fn render_against(difference: &Finding, direction: Direction, old: &str) -> String {
     let sides = Sides::new(direction, old);
     match difference.rule {
         Rule::SchemaTypeChanged => {
             let Operands { reader, writer, .. } = &difference.facts;
             format!("the schema type changed {}, so it cannot be compared with {old}", sides.change(reader, writer))
         }
-        Rule::Avro(_) => avro::sentence(difference, direction, old),
-        Rule::Protobuf(_) => protobuf::sentence(difference, sides),
-        Rule::Json(_) => json::sentence(difference, sides),
+        Rule::Avro(_) => avro::render(difference, direction, old),
+        Rule::Protobuf(_) => protobuf::render(difference, sides),
+        Rule::Json(_) => json::render(difference, sides),
     }
 }
 

@@ -4,10 +4,10 @@ use std::borrow::Borrow;
 use std::collections::HashMap;
 
 use super::formats::{self, Parsed, Unreadable};
-use super::model::budget::Effort;
+use super::model::budget::Budget;
 use super::model::direction::Direction;
-use super::model::finding::{Failure, Finding, MAX_TOLD};
-use super::model::levels::{self, Verdict, judge};
+use super::model::finding::{Failure, Finding, MAX_REPORTED};
+use super::model::levels::{self, Verdict, evaluate};
 use super::model::profile::{Policy, Profile};
 use crate::api::Level;
 use crate::schema::Version;
@@ -23,13 +23,13 @@ pub struct Past {
 
 /// The verdicts on a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judgement {
+pub struct Evaluation {
     /// Under the requested level.
     pub verdict: Verdict,
     /// Under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// The remaining work budget, for hints.
-    pub effort: Effort,
+    pub budget: Budget,
 }
 
 /// A verdict without its reasons.
@@ -57,45 +57,45 @@ impl From<&Verdict> for Answer {
 }
 
 /// Evaluates a candidate against the live versions, in any order.
-pub fn judge_candidate(
+pub fn evaluate_candidate(
     candidate: &Result<Parsed, Unreadable>,
     history: &[Past],
     level: Level,
     profile: &Profile,
     policy: Policy,
-) -> Judgement {
+) -> Evaluation {
     let live: Vec<Version> = history.iter().map(|past| past.version).collect();
     let mut newest_first: Vec<&Past> = history.iter().collect();
     newest_first.sort_by_key(|past| std::cmp::Reverse(past.version));
-    judge_one_by_one(candidate, &live, newest_first.into_iter(), level, profile, policy)
+    evaluate_lazily(candidate, &live, newest_first.into_iter(), level, profile, policy)
 }
 
 /// Evaluates a candidate against versions that are parsed on demand, newest first. At a limit, older versions are
 /// skipped or their findings truncated.
-pub fn judge_one_by_one<P: Borrow<Past>>(
+pub fn evaluate_lazily<P: Borrow<Past>>(
     candidate: &Result<Parsed, Unreadable>,
     live: &[Version],
     past: impl Iterator<Item = P>,
     level: Level,
     profile: &Profile,
     policy: Policy,
-) -> Judgement {
-    let mut effort = Effort::default();
-    let compared = compare_all(candidate, past, &BOTH, profile, policy, &mut effort);
+) -> Evaluation {
+    let mut budget = Budget::default();
+    let compared = compare_all(candidate, past, &BOTH, profile, policy, &mut budget);
     let levels = Level::ALL.map(|level| Answer::from(&compared.under(level, live)));
-    Judgement { verdict: compared.under(level, live), levels, effort }
+    Evaluation { verdict: compared.under(level, live), levels, budget }
 }
 
 /// Lists the versions that violate a level against their predecessors. `history` is in ascending order. At a limit, the
 /// oldest are unknown.
-pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {
+pub fn evaluate_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {
     let live: Vec<Version> = history.iter().map(|past| past.version).collect();
-    let mut effort = Effort::default();
+    let mut budget = Budget::default();
     let newest_first = history.iter().enumerate().rev().map(|(at, past)| {
         let (before, live) = (&history[..at], &live[..at]);
         let asked = before.iter().rev().take(levels::compared(level, live).len());
         let directions = levels::directions(level);
-        let compared = compare_all(&past.schema, asked, directions, profile, policy, &mut effort);
+        let compared = compare_all(&past.schema, asked, directions, profile, policy, &mut budget);
         (past.version, compared.under(level, live))
     });
     let mut broken: Vec<_> = newest_first.filter(|(_, verdict)| *verdict != Verdict::Compatible).collect();
@@ -110,7 +110,7 @@ struct Compared(HashMap<(Direction, Version), Result<Vec<Finding>, Failure>>);
 
 impl Compared {
     fn under(&self, level: Level, live: &[Version]) -> Verdict {
-        judge(level, live, |direction, version| match self.0.get(&(direction, version)) {
+        evaluate(level, live, |direction, version| match self.0.get(&(direction, version)) {
             Some(Ok(differences)) => Ok(differences.as_slice()),
             Some(Err(failure)) => Err(failure.clone()),
             None => Err(Failure::Unsupported(not_reached(version))),
@@ -124,16 +124,16 @@ fn compare_all<P: Borrow<Past>>(
     directions: &[Direction],
     profile: &Profile,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Compared {
-    let (mut compared, mut room) = (HashMap::new(), MAX_TOLD);
+    let (mut compared, mut room) = (HashMap::new(), MAX_REPORTED);
     for past in past {
-        if effort.is_spent() {
+        if budget.is_spent() {
             break;
         }
         let past = past.borrow();
         for &direction in directions {
-            let mut found = compare(candidate, past, direction, profile, policy, effort);
+            let mut found = compare(candidate, past, direction, profile, policy, budget);
             if let Ok(differences) = &mut found {
                 cut(differences, &mut room);
             }
@@ -151,12 +151,12 @@ fn not_reached(version: Version) -> String {
 fn cut(differences: &mut Vec<Finding>, room: &mut usize) {
     let mut breaks = false;
     differences.retain(|difference| {
-        let is_told = *room > 0 || difference.breaks && !breaks;
+        let is_reported = *room > 0 || difference.breaks && !breaks;
         breaks |= difference.breaks;
-        if is_told {
+        if is_reported {
             *room = room.saturating_sub(size_of::<Finding>() + difference.bytes());
         }
-        is_told
+        is_reported
     });
     differences.shrink_to_fit();
 }
@@ -167,7 +167,7 @@ fn compare(
     direction: Direction,
     profile: &Profile,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Finding>, Failure> {
     let new = candidate.as_ref().map_err(|error| Failure::Unsupported(error.to_string()))?;
     let old = past.schema.as_ref().map_err(|error| match error {
@@ -177,12 +177,12 @@ fn compare(
         }
         Unreadable::Elsewhere(why) | Unreadable::Unsupported(why) => Failure::Unsupported(why.clone()),
     })?;
-    if effort.is_spent() {
+    if budget.is_spent() {
         return Err(Failure::Unsupported(not_reached(past.version)));
     }
     match direction {
-        Direction::Backward => formats::differences_within(new, old, profile, policy, effort),
-        Direction::Forward => formats::differences_within(old, new, profile, policy, effort),
+        Direction::Backward => formats::differences_within(new, old, profile, policy, budget),
+        Direction::Forward => formats::differences_within(old, new, profile, policy, budget),
     }
 }
 
@@ -213,15 +213,15 @@ mod tests {
     /// Each step passes BACKWARD, but the last version cannot read the first.
     #[test]
     fn a_default_that_is_dropped_breaks_what_came_before_it() {
-        let judgement = judge_candidate(
+        let evaluation = evaluate_candidate(
             &read(A_B, Reading::New),
             &past(&[A, A_B_DEFAULT]),
             Level::Backward,
             &CONFLUENT_8_3,
             Policy::Strict,
         );
-        assert_eq!(judgement.verdict, Verdict::Compatible);
-        let at = |level| judgement.levels[Level::ALL.iter().position(|one| *one == level).unwrap()];
+        assert_eq!(evaluation.verdict, Verdict::Compatible);
+        let at = |level| evaluation.levels[Level::ALL.iter().position(|one| *one == level).unwrap()];
         assert_eq!(at(Level::BackwardTransitive), Answer::Incompatible);
         assert_eq!(at(Level::FullTransitive), Answer::Incompatible);
         assert_eq!(at(Level::ForwardTransitive), Answer::Compatible);
@@ -250,9 +250,9 @@ mod tests {
         });
         let level = Level::BackwardTransitive;
         let new = read(Reading::New);
-        let judgement = judge_one_by_one(&new, &live, newest_first, level, &CONFLUENT_8_3, Policy::Strict);
-        assert!(matches!(judgement.verdict, Verdict::Unsupported(_)), "{judgement:?}");
-        assert!(judgement.effort.is_spent());
+        let evaluation = evaluate_lazily(&new, &live, newest_first, level, &CONFLUENT_8_3, Policy::Strict);
+        assert!(matches!(evaluation.verdict, Verdict::Unsupported(_)), "{evaluation:?}");
+        assert!(evaluation.budget.is_spent());
         assert_eq!(compared.first(), Some(&50), "the newest first");
         assert!(compared.len() < 5, "{compared:?} are more than there is time for");
     }
@@ -261,7 +261,7 @@ mod tests {
     fn a_history_is_judged_as_if_each_version_came_now() {
         let history = past(&[A, A_B_DEFAULT, A_B]);
         let broken = |level| -> Vec<i64> {
-            let found = judge_history(&history, level, &CONFLUENT_8_3, Policy::Strict);
+            let found = evaluate_history(&history, level, &CONFLUENT_8_3, Policy::Strict);
             found.iter().map(|(version, _)| version.number()).collect()
         };
         assert_eq!(broken(Level::Backward), [0; 0]);
@@ -275,19 +275,19 @@ mod tests {
         let fields = |count: usize| (0..count).map(field).collect::<Vec<_>>().join(",");
         let versions: Vec<String> = (0..50).map(|version| fields(120 + version)).collect();
         let history = past(&versions.iter().map(String::as_str).collect::<Vec<_>>());
-        assert_eq!(judge_history(&history, Level::Backward, &CONFLUENT_8_3, Policy::Strict), []);
+        assert_eq!(evaluate_history(&history, Level::Backward, &CONFLUENT_8_3, Policy::Strict), []);
     }
 
     #[test]
     fn a_violation_names_its_version() {
-        let judgement = judge_candidate(
+        let evaluation = evaluate_candidate(
             &read(A_B, Reading::New),
             &past(&[A, A_B_DEFAULT]),
             Level::BackwardTransitive,
             &CONFLUENT_8_3,
             Policy::Strict,
         );
-        let Verdict::Incompatible(violations) = judgement.verdict else { panic!("{judgement:?}") };
+        let Verdict::Incompatible(violations) = evaluation.verdict else { panic!("{evaluation:?}") };
         assert_eq!((violations.len(), violations[0].version.number()), (1, 1));
         assert_eq!(violations[0].difference.rule.name(), "READER_FIELD_MISSING_DEFAULT_VALUE");
     }
@@ -296,25 +296,25 @@ mod tests {
     fn a_version_that_the_registry_cannot_read_makes_it_fail() {
         let schema = Err(Unreadable::Invalid("unknown type In".into()));
         let history = [Past { version: Version::FIRST, schema }];
-        let judgement =
-            judge_candidate(&read(A, Reading::New), &history, Level::Backward, &CONFLUENT_8_3, Policy::Strict);
-        assert_eq!(judgement.verdict, Verdict::RegistryError("version 1: unknown type In".into()));
+        let evaluation =
+            evaluate_candidate(&read(A, Reading::New), &history, Level::Backward, &CONFLUENT_8_3, Policy::Strict);
+        assert_eq!(evaluation.verdict, Verdict::RegistryError("version 1: unknown type In".into()));
     }
 
     #[test]
     fn another_type_is_told_in_words() {
         let json = formats::read(SchemaType::Json, "{}", &[], Reading::New, &CONFLUENT_8_3);
-        let judgement = judge_candidate(&json, &past(&[A]), Level::Full, &CONFLUENT_8_3, Policy::Strict);
-        let Verdict::Incompatible(violations) = judgement.verdict else { panic!("{judgement:?}") };
-        let told = violations
+        let evaluation = evaluate_candidate(&json, &past(&[A]), Level::Full, &CONFLUENT_8_3, Policy::Strict);
+        let Verdict::Incompatible(violations) = evaluation.verdict else { panic!("{evaluation:?}") };
+        let reported = violations
             .iter()
-            .map(|one| formats::sentence(&one.difference, one.direction, one.version))
+            .map(|one| formats::render(&one.difference, one.direction, one.version))
             .collect::<Vec<_>>();
         assert_eq!(
-            told,
+            reported,
             [
-                "the type is JSON now and AVRO in version 1, and a subject keeps its type",
-                "the type is JSON now and AVRO in version 1, and a subject keeps its type",
+                "the schema type changed from AVRO to JSON, so it cannot be compared with version 1",
+                "the schema type changed from AVRO to JSON, so it cannot be compared with version 1",
             ]
         );
     }
@@ -322,8 +322,8 @@ mod tests {
     #[test]
     fn what_cannot_be_read_is_not_guessed_at() {
         let unreadable = Err(Unreadable::Unsupported("editions".into()));
-        let judgement = judge_candidate(&unreadable, &past(&[A]), Level::Backward, &CONFLUENT_8_3, Policy::Strict);
-        assert_eq!(judgement.verdict, Verdict::Unsupported("editions".into()));
-        assert_eq!((judgement.levels[0], judgement.levels[1]), (Answer::Compatible, Answer::Unknown));
+        let evaluation = evaluate_candidate(&unreadable, &past(&[A]), Level::Backward, &CONFLUENT_8_3, Policy::Strict);
+        assert_eq!(evaluation.verdict, Verdict::Unsupported("editions".into()));
+        assert_eq!((evaluation.levels[0], evaluation.levels[1]), (Answer::Compatible, Answer::Unknown));
     }
 }

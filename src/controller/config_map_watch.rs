@@ -32,11 +32,11 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
                 if !users.is_empty() {
                     config_maps.record(key_of(&object), object.resource_version().as_deref());
                 }
-                context.queues.schemas.wake_all(users);
+                context.queues.schemas.enqueue_all(users);
             }
             Ok(Event::Delete(object)) => {
                 config_maps.remove(&key_of(&object));
-                context.queues.schemas.wake_all(users(key_of(&object)));
+                context.queues.schemas.enqueue_all(users(key_of(&object)));
             }
             Ok(Event::Init | Event::InitDone) => {}
             Err(error) => tracing::warn!(%error, "ConfigMap watch failed; retrying"),

@@ -10,9 +10,9 @@ use super::triggers::Wakes;
 use crate::reconcile::env::Env;
 use crate::reconcile::object::ObjectKey;
 use crate::reconcile::ownership::Ownership;
-use crate::reconcile::schema::state::SchemaMemory;
+use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::state::Memories;
-use crate::reconcile::subject_config::state::ConfigMemory;
+use crate::reconcile::subject_config::state::ConfigState;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
 
@@ -47,8 +47,8 @@ pub struct Queues {
 #[derive(Default)]
 pub struct States {
     pub registries: Memories<RegistryMemory>,
-    pub configs: Memories<ConfigMemory>,
-    pub schemas: Memories<SchemaMemory>,
+    pub configs: Memories<ConfigState>,
+    pub schemas: Memories<SchemaState>,
     /// The last observed spec of each SchemaRegistry, and whether it was paused.
     pub registry_specs: Mutex<HashMap<ObjectKey, (Stamp, bool)>>,
     /// The objects that were reported as undecodable, by kind and key.
@@ -58,22 +58,22 @@ pub struct States {
 impl Context {
     /// Whether every watch has finished its initial list.
     pub fn is_listed(&self) -> bool {
-        self.cluster.registries.is_filled() && self.cluster.configs.is_filled() && self.cluster.schemas.is_filled()
+        self.cluster.registries.is_synced() && self.cluster.configs.is_synced() && self.cluster.schemas.is_synced()
     }
 
     /// Enqueues every resource that uses a registry resource.
-    pub fn wake_dependents(&self, registry: &ObjectKey) {
+    pub fn enqueue_dependents(&self, registry: &ObjectKey) {
         let of = |claims: &Mutex<Ownership>| -> Vec<ObjectKey> {
             lock(claims).of_registry(registry).map(|claimant| claimant.object.clone()).collect()
         };
         // Levels first: Schemas wait for them.
-        self.queues.configs.wake_all(of(&self.env.config_claims));
-        self.queues.schemas.wake_all(of(&self.env.schema_claims));
+        self.queues.configs.enqueue_all(of(&self.env.config_claims));
+        self.queues.schemas.enqueue_all(of(&self.env.schema_claims));
     }
 
     /// Enqueues every resource whose subject name is claimed more than once, after a change that can move ownership.
-    pub fn wake_contested(&self) {
-        self.queues.configs.wake_all(lock(&self.env.config_claims).contested());
-        self.queues.schemas.wake_all(lock(&self.env.schema_claims).contested());
+    pub fn enqueue_contested(&self) {
+        self.queues.configs.enqueue_all(lock(&self.env.config_claims).contested());
+        self.queues.schemas.enqueue_all(lock(&self.env.schema_claims).contested());
     }
 }

@@ -19,16 +19,16 @@ const MAX_NOTE: usize = 1000;
 const MAX_RECORDER_NAME: usize = 236;
 
 /// Bounds concurrent publishes: each needs its own connection.
-const AT_ONCE: usize = 8;
+const MAX_CONCURRENT: usize = 8;
 
 /// The longest that publishing may delay a reconcile.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 pub struct Events {
     recorder: Recorder,
     client: Client,
     reporter: Reporter,
-    turns: Semaphore,
+    permits: Semaphore,
 }
 
 /// The content of one event.
@@ -56,7 +56,7 @@ impl Events {
             recorder: Recorder::new(client.clone(), reporter.clone()),
             client,
             reporter,
-            turns: Semaphore::new(AT_ONCE),
+            permits: Semaphore::new(MAX_CONCURRENT),
         }
     }
 
@@ -79,7 +79,7 @@ impl Events {
         api.create(&Default::default(), &event).await.map(drop)
     }
 
-    pub async fn tell(&self, transition: &Transition, object: &ObjectReference) {
+    pub async fn publish(&self, transition: &Transition, object: &ObjectReference) {
         let note = one_line(&transition.note, MAX_NOTE);
         let event = Event {
             type_: if transition.warning { EventType::Warning } else { EventType::Normal },
@@ -89,13 +89,13 @@ impl Events {
             secondary: None,
         };
         let publish = async {
-            let _turn = self.turns.acquire().await;
+            let _permit = self.permits.acquire().await;
             if object.name.as_ref().is_some_and(|name| name.len() > MAX_RECORDER_NAME) {
                 return self.create(event, object).await;
             }
             self.recorder.publish(&event, object).await
         };
-        match tokio::time::timeout(PATIENCE, publish).await {
+        match tokio::time::timeout(TIMEOUT, publish).await {
             Ok(Ok(())) => {}
             Ok(Err(error)) => tracing::debug!(%error, "failed to publish an event"),
             Err(_) => tracing::debug!("timed out publishing an event"),

@@ -30,8 +30,8 @@ pub async fn monitor(connection: &Connection, context: &Context) {
                 connection.set_global(global);
             }
             connection.set_hold(next);
-            context.queues.registries.wake(registry.clone());
-            context.wake_dependents(registry);
+            context.queues.registries.enqueue(registry.clone());
+            context.enqueue_dependents(registry);
         }
     }
 }

@@ -24,9 +24,9 @@ pub trait Kind:
     fn on_event(context: &Context, event: &Event<Guarded<Self>>);
 
     /// Enqueues objects after a relist: their triggers fired before the store contained them.
-    fn on_listed_anew(context: &Context);
+    fn on_relist(context: &Context);
 
-    fn look(&self, context: &Arc<Context>) -> impl Future<Output = Action> + Send;
+    fn reconcile(&self, context: &Arc<Context>) -> impl Future<Output = Action> + Send;
 }
 
 impl Kind for SchemaRegistry {
@@ -34,11 +34,11 @@ impl Kind for SchemaRegistry {
         watches::on_registry(context, event);
     }
 
-    fn on_listed_anew(context: &Context) {
-        context.queues.registries.wake_all(context.cluster.registries.keys_where(|_| true));
+    fn on_relist(context: &Context) {
+        context.queues.registries.enqueue_all(context.cluster.registries.keys_where(|_| true));
     }
 
-    async fn look(&self, context: &Arc<Context>) -> Action {
+    async fn reconcile(&self, context: &Arc<Context>) -> Action {
         schema_registry::reconcile(self, context).await
     }
 }
@@ -48,13 +48,13 @@ impl Kind for SubjectConfig {
         watches::on_config(context, event);
     }
 
-    fn on_listed_anew(context: &Context) {
-        context.queues.configs.wake_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
+    fn on_relist(context: &Context) {
+        context.queues.configs.enqueue_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
         // They may have waited for one that is gone.
-        context.queues.schemas.wake_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
+        context.queues.schemas.enqueue_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
-    async fn look(&self, context: &Arc<Context>) -> Action {
+    async fn reconcile(&self, context: &Arc<Context>) -> Action {
         subject_config::reconcile(self, context).await
     }
 }
@@ -64,11 +64,11 @@ impl Kind for Schema {
         watches::on_schema(context, event);
     }
 
-    fn on_listed_anew(context: &Context) {
-        context.queues.schemas.wake_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
+    fn on_relist(context: &Context) {
+        context.queues.schemas.enqueue_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
-    async fn look(&self, context: &Arc<Context>) -> Action {
+    async fn reconcile(&self, context: &Arc<Context>) -> Action {
         schema::reconcile(self, context).await
     }
 }

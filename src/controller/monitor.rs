@@ -16,26 +16,26 @@ use super::context::Context;
 use super::secrets::CredentialLoader;
 use crate::api::{LevelStatus, Schema, SchemaRegistrySpec, SubjectConfig};
 use crate::reconcile::connection::Connection;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::object::{ObjectKey, is_paused};
 use crate::reconcile::ownership::Ownership;
 use crate::reconcile::references::tracks_latest;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::status::is_converged as schema_is_converged;
-use crate::reconcile::subject_config::readiness::{is_converged as config_is_converged, tells_what_to_do};
+use crate::reconcile::subject_config::readiness::{is_converged as config_is_converged, has_history_findings};
 use crate::registry::Priority;
 use crate::schema::{Subject, Version};
 use crate::sync::lock;
 
 /// A converged subject gets a full reconcile once in this many ticks.
-const FULL_LOOK_TICKS: u64 = 6;
+const FULL_RECONCILE_TICKS: u64 = 6;
 /// The interval for detecting the product and its capabilities again.
 const PROBE_EVERY: Duration = Duration::from_secs(3600);
 /// An idle registry is pinged after this long, so that an outage is noticed before the next drift check.
-const SILENCE: Duration = Duration::from_secs(60);
+const IDLE_PING: Duration = Duration::from_secs(60);
 
 /// The interval for checking whether a registry resource is still paused.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const PAUSE_POLL: Duration = Duration::from_secs(1);
 
 /// Monitors the registry and its credentials for as long as the connection exists.
 pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context: Arc<Context>) {
@@ -56,14 +56,14 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.
 async fn on_new_credentials(connection: &Connection, context: &Context) {
-    if is_left_alone(connection, context) {
+    if is_registry_paused(connection, context) {
         return;
     }
     if let Err(error) = probe_again(connection, context).await {
         connection.set_global_failed(error);
     }
-    context.queues.registries.wake(connection.registry.clone());
-    context.wake_dependents(&connection.registry);
+    context.queues.registries.enqueue(connection.registry.clone());
+    context.enqueue_dependents(&connection.registry);
 }
 
 async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
@@ -71,28 +71,28 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
     let mut sweep = Sweep::new(connection.clone(), context.clone());
     let mut probed = Instant::now();
     let mut next = Instant::now() + sweep.interval();
-    let mut asked = Instant::now();
+    let mut checked = Instant::now();
     loop {
         while connection.is_open() {
             recover(&connection, &context).await;
             probed = Instant::now();
         }
         tokio::select! {
-            () = connection.opened.notified() => context.queues.registries.wake(connection.registry.clone()),
+            () = connection.opened.notified() => context.queues.registries.enqueue(connection.registry.clone()),
             () = connection.doubted.notified() => {
-                sweep.look_at_global().await;
-                asked = Instant::now();
+                sweep.check_global().await;
+                checked = Instant::now();
             }
-            () = sleep_until(next_question(&connection, asked)) => {
-                if connection.shown_trouble().is_some() {
-                    sweep.look_at_global().await;
+            () = sleep_until(next_health_check(&connection, checked)) => {
+                if connection.reported_failure().is_some() {
+                    sweep.check_global().await;
                 } else {
-                    ask_whether_it_is_there(&connection, &context).await;
+                    ping(&connection, &context).await;
                 }
-                asked = Instant::now();
+                checked = Instant::now();
             }
             () = sleep_until(next) => {
-                if probed.elapsed() >= PROBE_EVERY && !is_left_alone(&connection, &context) {
+                if probed.elapsed() >= PROBE_EVERY && !is_registry_paused(&connection, &context) {
                     let _ = probe_again(&connection, &context).await;
                     probed = Instant::now();
                 }
@@ -106,19 +106,19 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
 /// Probes until the registry responds. Waiting reconciles continue after the first attempt.
 async fn first_probe(connection: &Connection, context: &Context) {
     for tries in 0.. {
-        while is_left_alone(connection, context) {
-            sleep(LOOK_AGAIN).await;
+        while is_registry_paused(connection, context) {
+            sleep(PAUSE_POLL).await;
         }
         let before = context.env.identity(&connection.registry);
         let found = connection.probe().await;
-        context.queues.registries.wake(connection.registry.clone());
+        context.queues.registries.enqueue(connection.registry.clone());
         if found.is_ok() {
             if before != context.env.identity(&connection.registry) {
-                context.wake_contested();
+                context.enqueue_contested();
             }
             // Reconciles that started during the first attempt waited for it.
             if tries > 0 {
-                context.wake_dependents(&connection.registry);
+                context.enqueue_dependents(&connection.registry);
             }
             return;
         }
@@ -127,16 +127,16 @@ async fn first_probe(connection: &Connection, context: &Context) {
 }
 
 /// The next health check: after an idle period, or at a fixed interval while the registry reports an error.
-fn next_question(connection: &Connection, asked: Instant) -> Instant {
-    let heard = if connection.shown_trouble().is_some() { asked } else { asked.max(connection.heard()) };
-    heard + SILENCE
+fn next_health_check(connection: &Connection, checked: Instant) -> Instant {
+    let heard = if connection.reported_failure().is_some() { checked } else { checked.max(connection.last_response()) };
+    heard + IDLE_PING
 }
 
 /// Pings until the registry responds or the circuit breaker opens.
-async fn ask_whether_it_is_there(connection: &Connection, context: &Context) {
-    while !(is_left_alone(connection, context) || connection.is_open()) {
+async fn ping(connection: &Connection, context: &Context) {
+    while !(is_registry_paused(connection, context) || connection.is_open()) {
         let answer = connection.client.ping().await;
-        connection.note(&answer);
+        connection.record(&answer);
         if !answer.is_err_and(|error| error.hits_breaker()) {
             return;
         }
@@ -144,50 +144,50 @@ async fn ask_whether_it_is_there(connection: &Connection, context: &Context) {
     }
 }
 
-fn is_left_alone(connection: &Connection, context: &Context) -> bool {
+fn is_registry_paused(connection: &Connection, context: &Context) -> bool {
     context.cluster.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
 }
 
 /// Retries with backoff until the circuit breaker closes.
 async fn recover(connection: &Connection, context: &Context) {
-    context.queues.registries.wake(connection.registry.clone());
+    context.queues.registries.enqueue(connection.registry.clone());
     while connection.is_open() {
         if let Some(trial) = connection.next_trial() {
             tokio::select! {
                 () = sleep_until(Instant::from_std(trial)) => {}
                 // The breaker closed and reopened, so the status may be stale.
                 () = connection.opened.notified() => {
-                    context.queues.registries.wake(connection.registry.clone());
+                    context.queues.registries.enqueue(connection.registry.clone());
                     continue;
                 }
             }
         }
-        if is_left_alone(connection, context) {
-            sleep(LOOK_AGAIN).await;
+        if is_registry_paused(connection, context) {
+            sleep(PAUSE_POLL).await;
         } else if connection.may_try() {
             let answer = connection.client.ping().await;
-            connection.note(&answer);
+            connection.record(&answer);
         }
     }
     // The breaker may have been closed by a late response to a request from before the outage.
-    ask_whether_it_is_there(connection, context).await;
+    ping(connection, context).await;
     if connection.is_open() {
         return;
     }
     tracing::info!(registry = %connection.registry.name, namespace = %connection.registry.namespace, "registry is available again");
     let _ = probe_again(connection, context).await;
-    context.queues.registries.wake(connection.registry.clone());
-    context.wake_dependents(&connection.registry);
+    context.queues.registries.enqueue(connection.registry.clone());
+    context.enqueue_dependents(&connection.registry);
 }
 
 /// A new release re-evaluates rejected Schemas; a new identity re-evaluates ownership.
-async fn probe_again(connection: &Connection, context: &Context) -> Result<(), Trouble> {
-    let (identity, before) = (connection.identity(), connection.known_facts());
+async fn probe_again(connection: &Connection, context: &Context) -> Result<(), RegistryFailure> {
+    let (identity, before) = (connection.identity(), connection.cached_server());
     let now = connection.probe().await?;
-    context.queues.registries.wake(connection.registry.clone());
+    context.queues.registries.enqueue(connection.registry.clone());
     if connection.identity() != identity {
-        context.wake_contested();
-        context.wake_dependents(&connection.registry);
+        context.enqueue_contested();
+        context.enqueue_dependents(&connection.registry);
     }
     if before.is_some_and(|before| (before.implementation, &before.version) != (now.implementation, &now.version)) {
         let refused = context.cluster.schemas.keys_where(|schema| !schema_is_converged(schema));
@@ -195,7 +195,7 @@ async fn probe_again(connection: &Connection, context: &Context) -> Result<(), T
             .of_registry(&connection.registry)
             .map(|c| c.object.clone())
             .collect::<HashSet<_>>();
-        context.queues.schemas.wake_all(refused.into_iter().filter(|schema| claims.contains(schema)));
+        context.queues.schemas.enqueue_all(refused.into_iter().filter(|schema| claims.contains(schema)));
     }
     Ok(())
 }
@@ -218,19 +218,19 @@ impl Sweep {
     }
 
     async fn tick(&mut self) {
-        if is_left_alone(&self.connection, &self.context) {
+        if is_registry_paused(&self.connection, &self.context) {
             return;
         }
         self.ticks += 1;
-        self.look_at_global().await;
+        self.check_global().await;
         let lanes = self.connection.drift_lanes();
         let configs = self.claims(&self.context.env.config_claims);
-        stream::iter(configs).for_each_concurrent(lanes, |config| self.look_at_config(config)).await;
+        stream::iter(configs).for_each_concurrent(lanes, |config| self.check_config(config)).await;
         let schemas = self.claims(&self.context.env.schema_claims);
-        let looks = stream::iter(schemas).map(|schema| self.look_at_schema(schema)).buffer_unordered(lanes);
-        let seen: Vec<_> = looks.filter_map(std::future::ready).collect().await;
+        let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(lanes);
+        let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
         // Replacing the map drops deleted Schemas.
-        self.versions = seen.into_iter().collect();
+        self.versions = observed.into_iter().collect();
     }
 
     fn claims(&self, claims: &std::sync::Mutex<Ownership>) -> Vec<ObjectKey> {
@@ -241,94 +241,94 @@ impl Sweep {
     }
 
     /// Reads the global settings, and enqueues the registry's resources if they changed.
-    async fn look_at_global(&self) {
-        if is_left_alone(&self.connection, &self.context) {
+    async fn check_global(&self) {
+        if is_registry_paused(&self.connection, &self.context) {
             return;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
         let registry = &self.connection.registry;
-        let was_refused = self.connection.shown_trouble().is_some();
+        let was_refused = self.connection.reported_failure().is_some();
         match self.connection.track(self.connection.client.global().await) {
             Ok(global) => {
                 if self.connection.set_global(global) || was_refused {
-                    self.context.queues.registries.wake(registry.clone());
-                    self.context.wake_dependents(registry);
+                    self.context.queues.registries.enqueue(registry.clone());
+                    self.context.enqueue_dependents(registry);
                 }
             }
-            Err(trouble) => {
-                if self.connection.set_global_failed(trouble) {
-                    self.context.queues.registries.wake(registry.clone());
+            Err(failure) => {
+                if self.connection.set_global_failed(failure) {
+                    self.context.queues.registries.enqueue(registry.clone());
                 }
             }
         }
     }
 
     /// Enqueues a Schema if its versions changed. Returns them if they were read.
-    async fn look_at_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
+    async fn check_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
         let object = self.context.cluster.schemas.get(&key)?;
         let schema = object.0.as_ref().ok()?;
         // The list of versions does not show a changed level or a newer referenced version.
         let needs_more = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
         if !schema_is_converged(schema) || needs_more || self.is_due_in_full(&key) {
-            self.context.queues.schemas.wake(key);
+            self.context.queues.schemas.enqueue(key);
             return None;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
-        if self.connection.trouble().is_some() {
+        if self.connection.failure().is_some() {
             return None;
         }
         let subject = subject_of(schema.spec.subject.as_deref(), &schema.name_any())?;
         let versions = match self.connection.track(self.connection.client.versions(&subject).await) {
             Ok(versions) => versions,
-            Err(trouble) => {
-                if self.connection.as_shown(trouble).await.is_of_subject {
-                    self.context.queues.schemas.wake(key);
+            Err(failure) => {
+                if self.connection.classify(failure).await.is_of_subject {
+                    self.context.queues.schemas.enqueue(key);
                 }
                 return None;
             }
         };
-        if moved(self.versions.get(&key), &versions, latest_of(schema)) {
-            self.context.queues.schemas.wake(key.clone());
-            self.context.queues.configs.wake_all(self.context.env.config_of(&key));
+        if has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
+            self.context.queues.schemas.enqueue(key.clone());
+            self.context.queues.configs.enqueue_all(self.context.env.config_of(&key));
         }
         Some((key, versions))
     }
 
     /// Enqueues a SubjectConfig if its effective level changed.
-    async fn look_at_config(&self, key: ObjectKey) {
+    async fn check_config(&self, key: ObjectKey) {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
         // A user who follows the advice in status should see the result at the next tick.
         let has_settings =
             config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
-        if !config_is_converged(config) || has_settings || tells_what_to_do(config) || self.is_due_in_full(&key) {
-            self.context.queues.configs.wake(key);
+        if !config_is_converged(config) || has_settings || has_history_findings(config) || self.is_due_in_full(&key) {
+            self.context.queues.configs.enqueue(key);
             return;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
-        let (None, Some(facts)) = (self.connection.trouble(), self.connection.known_facts()) else { return };
+        let (None, Some(server)) = (self.connection.failure(), self.connection.cached_server()) else { return };
         let Some(subject) = subject_of(config.spec.subject.as_deref(), &config.name_any()) else { return };
-        let is_to_be_told = match self.connection.track(self.connection.client.level(&subject, &facts.global).await) {
+        let has_changed = match self.connection.track(self.connection.client.level(&subject, &server.global).await) {
             Ok(level) => {
                 let now = LevelStatus { level: level.level, level_source: level.source.to_string() };
                 level_of(config) != Some(&now)
             }
-            Err(trouble) => self.connection.as_shown(trouble).await.is_of_subject,
+            Err(failure) => self.connection.classify(failure).await.is_of_subject,
         };
-        if is_to_be_told {
-            self.context.queues.configs.wake(key);
+        if has_changed {
+            self.context.queues.configs.enqueue(key);
         }
     }
 
     fn is_due_in_full(&self, key: &ObjectKey) -> bool {
         let mut hasher = DefaultHasher::new();
         key.hash(&mut hasher);
-        self.ticks.wrapping_add(hasher.finish()).is_multiple_of(FULL_LOOK_TICKS)
+        self.ticks.wrapping_add(hasher.finish()).is_multiple_of(FULL_RECONCILE_TICKS)
     }
 }
 
 /// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
-fn moved(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
+fn has_drifted(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
     before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != reported
 }
 
@@ -366,6 +366,6 @@ mod tests {
     ) {
         let versions = |numbers: &[i64]| numbers.iter().filter_map(|number| Version::new(*number)).collect::<Vec<_>>();
         let before = before.map(|before| versions(&before));
-        assert_eq!(moved(before.as_ref(), &versions(now), reported), expected);
+        assert_eq!(has_drifted(before.as_ref(), &versions(now), reported), expected);
     }
 }

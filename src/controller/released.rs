@@ -10,5 +10,5 @@ pub mod ownership {
 
 /// Reportable registry errors.
 pub mod trouble {
-    pub use crate::reconcile::error::Trouble;
+    pub use crate::reconcile::error::RegistryFailure as Trouble;
 }

@@ -77,9 +77,9 @@ pub(crate) async fn run_with(
     stop: watch::Receiver<bool>,
 ) {
     let scopes = &settings.scopes;
-    let (registries, registry_ends) = ends::<SchemaRegistry>(scopes);
-    let (configs, config_ends) = ends::<SubjectConfig>(scopes);
-    let (schemas, schema_ends) = ends::<Schema>(scopes);
+    let (registries, registry_ends) = inputs::<SchemaRegistry>(scopes);
+    let (configs, config_ends) = inputs::<SubjectConfig>(scopes);
+    let (schemas, schema_ends) = inputs::<Schema>(scopes);
     let events = Events::new(client.clone());
     let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
     let cluster = Arc::new(Cluster {
@@ -109,9 +109,9 @@ pub(crate) async fn run_with(
     tokio::pin!(watching);
     tokio::select! {
         _ = &mut watching => return,
-        filled = filled(&context) => {
-            readiness.0.store(filled, Ordering::Relaxed);
-            if filled {
+        synced = synced(&context) => {
+            readiness.0.store(synced, Ordering::Relaxed);
+            if synced {
                 tracing::info!("ready: caches are synced");
             }
         }
@@ -123,7 +123,7 @@ fn figures(context: &Context) -> Vec<RegistryFigures> {
     let figures = |connection: &Arc<Connection>| RegistryFigures {
         namespace: connection.registry.namespace.clone(),
         name: connection.registry.name.clone(),
-        is_up: connection.trouble().is_none(),
+        is_up: connection.failure().is_none(),
         calls: connection.client.counts().snapshot().into_iter().map(call_figures).collect(),
     };
     context.env.connections.all().iter().map(figures).collect()
@@ -134,58 +134,58 @@ fn call_figures(call: CallCount) -> (&'static str, &'static str, &'static str, u
 }
 
 /// Waits for all initial lists, which ownership depends on. Returns false on shutdown.
-async fn filled(context: &Context) -> bool {
-    context.cluster.registries.filled().await
-        && context.cluster.configs.filled().await
-        && context.cluster.schemas.filled().await
+async fn synced(context: &Context) -> bool {
+    context.cluster.registries.synced().await
+        && context.cluster.configs.synced().await
+        && context.cluster.schemas.synced().await
 }
 
 /// The inputs of the controller for one kind and scope.
-struct End<K: Kind> {
+struct Inputs<K: Kind> {
     scope: Scope,
     store: Store<Guarded<K>>,
     writer: Writer<Guarded<K>>,
-    filled: watch::Sender<bool>,
-    wakes: UnboundedReceiver<ObjectKey>,
+    synced: watch::Sender<bool>,
+    queue: UnboundedReceiver<ObjectKey>,
 }
 
-fn ends<K: Kind>(scopes: &[Scope]) -> ((Stores<K>, Wakes), Vec<End<K>>) {
-    let (wakes, receivers) = Wakes::new(scopes);
-    let (mut stores, mut all_filled, mut ends) = (Vec::new(), Vec::new(), Vec::new());
+fn inputs<K: Kind>(scopes: &[Scope]) -> ((Stores<K>, Wakes), Vec<Inputs<K>>) {
+    let (queue, receivers) = Wakes::new(scopes);
+    let (mut stores, mut all_synced, mut inputs) = (Vec::new(), Vec::new(), Vec::new());
     for (scope, receiver) in scopes.iter().zip(receivers) {
         let (store, writer) = reflector::store();
-        let (filled, is_filled) = watch::channel(false);
+        let (synced, is_synced) = watch::channel(false);
         stores.push(store.clone());
-        all_filled.push(is_filled);
-        ends.push(End { scope: scope.clone(), store, writer, filled, wakes: receiver });
+        all_synced.push(is_synced);
+        inputs.push(Inputs { scope: scope.clone(), store, writer, synced, queue: receiver });
     }
-    ((Stores::new(stores, all_filled), wakes), ends)
+    ((Stores::new(stores, all_synced), queue), inputs)
 }
 
 fn controllers<K: Kind>(
     context: &Arc<Context>,
-    ends: Vec<End<K>>,
+    inputs: Vec<Inputs<K>>,
     stop: &watch::Receiver<bool>,
 ) -> Vec<BoxFuture<'static, ()>> {
-    ends.into_iter().map(|end| controller(context.clone(), end, stop.clone()).boxed()).collect()
+    inputs.into_iter().map(|input| controller(context.clone(), input, stop.clone()).boxed()).collect()
 }
 
-async fn controller<K: Kind>(context: Arc<Context>, end: End<K>, mut stop: watch::Receiver<bool>) {
-    let seen = context.clone();
-    let filled = end.filled;
-    let stream = watch_kind(&context.cluster.client, &end.scope, end.writer, move |event| {
-        K::on_event(&seen, event);
-        let was_filled = matches!(event, Event::InitDone) && filled.send_replace(true);
-        if was_filled {
-            K::on_listed_anew(&seen);
+async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: watch::Receiver<bool>) {
+    let shared = context.clone();
+    let synced = input.synced;
+    let stream = watch_kind(&context.cluster.client, &input.scope, input.writer, move |event| {
+        K::on_event(&shared, event);
+        let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
+        if was_synced {
+            K::on_relist(&shared);
         }
     });
     // Status writes must not trigger a reconcile.
-    let asked = predicates::generation.combine(predicates::annotations);
-    let stream = stream.predicate_filter(asked, PredicateConfig::default());
-    Controller::for_stream(stream, end.store)
+    let relevant = predicates::generation.combine(predicates::annotations);
+    let stream = stream.predicate_filter(relevant, PredicateConfig::default());
+    Controller::for_stream(stream, input.store)
         .with_config(Config::default())
-        .reconcile_on(as_triggers(end.wakes))
+        .reconcile_on(as_triggers(input.queue))
         .graceful_shutdown_on(async move {
             // A dropped sender also means shutdown.
             let _ = stop.wait_for(|stop| *stop).await;
@@ -197,19 +197,19 @@ async fn controller<K: Kind>(context: Arc<Context>, end: End<K>, mut stop: watch
 
 /// Reconciles one object. Catches panics, which would end the controller.
 async fn reconcile<K: Kind>(object: Arc<Guarded<K>>, context: Arc<Context>) -> Result<Action, Infallible> {
-    if !filled(&context).await {
+    if !synced(&context).await {
         return Ok(Action::await_change());
     }
     let key = key_of(&*object);
     let span = tracing::info_span!("reconcile", kind = %K::kind(&()), namespace = %key.namespace, name = %key.name);
     let started = Instant::now();
-    let look = async {
+    let work = async {
         match &object.0 {
-            Ok(object) => object.look(&context).await,
+            Ok(object) => object.reconcile(&context).await,
             Err(invalid) => invalid_object::report::<K>(invalid, &context).await,
         }
     };
-    let ended = AssertUnwindSafe(look).catch_unwind().instrument(span.clone()).await;
+    let ended = AssertUnwindSafe(work).catch_unwind().instrument(span.clone()).await;
     context.metrics.looked(&K::kind(&()), started.elapsed(), ended.is_ok());
     Ok(ended.unwrap_or_else(|_| {
         span.in_scope(|| tracing::error!("reconcile panicked, which is a bug in the operator; retrying in a minute"));

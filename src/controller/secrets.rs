@@ -10,9 +10,9 @@ use super::api_reads::{self, ReadError};
 use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
 use crate::reconcile::connection::Connection;
 use crate::reconcile::credentials::{self, CredentialsError, Object, Objects};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::resources::entries;
-use crate::reconcile::timeouts::MISSING_PATIENCE;
+use crate::reconcile::timeouts::MISSING_TIMEOUT;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -68,14 +68,14 @@ impl<'a> CredentialLoader<'a> {
             Err(error) => {
                 // Another controller may be about to create the Secret.
                 let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
-                self.fail(&error.to_string(), is_missing && self.started.elapsed() < MISSING_PATIENCE)
+                self.fail(&error.to_string(), is_missing && self.started.elapsed() < MISSING_TIMEOUT)
             }
         }
     }
 
     fn fail(&mut self, why: &str, is_transient: bool) -> bool {
         self.loaded = None;
-        self.connection.set_credentials(Err(Trouble {
+        self.connection.set_credentials(Err(RegistryFailure {
             reason: Reason::InvalidCredentials,
             message: format!("registry {:?}: {why}", self.connection.registry.name),
             passes: is_transient,

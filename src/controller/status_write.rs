@@ -25,8 +25,8 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Bounds concurrent writes. Each needs its own HTTP/1.1 connection, and hundreds of TLS handshakes during a registry
 /// outage would overload the API server.
-const AT_ONCE: usize = 32;
-static TURNS: Semaphore = Semaphore::const_new(AT_ONCE);
+const MAX_CONCURRENT: usize = 32;
+static PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT);
 
 /// The number of conflicts after which the write fails and is requeued.
 const TRIES: usize = 4;
@@ -43,7 +43,7 @@ pub enum Importance {
 /// Why a status could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum StatusError {
-    #[error("{}", told(.0))]
+    #[error("{}", describe(.0))]
     Api(#[from] kube::Error),
     #[error("the API server did not answer within {} s", TIMEOUT.as_secs())]
     Timeout,
@@ -52,7 +52,7 @@ pub enum StatusError {
 }
 
 /// The API server's message, with a hint.
-fn told(error: &kube::Error) -> String {
+fn describe(error: &kube::Error) -> String {
     let kube::Error::Api(status) = error else {
         return format!("cannot reach the API server to write the status: {error}");
     };
@@ -82,7 +82,7 @@ where
         version = written.version.to_string();
     }
     for _ in 0..TRIES {
-        match in_time(apply(api, &name, &version, &status)).await {
+        match with_timeout(apply(api, &name, &version, &status)).await {
             Ok(applied) => {
                 return Ok(Some(Written { version: number(applied.metadata.resource_version.as_deref()), status }));
             }
@@ -90,7 +90,7 @@ where
             Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_not_found() => return Ok(None),
             Err(error) => return Err(error),
         }
-        let Some(live) = in_time(api.get_metadata_opt(&name)).await? else { return Ok(None) };
+        let Some(live) = with_timeout(api.get_metadata_opt(&name)).await? else { return Ok(None) };
         let same_object = live.metadata.uid == observed.uid;
         let same_spec = live.metadata.generation == observed.generation;
         if !same_object || !(same_spec || importance == Importance::ReportsWrite) {
@@ -107,7 +107,7 @@ where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
 {
     let patch = Patch::Merge(json!({"metadata": {"resourceVersion": observed.resource_version}, "status": null}));
-    in_time(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch)).await.map(drop)
+    with_timeout(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch)).await.map(drop)
 }
 
 /// Replaces only the conditions of an object that cannot be decoded.
@@ -123,7 +123,7 @@ where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
 {
     let name = observed.name.as_deref().unwrap_or_default();
-    let Some(mut live) = in_time(get_untyped(api, name)).await? else { return Ok(()) };
+    let Some(mut live) = with_timeout(get_untyped(api, name)).await? else { return Ok(()) };
     if live.metadata.uid != observed.uid || live.metadata.generation != observed.generation {
         return Ok(());
     }
@@ -131,7 +131,7 @@ where
     status["observedGeneration"] = json!(generation);
     status["conditions"] = json!(conditions);
     let version = live.metadata.resource_version.unwrap_or_default();
-    in_time(apply(api, name, &version, &status)).await.map(|_| ())
+    with_timeout(apply(api, name, &version, &status)).await.map(|_| ())
 }
 
 /// An object that may not decode into its type.
@@ -177,9 +177,9 @@ where
     api.clone().into_client().request(request).await
 }
 
-async fn in_time<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
+async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
     // The timeout excludes the wait for a permit.
-    let _turn = TURNS.acquire().await;
+    let _permit = PERMITS.acquire().await;
     Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)
 }
 
@@ -197,12 +197,11 @@ mod tests {
         };
         assert_eq!(
             refused(401, "Unauthorized"),
-            "the API server refused the status (401): Unauthorized; the operator's token is not valid any more: see to \
-             its ServiceAccount, and start the operator anew"
+            "the API server rejected the status (401): Unauthorized; the operator's token is no longer valid, so check its ServiceAccount and restart it"
         );
         assert_eq!(
             refused(422, "status.id: Invalid value"),
-            "the API server refused the status (422): status.id: Invalid value"
+            "the API server rejected the status (422): status.id: Invalid value"
         );
     }
 }

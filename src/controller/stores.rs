@@ -61,15 +61,15 @@ where
     K: Resource<DynamicType = ()> + 'static,
 {
     stores: Vec<Store<Guarded<K>>>,
-    filled: Vec<watch::Receiver<bool>>,
+    synced: Vec<watch::Receiver<bool>>,
 }
 
 impl<K> Stores<K>
 where
     K: Resource<DynamicType = ()> + Clone + 'static,
 {
-    pub fn new(stores: Vec<Store<Guarded<K>>>, filled: Vec<watch::Receiver<bool>>) -> Self {
-        Stores { stores, filled }
+    pub fn new(stores: Vec<Store<Guarded<K>>>, synced: Vec<watch::Receiver<bool>>) -> Self {
+        Stores { stores, synced }
     }
 
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
@@ -93,14 +93,14 @@ where
     }
 
     /// Whether every initial list has finished.
-    pub fn is_filled(&self) -> bool {
-        self.filled.iter().all(|filled| *filled.borrow())
+    pub fn is_synced(&self) -> bool {
+        self.synced.iter().all(|synced| *synced.borrow())
     }
 
     /// Waits for every initial list; false if a watch ends first. `Store::wait_until_ready` wakes only its last caller.
-    pub async fn filled(&self) -> bool {
-        for filled in &self.filled {
-            if filled.clone().wait_for(|filled| *filled).await.is_err() {
+    pub async fn synced(&self) -> bool {
+        for synced in &self.synced {
+            if synced.clone().wait_for(|synced| *synced).await.is_err() {
                 return false;
             }
         }
@@ -177,20 +177,20 @@ mod tests {
 
     #[test]
     fn everyone_who_waits_for_the_stores_is_woken() {
-        let (filled, is_filled) = watch::channel(false);
-        let stores = Stores::<Schema>::new(Vec::new(), vec![is_filled]);
-        let mut waiting: FuturesUnordered<_> = (0..3).map(|_| stores.filled()).collect();
+        let (synced, is_synced) = watch::channel(false);
+        let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
+        let mut waiting: FuturesUnordered<_> = (0..3).map(|_| stores.synced()).collect();
         assert_eq!(waiting.next().now_or_never(), None);
 
-        filled.send_replace(true);
+        synced.send_replace(true);
         assert_eq!(waiting.collect::<Vec<_>>().now_or_never(), Some(vec![true; 3]));
     }
 
     #[test]
     fn nobody_takes_a_watch_that_ended_for_a_filled_store() {
-        let (filled, is_filled) = watch::channel(false);
-        let stores = Stores::<Schema>::new(Vec::new(), vec![is_filled]);
-        drop(filled);
-        assert_eq!(stores.filled().now_or_never(), Some(false));
+        let (synced, is_synced) = watch::channel(false);
+        let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
+        drop(synced);
+        assert_eq!(stores.synced().now_or_never(), Some(false));
     }
 }

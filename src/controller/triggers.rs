@@ -23,15 +23,15 @@ impl Wakes {
         (Wakes(senders), receivers)
     }
 
-    pub fn wake(&self, object: ObjectKey) {
+    pub fn enqueue(&self, object: ObjectKey) {
         if let Some((_, sender)) = self.0.iter().find(|(scope, _)| scope.holds(&object.namespace)) {
             // Fails only during shutdown.
             let _ = sender.send(object);
         }
     }
 
-    pub fn wake_all(&self, objects: impl IntoIterator<Item = ObjectKey>) {
-        objects.into_iter().for_each(|object| self.wake(object));
+    pub fn enqueue_all(&self, objects: impl IntoIterator<Item = ObjectKey>) {
+        objects.into_iter().for_each(|object| self.enqueue(object));
     }
 }
 

@@ -23,7 +23,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
                 }
                 Err(_) => lock(&context.env.schema_claims).remove(&key),
             };
-            context.queues.schemas.wake_all(rivals);
+            context.queues.schemas.enqueue_all(rivals);
             match &object.0 {
                 Ok(schema) => {
                     update_dependencies(context, schema);
@@ -33,30 +33,30 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
                         .as_ref()
                         .is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != schema.uid())
                     {
-                        context.queues.schemas.wake(key.clone());
+                        context.queues.schemas.enqueue(key.clone());
                     }
                 }
                 Err(_) => remove_dependencies(context, &key),
             }
-            wake_waiting_config(context, &key, object.0.as_ref().is_ok_and(has_version));
+            enqueue_waiting_config(context, &key, object.0.as_ref().is_ok_and(has_version));
         }
         Event::Delete(object) => {
             let key = key_of(object);
             let rivals = lock(&context.env.schema_claims).remove(&key);
-            context.queues.schemas.wake_all(rivals);
+            context.queues.schemas.enqueue_all(rivals);
             context.states.schemas.forget(&key);
             remove_dependencies(context, &key);
             forget_unreadable::<Schema>(context, |known| *known != key);
         }
         Event::Init => {}
         Event::InitDone => {
-            let is_there = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
-            let rivals = lock(&context.env.schema_claims).retain(is_there);
-            context.states.schemas.retain(is_there);
+            let exists = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
+            let rivals = lock(&context.env.schema_claims).retain(exists);
+            context.states.schemas.retain(exists);
             let indexed = lock(&context.env.dependencies).keys();
-            indexed.iter().filter(|key| !is_there(key)).for_each(|key| remove_dependencies(context, key));
-            forget_unreadable::<Schema>(context, is_there);
-            context.queues.schemas.wake_all(rivals);
+            indexed.iter().filter(|key| !exists(key)).for_each(|key| remove_dependencies(context, key));
+            forget_unreadable::<Schema>(context, exists);
+            context.queues.schemas.enqueue_all(rivals);
         }
     }
 }
@@ -64,19 +64,19 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
 fn update_dependencies(context: &Context, schema: &Schema) {
     let used = lock(&context.env.dependencies).set(schema);
     if context.is_listed() {
-        context.queues.schemas.wake_all(lock(&context.env.dependencies).dependents(schema));
-        wake_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
+        context.queues.schemas.enqueue_all(lock(&context.env.dependencies).dependents(schema));
+        enqueue_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
     }
 }
 
 fn remove_dependencies(context: &Context, key: &ObjectKey) {
     let used = lock(&context.env.dependencies).remove(key);
-    context.queues.schemas.wake_all(lock(&context.env.dependencies).users(&Dependency::Schema(key.clone())));
-    wake_referenced(context, used, &[]);
+    context.queues.schemas.enqueue_all(lock(&context.env.dependencies).users(&Dependency::Schema(key.clone())));
+    enqueue_referenced(context, used, &[]);
 }
 
 /// Enqueues the Schemas whose `brokenDependents` may change because a dependent with these `references` did.
-fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
+fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
     let keys = used.into_iter().flat_map(|dependency| match dependency {
         Dependency::Schema(key) => vec![key],
         Dependency::Subject(subject) => lock(&context.env.schema_claims).of_subject(&subject),
@@ -88,7 +88,7 @@ fn wake_referenced(context: &Context, used: Vec<Dependency>, references: &[Refer
     };
     let affected =
         |key: &ObjectKey| context.cluster.schemas.with(key, |schema| schema.status.as_ref().is_some_and(is_affected));
-    context.queues.schemas.wake_all(keys.filter(|key| affected(key) == Some(true)));
+    context.queues.schemas.enqueue_all(keys.filter(|key| affected(key) == Some(true)));
 }
 
 pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
@@ -102,28 +102,28 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
                 }
                 Err(_) => lock(&context.env.config_claims).remove(&key),
             };
-            context.queues.configs.wake_all(rivals);
+            context.queues.configs.enqueue_all(rivals);
             let settled = object.0.as_ref().is_ok_and(|config| !is_unsettled(config, &context.env));
             if settled {
-                context.queues.schemas.wake_all(context.env.schema_of(&key));
+                context.queues.schemas.enqueue_all(context.env.schema_of(&key));
             }
         }
         Event::Delete(object) => {
             let key = key_of(object);
             let schema = context.env.schema_of(&key);
             let rivals = lock(&context.env.config_claims).remove(&key);
-            context.queues.configs.wake_all(rivals);
-            context.queues.schemas.wake_all(schema);
+            context.queues.configs.enqueue_all(rivals);
+            context.queues.schemas.enqueue_all(schema);
             context.states.configs.forget(&key);
             forget_unreadable::<SubjectConfig>(context, |known| *known != key);
         }
         Event::Init => {}
         Event::InitDone => {
-            let is_there = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
-            let rivals = lock(&context.env.config_claims).retain(is_there);
-            context.states.configs.retain(is_there);
-            forget_unreadable::<SubjectConfig>(context, is_there);
-            context.queues.configs.wake_all(rivals);
+            let exists = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
+            let rivals = lock(&context.env.config_claims).retain(exists);
+            context.states.configs.retain(exists);
+            forget_unreadable::<SubjectConfig>(context, exists);
+            context.queues.configs.enqueue_all(rivals);
         }
     }
 }
@@ -131,38 +131,38 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
 /// Enqueues a registry's resources when its spec changes. Ignores status writes.
 pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
     match event {
-        Event::Apply(object) => came(context, object),
-        Event::Delete(object) => gone(context, &key_of(object)),
+        Event::Apply(object) => registry_applied(context, object),
+        Event::Delete(object) => registry_deleted(context, &key_of(object)),
         // The cache is replaced only at `InitDone`.
         Event::Init | Event::InitApply(_) => {}
         Event::InitDone => {
-            context.cluster.registries.all().iter().for_each(|object| came(context, object));
+            context.cluster.registries.all().iter().for_each(|object| registry_applied(context, object));
             let known: Vec<_> = lock(&context.states.registry_specs).keys().cloned().collect();
-            known.iter().filter(|key| context.cluster.registries.get(key).is_none()).for_each(|key| gone(context, key));
+            known.iter().filter(|key| context.cluster.registries.get(key).is_none()).for_each(|key| registry_deleted(context, key));
         }
     }
 }
 
-fn came(context: &Context, registry: &Guarded<SchemaRegistry>) {
+fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let (key, stamp) = (key_of(registry), ((registry.uid(), registry.meta().generation), is_paused(registry)));
     let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
     // Reconciles wait for the initial lists anyway.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
-        context.wake_dependents(&key);
+        context.enqueue_dependents(&key);
         // spec.identity may have changed.
         if before.is_some() {
-            context.wake_contested();
+            context.enqueue_contested();
         }
     }
 }
 
-fn gone(context: &Context, registry: &ObjectKey) {
+fn registry_deleted(context: &Context, registry: &ObjectKey) {
     lock(&context.states.registry_specs).remove(registry);
     context.env.connections.remove(registry);
     context.states.registries.forget(registry);
     context.metrics.forget_registry(&registry.namespace, &registry.name);
     forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
-    context.wake_dependents(registry);
+    context.enqueue_dependents(registry);
 }
 
 /// Drops the records of undecodable objects, except those to `keep`.
@@ -176,10 +176,10 @@ fn has_version(schema: &Schema) -> bool {
 }
 
 /// Enqueues a SubjectConfig that needs the subject's first version, to set or to audit its level.
-fn wake_waiting_config(context: &Context, schema: &ObjectKey, has_version: bool) {
+fn enqueue_waiting_config(context: &Context, schema: &ObjectKey, has_version: bool) {
     let Some(key) = context.env.config_of(schema) else { return };
     let Some(config) = context.cluster.configs.get(&key) else { return };
     if config.0.as_ref().is_ok_and(|config| waits_for_schema(config) || (has_version && waits_for_history(config))) {
-        context.queues.configs.wake(key);
+        context.queues.configs.enqueue(key);
     }
 }

@@ -7,7 +7,7 @@ use kube::ResourceExt;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::Instant;
 
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::hold::Hold;
 use super::object::{ObjectKey, key_of};
 use super::version_cache::VersionCache;
@@ -16,7 +16,7 @@ use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::settings::GROUP_HEADER;
 use crate::registry::{
-    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings,
+    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, ServerInfo, GlobalSettings,
     Implementation, Permits, RegistryError,
 };
 use crate::sync::lock;
@@ -56,22 +56,22 @@ pub struct Connection {
 
 struct State {
     breaker: Breaker,
-    facts: Option<Arc<Facts>>,
-    trouble: Option<Trouble>,
+    server: Option<Arc<ServerInfo>>,
+    failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
-    credentials_error: Option<Trouble>,
+    credentials_error: Option<RegistryFailure>,
     hold: Option<Hold>,
     /// The error of the last read of the global settings. It does not block requests.
-    settings: Option<Trouble>,
+    settings: Option<RegistryFailure>,
     /// When the last call ended.
-    heard: Instant,
+    last_response: Instant,
 }
 
 impl Connection {
     /// Creates the connection without making a request.
-    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, Trouble> {
+    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, RegistryFailure> {
         let (name, spec) = (resource.name_any(), &resource.spec);
-        let invalid = |field: &str, why: &dyn std::fmt::Display| Trouble {
+        let invalid = |field: &str, why: &dyn std::fmt::Display| RegistryFailure {
             reason: Reason::InvalidUrl,
             message: format!("{field} of SchemaRegistry {name:?}: {why}"),
             passes: false,
@@ -115,12 +115,12 @@ impl Connection {
             implementation: spec.implementation,
             state: Mutex::new(State {
                 breaker: Breaker::new(),
-                facts: None,
-                trouble: None,
+                server: None,
+                failure: None,
                 credentials_error: None,
                 hold: None,
                 settings: None,
-                heard: Instant::now(),
+                last_response: Instant::now(),
             }),
             probed: watch::Sender::new(false),
         })
@@ -132,9 +132,9 @@ impl Connection {
     }
 
     /// The error that currently blocks all requests, if any.
-    pub fn trouble(&self) -> Option<Trouble> {
+    pub fn failure(&self) -> Option<RegistryFailure> {
         let state = self.state();
-        let unavailable = || state.trouble.clone().filter(|_| state.breaker.is_open() || state.facts.is_none());
+        let unavailable = || state.failure.clone().filter(|_| state.breaker.is_open() || state.server.is_none());
         state
             .credentials_error
             .clone()
@@ -151,7 +151,7 @@ impl Connection {
     }
 
     /// Suspends the connection, unless it is suspended already. Returns the error to report.
-    pub fn suspend(&self, hold: Hold) -> Trouble {
+    pub fn suspend(&self, hold: Hold) -> RegistryFailure {
         let error = self.state().hold.get_or_insert(hold).error(&self.registry.name);
         self.opened.notify_one();
         error
@@ -159,15 +159,15 @@ impl Connection {
 
     /// Records that the registry ignored a request to make an older version the latest.
     pub fn disable_make_latest(&self) {
-        if let Some(facts) = &mut self.state().facts {
-            Arc::make_mut(facts).capabilities.make_latest = false;
-            self.client.learn(facts);
+        if let Some(server) = &mut self.state().server {
+            Arc::make_mut(server).capabilities.make_latest = false;
+            self.client.learn(server);
         }
     }
 
     /// Switches to new credentials, or stops all requests. Returns whether that is a change.
-    pub fn set_credentials(&self, credentials: Result<Credentials, Trouble>) -> bool {
-        let result = credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.words(&error)));
+    pub fn set_credentials(&self, credentials: Result<Credentials, RegistryFailure>) -> bool {
+        let result = credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
         let mut state = self.state();
         if let Err(error) = result {
             self.client.clear_credentials();
@@ -180,21 +180,21 @@ impl Connection {
     }
 
     /// Records a request's result in the breaker, and converts its error for reporting.
-    pub fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, Trouble> {
-        self.note(&result);
-        result.map_err(|error| self.words(&error))
+    pub fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryFailure> {
+        self.record(&result);
+        result.map_err(|error| self.describe(&error))
     }
 
     /// Records a request's result in the breaker.
-    pub fn note<T>(&self, result: &Result<T, RegistryError>) {
-        let reported = result.as_ref().err().map(|error| self.words(&error.about_registry()));
+    pub fn record<T>(&self, result: &Result<T, RegistryError>) {
+        let reported = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
-        state.heard = Instant::now();
+        state.last_response = Instant::now();
         match result {
             Err(error) if error.hits_breaker() => {
                 let was_open = state.breaker.is_open();
                 state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());
-                state.trouble = reported;
+                state.failure = reported;
                 if state.breaker.is_open() && !was_open {
                     tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is unavailable");
                     self.opened.notify_one();
@@ -209,7 +209,7 @@ impl Connection {
             }
             Ok(_) => {
                 state.breaker.on_success();
-                if state.settings.take_if(|trouble| trouble.passes).is_some() {
+                if state.settings.take_if(|failure| failure.passes).is_some() {
                     self.opened.notify_one();
                 }
             }
@@ -217,87 +217,87 @@ impl Connection {
     }
 
     /// The error for the registry's status. Includes denied reads, which converged resources do not report.
-    pub fn shown_trouble(&self) -> Option<Trouble> {
-        self.trouble().or_else(|| self.state().settings.clone())
+    pub fn reported_failure(&self) -> Option<RegistryFailure> {
+        self.failure().or_else(|| self.state().settings.clone())
     }
 
     /// Reclassifies a subject error as registry-wide if the global config fails too, so that a broken gateway is
     /// reported once.
-    pub async fn as_shown(&self, trouble: Trouble) -> Trouble {
-        if trouble.is_of_subject && self.shown_trouble().is_none() {
+    pub async fn classify(&self, failure: RegistryFailure) -> RegistryFailure {
+        if failure.is_of_subject && self.reported_failure().is_none() {
             let of_all = self.track(self.client.global().await).err();
             if of_all.is_some_and(|of_all| self.set_global_failed(of_all)) {
                 self.opened.notify_one();
             }
         }
-        Trouble { is_of_subject: trouble.is_of_subject && self.shown_trouble().is_none(), ..trouble }
+        RegistryFailure { is_of_subject: failure.is_of_subject && self.reported_failure().is_none(), ..failure }
     }
 
     /// Converts an error for reporting, with credentials redacted.
-    pub fn words(&self, error: &RegistryError) -> Trouble {
+    pub fn describe(&self, error: &RegistryError) -> RegistryFailure {
         if let (RegistryError::NoClient { .. }, Some(cause)) = (error, &self.state().credentials_error) {
             return cause.clone();
         }
         let name = &self.registry.name;
-        Trouble { message: format!("registry {name:?}: {}", self.client.describe(error)), ..Trouble::of(name, error) }
+        RegistryFailure { message: format!("registry {name:?}: {}", self.client.describe(error)), ..RegistryFailure::of(name, error) }
     }
 
     /// The server info. Waits for the monitor's first probe.
-    pub async fn facts(&self) -> Result<Arc<Facts>, Trouble> {
+    pub async fn server(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
         // The sender lives in self: waiting cannot fail.
         let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
-        match (self.trouble(), self.known_facts()) {
-            (None, Some(facts)) => Ok(facts),
-            (Some(trouble), _) => Err(trouble),
+        match (self.failure(), self.cached_server()) {
+            (None, Some(server)) => Ok(server),
+            (Some(failure), _) => Err(failure),
             (None, None) => Err(self.not_probed()),
         }
     }
 
     /// Unblocks callers that wait for the first probe, when the monitor task stops.
-    pub fn end(&self) {
+    pub fn close(&self) {
         self.probed.send_replace(true);
     }
 
-    fn not_probed(&self) -> Trouble {
+    fn not_probed(&self) -> RegistryFailure {
         let message = format!("registry {:?} has not been reached yet", self.registry.name);
-        Trouble { reason: Reason::RegistryUnavailable, message, passes: true, is_of_subject: false }
+        RegistryFailure { reason: Reason::RegistryUnavailable, message, passes: true, is_of_subject: false }
     }
 
     /// Detects the product and its capabilities.
-    pub async fn probe(&self) -> Result<Arc<Facts>, Trouble> {
+    pub async fn probe(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
         let result = self.client.probe().await;
         if let Err(error) = &result {
-            let reported = self.words(error);
-            self.state().trouble = Some(reported);
+            let reported = self.describe(error);
+            self.state().failure = Some(reported);
         }
-        let facts = self.track(result).map(|facts| self.take_in(facts));
+        let server = self.track(result).map(|server| self.store_server(server));
         self.probed.send_replace(true);
-        facts
+        server
     }
 
-    fn take_in(&self, mut facts: Facts) -> Arc<Facts> {
-        if let Some(set) = set_by_hand(self.implementation) {
-            facts = facts.overridden(set, None);
+    fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
+        if let Some(set) = declared_implementation(self.implementation) {
+            server = server.overridden(set, None);
         }
         let mut state = self.state();
-        if let Some(known) = &state.facts {
-            facts = facts.or_known(known);
+        if let Some(known) = &state.server {
+            server = server.or_known(known);
         }
-        self.client.learn(&facts);
-        if state.facts.is_none() {
+        self.client.learn(&server);
+        if state.server.is_none() {
             // Retries of the first probe bypass the breaker.
             state.breaker = Breaker::new();
         }
-        let facts = Arc::new(facts);
-        state.facts = Some(facts.clone());
+        let server = Arc::new(server);
+        state.server = Some(server.clone());
         state.settings = None;
-        facts
+        server
     }
 
     /// Records a failed read of the global settings. Returns whether the error is new.
-    pub fn set_global_failed(&self, trouble: Trouble) -> bool {
-        let before = self.state().settings.replace(trouble.clone());
-        before != Some(trouble)
+    pub fn set_global_failed(&self, failure: RegistryFailure) -> bool {
+        let before = self.state().settings.replace(failure.clone());
+        before != Some(failure)
     }
 
     /// Caches the global settings. Returns whether they changed.
@@ -306,9 +306,9 @@ impl Connection {
         if state.settings.take().is_some() {
             self.opened.notify_one();
         }
-        match &mut state.facts {
-            Some(facts) if facts.global != global => {
-                Arc::make_mut(facts).global = global;
+        match &mut state.server {
+            Some(server) if server.global != global => {
+                Arc::make_mut(server).global = global;
                 true
             }
             _ => false,
@@ -316,8 +316,8 @@ impl Connection {
     }
 
     /// The server info of the last successful probe.
-    pub fn known_facts(&self) -> Option<Arc<Facts>> {
-        self.state().facts.clone()
+    pub fn cached_server(&self) -> Option<Arc<ServerInfo>> {
+        self.state().server.clone()
     }
 
     /// Whether the circuit breaker blocks requests.
@@ -325,8 +325,8 @@ impl Connection {
         self.state().breaker.is_open()
     }
 
-    pub fn heard(&self) -> Instant {
-        self.state().heard
+    pub fn last_response(&self) -> Instant {
+        self.state().last_response
     }
 
     /// When the next trial call may be made, while the breaker is open.
@@ -341,7 +341,7 @@ impl Connection {
 
     /// The ownership key, equal for all resources that reach this registry.
     pub fn identity(&self) -> String {
-        let cluster = self.known_facts().and_then(|facts| facts.cluster_id.clone());
+        let cluster = self.cached_server().and_then(|server| server.cluster_id.clone());
         self.declared_identity.clone().or(cluster).unwrap_or_else(|| self.url_identity.clone())
     }
 
@@ -359,7 +359,7 @@ pub fn url_identity(spec: &SchemaRegistrySpec) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("#")
 }
 
-fn set_by_hand(choice: ImplementationChoice) -> Option<Implementation> {
+fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {
     match choice {
         ImplementationChoice::Auto => None,
         ImplementationChoice::Confluent => Some(Implementation::Confluent),
@@ -382,8 +382,8 @@ mod tests {
         Connection::new(&SchemaRegistry::new("default", spec), false).unwrap()
     }
 
-    fn facts() -> Facts {
-        Facts {
+    fn server() -> ServerInfo {
+        ServerInfo {
             implementation: Implementation::Unknown,
             version: None,
             cluster_id: None,
@@ -395,17 +395,17 @@ mod tests {
     #[test]
     fn a_registry_that_refuses_its_readers_is_shown_though_its_breaker_is_closed() {
         let connection = connection();
-        connection.take_in(facts());
-        assert_eq!(connection.shown_trouble(), None);
+        connection.store_server(server());
+        assert_eq!(connection.reported_failure(), None);
 
         let refused = connection.track::<()>(Err(RegistryError::Unauthorized { host: "registry:8081".into() }));
         assert!(connection.set_global_failed(refused.clone().unwrap_err()), "it is new");
         assert!(!connection.set_global_failed(refused.clone().unwrap_err()), "it is not told again");
-        assert_eq!((connection.trouble(), connection.shown_trouble()), (None, refused.err()));
-        connection.note(&Ok(()));
-        assert!(connection.shown_trouble().is_some(), "another call that passes does not end what a person has to end");
-        connection.set_global(facts().global);
-        assert_eq!(connection.shown_trouble(), None);
+        assert_eq!((connection.failure(), connection.reported_failure()), (None, refused.err()));
+        connection.record(&Ok(()));
+        assert!(connection.reported_failure().is_some(), "another call that passes does not end what a person has to end");
+        connection.set_global(server().global);
+        assert_eq!(connection.reported_failure(), None);
     }
 
     #[test]
@@ -413,24 +413,24 @@ mod tests {
         let connection = connection();
         let down = RegistryError::Unreachable { host: "registry:8081".into(), cause: crate::registry::Cause::Refused };
         for _ in 0..3 {
-            connection.note::<()>(&Err(down.clone()));
+            connection.record::<()>(&Err(down.clone()));
         }
         assert!(connection.is_open());
-        connection.note(&Ok(()));
+        connection.record(&Ok(()));
         assert!(connection.is_open(), "one call that ends well was under way before");
-        connection.take_in(facts());
-        assert_eq!((connection.is_open(), connection.trouble()), (false, None));
+        connection.store_server(server());
+        assert_eq!((connection.is_open(), connection.failure()), (false, None));
     }
 
     #[test]
     fn whoever_waits_for_a_first_probe_that_never_ends_is_told_when_the_connection_ends() {
         let connection = connection();
-        let waiting = connection.facts();
+        let waiting = connection.server();
         futures::pin_mut!(waiting);
         assert!(waiting.as_mut().now_or_never().is_none());
 
-        connection.end();
-        let trouble = waiting.now_or_never().unwrap().unwrap_err();
-        assert!(trouble.passes, "looked at again: {}", trouble.message);
+        connection.close();
+        let failure = waiting.now_or_never().unwrap().unwrap_err();
+        assert!(failure.passes, "looked at again: {}", failure.message);
     }
 }

@@ -9,7 +9,7 @@ use tokio::sync::Semaphore;
 
 use super::connection::Connection;
 use super::dependencies::Dependencies;
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::object::{ObjectKey, is_paused};
 use super::ownership::{Claim, Claimant, Ownership};
 use super::pool::Connections;
@@ -72,7 +72,7 @@ impl Env {
     }
 
     /// Returns the connection of a SchemaRegistry, and opens it on first use.
-    pub fn connect(&self, registry: &SchemaRegistry) -> Result<Arc<Connection>, Trouble> {
+    pub fn connect(&self, registry: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
         let connection = self.connections.get(registry)?;
         // The delete event may have been handled before the connection existed.
         if self.resources.registry(&connection.registry).is_none() {
@@ -97,7 +97,7 @@ impl Env {
 
     /// Whether the object and its connection are unchanged since the reconcile began. If not, another reconcile is
     /// queued.
-    pub fn is_still_asked_for<K>(
+    pub fn is_current<K>(
         &self,
         current: Option<Arc<Guarded<K>>>,
         object: &K,

@@ -5,7 +5,7 @@ use crate::registry::RegistryError;
 
 /// A registry's failure, ready to be reported.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trouble {
+pub struct RegistryFailure {
     /// The condition reason.
     pub reason: Reason,
     /// One line that names the registry and the error.
@@ -16,15 +16,15 @@ pub struct Trouble {
     pub is_of_subject: bool,
 }
 
-impl Trouble {
+impl RegistryFailure {
     /// Whether a resource with nothing pending must report it too.
     pub(crate) fn affects_converged(&self) -> bool {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged
     }
 
     /// Converts a client error. `registry` is the name of the registry resource.
-    pub fn of(registry: &str, error: &RegistryError) -> Trouble {
-        Trouble {
+    pub fn of(registry: &str, error: &RegistryError) -> RegistryFailure {
+        RegistryFailure {
             reason: error.reason(),
             message: format!("registry {registry:?}: {error}"),
             passes: error.is_transient(),

@@ -2,8 +2,8 @@
 
 use tokio::time::Instant;
 
-use super::error::Trouble;
-use super::timeouts::READBACK_PATIENCE;
+use super::error::RegistryFailure;
+use super::timeouts::READBACK_TIMEOUT;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
 
 /// The result of checking the newest recorded versions.
@@ -27,7 +27,7 @@ pub enum Hold {
 }
 
 impl Hold {
-    pub fn error(&self, registry: &str) -> Trouble {
+    pub fn error(&self, registry: &str) -> RegistryFailure {
         let (reason, problem) = match self {
             Hold::Loading => (Reason::RegistryUnavailable, "is still loading its schemas".to_owned()),
             Hold::Suspect { .. } => (Reason::RegistryUnavailable, "does not return versions that it had".to_owned()),
@@ -39,7 +39,7 @@ impl Hold {
             ),
         };
         let message = format!("registry {registry:?} {problem}");
-        Trouble { reason, message, passes: reason == Reason::RegistryUnavailable, is_of_subject: false }
+        RegistryFailure { reason, message, passes: reason == Reason::RegistryUnavailable, is_of_subject: false }
     }
 
     /// The hold after new evidence from a registry that is ready.
@@ -48,7 +48,7 @@ impl Hold {
             Hold::Loading => None,
             _ if evidence == Evidence::Intact => None,
             Hold::Suspect { epoch, .. } | Hold::IdentityChanged { epoch } if epoch != current_epoch => None,
-            Hold::Suspect { since, epoch } if now >= *since + READBACK_PATIENCE => {
+            Hold::Suspect { since, epoch } if now >= *since + READBACK_TIMEOUT => {
                 Some(Hold::IdentityChanged { epoch: epoch.clone() })
             }
             _ => Some(self.clone()),

@@ -8,11 +8,11 @@ use super::conditions::one_line;
 use super::connection::Connection;
 use super::dependencies::subject_of;
 use super::env::Env;
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::hold::Evidence;
 use super::object::{ObjectKey, is_paused};
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Schema, SchemaType};
-use crate::schema::{Form, SchemaId, Version};
+use crate::schema::{CanonicalForm, SchemaId, Version};
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
 pub const CONCLUSIVE: usize = 2;
@@ -23,7 +23,7 @@ pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
 }
 
 /// Checks the highest ids recorded through any connection to the same URL. A restore from a backup loses those.
-pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Trouble> {
+pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, RegistryFailure> {
     let is_accepted = epoch(env, &connection.registry).is_some();
     let mut peers = env.connections.all();
     peers.retain(|other| {
@@ -66,7 +66,7 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Trou
 }
 
 /// Whether the recorded id still means the recorded schema.
-async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, Trouble> {
+async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
     let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
     let Some(applied) = status.last_applied else { return Ok(true) };
     let (client, id) = (&connection.client, SchemaId(applied.id));
@@ -87,7 +87,7 @@ async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, Tro
     // The spec may have another type by now.
     let types = [schema.spec.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
     let is_recorded = move || {
-        types.into_iter().flat_map(|schema_type| Form::read(schema_type, &text)).any(|form| {
+        types.into_iter().flat_map(|schema_type| CanonicalForm::read(schema_type, &text)).any(|form| {
             let form = form.with_references(&subject, references.iter().map(|it| (it.0.as_str(), it.1.as_str(), it.2)));
             applied.stored.iter().chain([&applied.fingerprint]).any(|recorded| form.has_fingerprint(recorded))
         })

@@ -71,8 +71,8 @@ mod tests {
     fn no_value_of_an_object_is_repeated(#[case] spec: Value, #[case] kept: &str) {
         let error = serde_json::from_value::<SchemaRegistrySpec>(spec).unwrap_err().to_string();
         assert!(error.contains("s3cret"), "{error}");
-        let told = without_values(&error);
-        assert!(!told.contains("s3cret") && told.contains(kept), "{told}");
+        let previous = without_values(&error);
+        assert!(!previous.contains("s3cret") && previous.contains(kept), "{previous}");
     }
 
     #[test]

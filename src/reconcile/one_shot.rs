@@ -6,7 +6,7 @@ use futures::future::BoxFuture;
 
 use super::connection::Connection;
 use super::env::{Env, RunMode};
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::input_error::InputError;
 use super::manifests::{MemoryStore, store};
 use super::object::{ObjectKey, key_of};
@@ -49,7 +49,7 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
         store(&objects.registries, registry.clone());
         // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
         if let Ok(connection) = env.connect(&registry) {
-            let _ = connection.facts().await;
+            let _ = connection.server().await;
         }
     }
     for config in &mut configs {
@@ -69,7 +69,7 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     for config in &mut configs {
         let outcome = subject_config::drive::drive(config, &env, &mut Memory::default()).await;
-        config.status = subject_config::status::status(&outcome.seen, &outcome.plan, &outcome.before);
+        config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
         store(&objects.configs, config.clone());
     }
     plan_schemas(&mut schemas, &objects, &env).await;
@@ -83,9 +83,9 @@ async fn plan_schemas(schemas: &mut [Schema], objects: &MemoryStore, env: &Arc<E
         let count = waiting.len();
         for schema in std::mem::take(&mut waiting) {
             let outcome = schema::drive::drive(schema, env, &mut Memory::default()).await;
-            schema.status = schema::status::status(&outcome.seen, &outcome.plan, &outcome.before);
+            schema.status = schema::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             store(&objects.schemas, schema.clone());
-            if matches!(outcome.seen.inputs.error, Some(InputError::NotReady { .. })) {
+            if matches!(outcome.observed.inputs.error, Some(InputError::NotReady { .. })) {
                 waiting.push(schema);
             }
         }
@@ -108,7 +108,7 @@ fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env:
 
 /// Probes a new connection once. Secrets are not available, so a registry that names one reports it as missing.
 fn probe(connection: Arc<Connection>, spec: SchemaRegistrySpec) -> BoxFuture<'static, ()> {
-    connection.set_credentials(credentials::build(&spec, &Default::default()).map_err(|error| Trouble {
+    connection.set_credentials(credentials::build(&spec, &Default::default()).map_err(|error| RegistryFailure {
         reason: Reason::InvalidCredentials,
         message: format!("registry {:?}: {error}", connection.registry.name),
         passes: false,

@@ -7,13 +7,13 @@ use futures::future::BoxFuture;
 use kube::ResourceExt;
 
 use super::connection::{Connection, url_identity};
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::object::{ObjectKey, key_of};
 use crate::api::{SchemaRegistry, SchemaRegistrySpec};
 use crate::sync::lock;
 
 pub struct Connections {
-    open: Mutex<HashMap<ObjectKey, Kept>>,
+    open: Mutex<HashMap<ObjectKey, Entry>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
 }
@@ -22,17 +22,17 @@ pub struct Connections {
 type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
 
 /// A connection with its spec revision and monitor task.
-struct Kept {
+struct Entry {
     uid: Option<String>,
     generation: Option<i64>,
     connection: Arc<Connection>,
     task: tokio::task::AbortHandle,
 }
 
-impl Drop for Kept {
+impl Drop for Entry {
     fn drop(&mut self) {
         self.task.abort();
-        self.connection.end();
+        self.connection.close();
     }
 }
 
@@ -45,20 +45,20 @@ impl Connections {
     }
 
     /// Returns the resource's connection. A caller with an older generation gets the newer connection.
-    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, Trouble> {
+    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
         let key = key_of(resource);
         let mut all = self.lock();
-        let kept = all.get(&key);
-        if let Some(kept) =
-            kept.filter(|kept| kept.uid == resource.uid() && kept.generation >= resource.metadata.generation)
+        let entry = all.get(&key);
+        if let Some(entry) =
+            entry.filter(|entry| entry.uid == resource.uid() && entry.generation >= resource.metadata.generation)
         {
-            return Ok(kept.connection.clone());
+            return Ok(entry.connection.clone());
         }
         all.remove(&key);
         let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
         let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
         let (uid, generation) = (resource.uid(), resource.metadata.generation);
-        all.insert(key, Kept { uid, generation, connection: connection.clone(), task });
+        all.insert(key, Entry { uid, generation, connection: connection.clone(), task });
 
         Ok(connection)
     }
@@ -70,20 +70,20 @@ impl Connections {
 
     /// The registry's identity: declared, probed, from status, or by URL. An outage does not change it.
     pub fn identity(&self, resource: &SchemaRegistry) -> String {
-        let learnt = self
+        let probed = self
             .lock()
             .get(&key_of(resource))
-            .and_then(|kept| kept.connection.known_facts().map(|_| kept.connection.identity()));
+            .and_then(|entry| entry.connection.cached_server().map(|_| entry.connection.identity()));
         let reported = || resource.status.as_ref().and_then(|status| status.identity.clone());
-        resource.spec.identity.clone().or(learnt).or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
+        resource.spec.identity.clone().or(probed).or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
     }
 
     /// Every connection, for metrics.
     pub fn all(&self) -> Vec<Arc<Connection>> {
-        self.lock().values().map(|kept| kept.connection.clone()).collect()
+        self.lock().values().map(|entry| entry.connection.clone()).collect()
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Kept>> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Entry>> {
         lock(&self.open)
     }
 }

@@ -17,12 +17,12 @@ const AFTER_FAILURE: Backoff =
 /// The consecutive failures to write one value through one connection.
 #[derive(Debug)]
 pub struct Failures<T> {
-    last: Option<Kept<T>>,
+    last: Option<Entry<T>>,
     connection: Weak<Connection>,
 }
 
 #[derive(Debug)]
-struct Kept<T> {
+struct Entry<T> {
     of: T,
     times: u32,
     message: String,
@@ -48,9 +48,9 @@ impl<T> Default for Failures<T> {
 
 impl<T: PartialEq> Failures<T> {
     /// Resets the count if the connection was replaced or a user requested a reconcile.
-    pub fn begin(&mut self, connection: &Arc<Connection>, is_asked_for: bool) {
+    pub fn begin(&mut self, connection: &Arc<Connection>, is_requested: bool) {
         let connection = Arc::downgrade(connection);
-        if is_asked_for || !self.connection.ptr_eq(&connection) {
+        if is_requested || !self.connection.ptr_eq(&connection) {
             self.forget();
         }
         self.connection = connection;
@@ -58,16 +58,16 @@ impl<T: PartialEq> Failures<T> {
 
     /// Records a failure. `jitter`, from 0 to 1, shortens the delay by up to a quarter.
     pub fn add(&mut self, of: T, message: String, now: Instant, jitter: f64) {
-        let before = self.last.take().filter(|kept| kept.of == of).map_or(0, |kept| kept.times);
+        let before = self.last.take().filter(|entry| entry.of == of).map_or(0, |entry| entry.times);
         let next = now + AFTER_FAILURE.delay(before, jitter);
-        self.last = Some(Kept { of, times: before + 1, message, next });
+        self.last = Some(Entry { of, times: before + 1, message, next });
     }
 
     /// The last failure, if it was for this value.
-    pub fn of(&self, wanted: &T, now: Instant) -> Option<Failed> {
-        let kept = self.last.as_ref().filter(|kept| kept.of == *wanted)?;
-        let rest = Some(kept.next.saturating_duration_since(now)).filter(|rest| !rest.is_zero());
-        Some(Failed { times: kept.times, message: kept.message.clone(), rest })
+    pub fn of(&self, desired: &T, now: Instant) -> Option<Failed> {
+        let entry = self.last.as_ref().filter(|entry| entry.of == *desired)?;
+        let rest = Some(entry.next.saturating_duration_since(now)).filter(|rest| !rest.is_zero());
+        Some(Failed { times: entry.times, message: entry.message.clone(), rest })
     }
 
     pub fn forget(&mut self) {

@@ -7,20 +7,20 @@ use tokio::time::Instant;
 
 use super::connection::Connection;
 use super::env::{Env, RunMode};
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::inheritance::Inheritance;
 use super::messages::without_values;
 use super::state::Memory;
 use super::trust;
 use crate::api::{Reason, RegistryRef};
 use crate::registry::settings::Settings;
-use crate::registry::{Facts, Permit, Priority};
+use crate::registry::{ServerInfo, Permit, Priority};
 use crate::schema::Subject;
 
 /// A registry connection and its concurrency permit, held for one reconcile.
 pub struct Session {
     pub connection: Arc<Connection>,
-    pub facts: Arc<Facts>,
+    pub server: Arc<ServerInfo>,
     pub env: Arc<Env>,
     _permit: Permit,
 }
@@ -33,7 +33,7 @@ impl Session {
         copies: Option<&[String]>,
         is_new: bool,
         last_sent: &mut Settings,
-    ) -> Result<Inheritance, Trouble> {
+    ) -> Result<Inheritance, RegistryFailure> {
         let scopes = self.connection.track(self.connection.client.scopes(subject).await)?;
         if scopes.as_ref().is_some_and(|scopes| scopes.own.is_none()) {
             last_sent.clear();
@@ -42,10 +42,10 @@ impl Session {
     }
 
     /// Must pass before every write: the registry is ready, and still has the versions that were recorded.
-    pub async fn check_writable(&self) -> Result<(), Trouble> {
+    pub async fn check_writable(&self) -> Result<(), RegistryFailure> {
         if self.env.mode == RunMode::OneShot {
             let message = "a dry run cannot write to the registry".to_owned();
-            return Err(Trouble { reason: Reason::RegistryReadOnly, message, passes: false, is_of_subject: false });
+            return Err(RegistryFailure { reason: Reason::RegistryReadOnly, message, passes: false, is_of_subject: false });
         }
         trust::check_ready(&self.connection).await?;
         trust::check_identity(&self.connection, &self.env, 1).await
@@ -54,7 +54,7 @@ impl Session {
     /// Runs CPU-heavy work on a blocking thread, one job per registry. Returns None if it panicked.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let _own = self.connection.comparing.acquire().await;
-        let _few_at_once = self.env.parsers.acquire().await;
+        let _shared = self.env.parsers.acquire().await;
         tokio::task::spawn_blocking(work).await.ok()
     }
 }
@@ -64,7 +64,7 @@ pub enum NoSession {
     /// The registry resource does not exist.
     NotFound { missed_for: Duration },
     /// The registry is unavailable or misconfigured.
-    Away(Trouble),
+    Unavailable(RegistryFailure),
 }
 
 /// Waits for a permit and the first probe.
@@ -73,19 +73,19 @@ pub async fn begin<M>(
     namespace: &str,
     reference: &RegistryRef,
     priority: Priority,
-    memory: &mut Memory<M>,
+    state: &mut Memory<M>,
 ) -> Result<Session, NoSession> {
     let Some(resource) = env.registry(namespace, reference) else {
-        return Err(NoSession::NotFound { missed_for: memory.missed_for(Instant::now(), env.mode) });
+        return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
     };
-    memory.missed_since = None;
+    state.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
         let message = format!("cannot decode SchemaRegistry {:?}: {}", reference.name, without_values(&invalid.error));
-        NoSession::Away(Trouble { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
+        NoSession::Unavailable(RegistryFailure { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
     })?;
-    let connection = env.connect(resource).map_err(NoSession::Away)?;
+    let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
     let permit = connection.permits.acquire(priority).await;
-    let facts = connection.facts().await.map_err(NoSession::Away)?;
-    trust::check_ready(&connection).await.map_err(NoSession::Away)?;
-    Ok(Session { connection, facts, env: env.clone(), _permit: permit })
+    let server = connection.server().await.map_err(NoSession::Unavailable)?;
+    trust::check_ready(&connection).await.map_err(NoSession::Unavailable)?;
+    Ok(Session { connection, server, env: env.clone(), _permit: permit })
 }

@@ -23,7 +23,7 @@ pub struct Memory<M> {
     uid: String,
     generation: Option<i64>,
     generation_since: Option<Instant>,
-    asked: Option<String>,
+    request: Option<String>,
     /// Whether the reconcile annotation has changed since the last reconcile.
     pub is_asked_anew: bool,
     /// The number of consecutive reconciles that ended in a wait.
@@ -44,21 +44,21 @@ impl<M: Default> Memories<M> {
     /// Takes an object's state for one reconcile. Drops the state of an earlier object with that name.
     pub fn take(&self, key: &ObjectKey, meta: &ObjectMeta) -> Memory<M> {
         let uid = meta.uid.clone().unwrap_or_default();
-        let kept = self.lock().remove(key).filter(|memory| memory.uid == uid);
-        let asked = meta.annotations.as_ref().and_then(|all| all.get(RECONCILE_ANNOTATION)).cloned();
-        if let Some(mut memory) = kept {
-            memory.is_asked_anew = asked.is_some() && memory.asked != asked;
-            memory.asked = asked;
-            return memory;
+        let kept = self.lock().remove(key).filter(|state| state.uid == uid);
+        let request = meta.annotations.as_ref().and_then(|all| all.get(RECONCILE_ANNOTATION)).cloned();
+        if let Some(mut state) = kept {
+            state.is_asked_anew = request.is_some() && state.request != request;
+            state.request = request;
+            return state;
         }
-        Memory { uid, asked, ..Memory::default() }
+        Memory { uid, request, ..Memory::default() }
     }
 
     /// Stores the state again, unless the object was deleted.
-    pub fn put(&self, key: ObjectKey, memory: Memory<M>, is_there: impl FnOnce(&ObjectKey) -> bool) {
-        self.lock().insert(key.clone(), memory);
+    pub fn put(&self, key: ObjectKey, state: Memory<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
+        self.lock().insert(key.clone(), state);
         // Checked after the insert, so that it cannot race with the delete event.
-        if !is_there(&key) {
+        if !exists(&key) {
             self.forget(&key);
         }
     }
@@ -101,11 +101,11 @@ impl<M> Memory<M> {
 }
 
 /// The window of the limits on reverts.
-const UNDONE_COUNTS_FOR: SignedDuration = SignedDuration::from_hours(1);
+const REVERT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 
 /// The times within the last hour, oldest first.
 pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) -> Vec<Time> {
-    let mut recent: Vec<Time> = times.filter(|at| now.0.duration_since(at.0) < UNDONE_COUNTS_FOR).cloned().collect();
+    let mut recent: Vec<Time> = times.filter(|at| now.0.duration_since(at.0) < REVERT_WINDOW).cloned().collect();
     recent.sort();
     // One revert may be both in status, rounded to seconds, and in memory.
     recent.dedup_by_key(|at| at.0.as_second());
@@ -129,26 +129,26 @@ mod tests {
     fn a_generation_that_was_reported_before_has_no_age() {
         let memories = Memories::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut memory = memories.take(&key, &ObjectMeta::default());
+        let mut state = memories.take(&key, &ObjectMeta::default());
         let now = Instant::now();
-        assert_eq!(memory.generation_age(3, Some(3), now), None);
-        assert_eq!(memory.generation_age(4, Some(3), now), Some(Duration::ZERO));
-        assert_eq!(memory.generation_age(4, Some(3), now + Duration::from_secs(2)), Some(Duration::from_secs(2)));
+        assert_eq!(state.generation_age(3, Some(3), now), None);
+        assert_eq!(state.generation_age(4, Some(3), now), Some(Duration::ZERO));
+        assert_eq!(state.generation_age(4, Some(3), now + Duration::from_secs(2)), Some(Duration::from_secs(2)));
     }
 
     #[test]
     fn a_person_asks_once_with_each_value_of_the_annotation() {
         let memories = Memories::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let asked = |value: Option<&str>| {
+        let request = |value: Option<&str>| {
             let annotations = value.map(|value| [(RECONCILE_ANNOTATION.to_owned(), value.to_owned())].into());
-            let memory = memories.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
-            let is_asked_anew = memory.is_asked_anew;
-            memories.put(key.clone(), memory, |_| true);
-            is_asked_anew
+            let state = memories.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
+            let is_requested = state.is_asked_anew;
+            memories.put(key.clone(), state, |_| true);
+            is_requested
         };
         let values = [Some("before this process"), None, Some("now"), Some("now"), Some("again"), None];
-        assert_eq!(values.map(asked), [false, false, true, false, true, false]);
+        assert_eq!(values.map(request), [false, false, true, false, true, false]);
     }
 
     #[test]
@@ -156,9 +156,9 @@ mod tests {
         let memories = Memories::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let meta = |uid: &str| ObjectMeta { uid: Some(uid.into()), ..ObjectMeta::default() };
-        let mut memory = memories.take(&key, &meta("one"));
-        memory.own = 7;
-        memories.put(key.clone(), memory, |_| true);
+        let mut state = memories.take(&key, &meta("one"));
+        state.own = 7;
+        memories.put(key.clone(), state, |_| true);
         assert_eq!(memories.take(&key, &meta("two")).own, 0);
     }
 
@@ -166,10 +166,10 @@ mod tests {
     fn nothing_is_kept_of_an_object_that_goes_during_a_look() {
         let memories = Memories::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut memory = memories.take(&key, &ObjectMeta::default());
-        memory.own = 7;
+        let mut state = memories.take(&key, &ObjectMeta::default());
+        state.own = 7;
         memories.forget(&key);
-        memories.put(key.clone(), memory, |_| false);
+        memories.put(key.clone(), state, |_| false);
         assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
     }
 
@@ -177,9 +177,9 @@ mod tests {
     fn a_list_forgets_what_it_does_not_hold() {
         let memories = Memories::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
-        let mut memory = memories.take(&key, &ObjectMeta::default());
-        memory.own = 7;
-        memories.put(key.clone(), memory, |_| true);
+        let mut state = memories.take(&key, &ObjectMeta::default());
+        state.own = 7;
+        memories.put(key.clone(), state, |_| true);
         memories.retain(|_| false);
         assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
     }

@@ -19,17 +19,17 @@ pub struct Turns(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
 pub struct Turn(#[expect(dead_code, reason = "held, not read")] OwnedMutexGuard<()>);
 
 impl Turns {
-    pub async fn take(&self, registry: &str, subject: &Subject) -> Turn {
+    pub async fn acquire(&self, registry: &str, subject: &Subject) -> Turn {
         let key = (registry.to_owned(), subject.without_default_context().to_owned());
-        let turn = {
+        let mutex = {
             let mut all = lock(&self.0);
             // Drops unused locks before the map would grow.
             if all.len() >= all.capacity() {
-                all.retain(|_, turn| Arc::strong_count(turn) > 1);
+                all.retain(|_, mutex| Arc::strong_count(mutex) > 1);
             }
             all.entry(key).or_default().clone()
         };
-        Turn(turn.lock_owned().await)
+        Turn(mutex.lock_owned().await)
     }
 }
 
@@ -43,19 +43,19 @@ mod tests {
     async fn a_subject_of_a_registry_is_looked_at_by_one_at_a_time() {
         let turns = Turns::default();
         let orders = Subject::parse("orders").unwrap();
-        let first = turns.take("one", &orders).await;
-        assert!(turns.take("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(), "the same subject");
-        assert!(turns.take("two", &orders).now_or_never().is_some(), "another registry");
-        assert!(turns.take("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(), "another subject");
+        let first = turns.acquire("one", &orders).await;
+        assert!(turns.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(), "the same subject");
+        assert!(turns.acquire("two", &orders).now_or_never().is_some(), "another registry");
+        assert!(turns.acquire("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(), "another subject");
         drop(first);
-        assert!(turns.take("one", &orders).now_or_never().is_some());
+        assert!(turns.acquire("one", &orders).now_or_never().is_some());
     }
 
     #[tokio::test]
     async fn turns_that_nobody_has_are_forgotten() {
         let turns = Turns::default();
         for number in 0..10_000 {
-            turns.take("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
+            turns.acquire("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
         }
         assert!(lock(&turns.0).len() < 100, "{} are kept", lock(&turns.0).len());
     }

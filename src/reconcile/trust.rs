@@ -4,12 +4,12 @@ use tokio::time::Instant;
 
 use super::connection::Connection;
 use super::env::Env;
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::hold::{Evidence, Hold};
 use super::identity;
 
 /// Fails, and suspends the connection, if the registry is loading.
-pub async fn check_ready(connection: &Connection) -> Result<(), Trouble> {
+pub async fn check_ready(connection: &Connection) -> Result<(), RegistryFailure> {
     match connection.client.is_loading().await {
         Ok(false) => connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry.name))),
         Ok(true) => Err(connection.suspend(Hold::Loading)),
@@ -18,7 +18,7 @@ pub async fn check_ready(connection: &Connection) -> Result<(), Trouble> {
 }
 
 /// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.
-pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<(), Trouble> {
+pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<(), RegistryFailure> {
     let epoch = identity::epoch(env, &connection.registry);
     match identity::gather(connection, env).await? {
         Evidence::Lost(lost) if lost >= threshold => {

@@ -4,7 +4,7 @@ use super::base_url::segment;
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
-use super::rejection::Refusal;
+use super::rejection::Rejection;
 use super::reply::Reply;
 use super::server_info::Implementation;
 use super::subjects::successful;
@@ -15,7 +15,7 @@ use crate::api::Level;
 use crate::schema::{Subject, Version};
 
 /// The limit on versions that are checked one by one, newest first.
-const MOST_ASKED: usize = 50;
+const MAX_CHECKED: usize = 50;
 
 /// The result of the registry's compatibility check.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub enum Check {
     /// The candidate is compatible, or there is nothing to compare with.
     Compatible,
     /// The candidate violates the effective level.
-    Incompatible(Refusal),
+    Incompatible(Rejection),
     /// The registry cannot parse it.
     Invalid {
         /// The registry's message, without the schema text.
@@ -125,7 +125,7 @@ impl Client {
                 }),
             },
             (400 | 422, Some(42201 | 44302 | 422)) => Ok(Check::Invalid { message: reply.about_schema() }),
-            (500, _) if reply.is_candidate_failure() => Ok(Check::CandidateFailed { message: reply.told() }),
+            (500, _) if reply.is_candidate_failure() => Ok(Check::CandidateFailed { message: reply.summary() }),
             _ => Err(reply.error()),
         }
     }
@@ -133,8 +133,8 @@ impl Client {
 
 /// The path suffixes of the versions to check, and whether that is all of them.
 fn newest(versions: &[Version]) -> (Vec<String>, bool) {
-    let newest = versions.iter().rev().take(MOST_ASKED).map(|version| format!("/{version}")).collect();
-    (newest, versions.len() <= MOST_ASKED)
+    let newest = versions.iter().rev().take(MAX_CHECKED).map(|version| format!("/{version}")).collect();
+    (newest, versions.len() <= MAX_CHECKED)
 }
 
 fn verdict(body: CheckBody) -> Check {
@@ -148,7 +148,7 @@ fn verdict(body: CheckBody) -> Check {
     {
         return Check::Invalid { message: about_schema(message) };
     }
-    Check::Incompatible(Refusal::of_check(&messages))
+    Check::Incompatible(Rejection::of_check(&messages))
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use super::base_url::BaseUrl;
 use super::calls::CallCounts;
 use super::error::RegistryError;
 use super::limits::Bucket;
-use super::server_info::{Capabilities, Facts, Implementation, Release};
+use super::server_info::{Capabilities, ServerInfo, Implementation, Release};
 use crate::api::{ReferenceStatus, SchemaType};
 
 /// The default response size limit, 4 MiB. Registries limit schemas to about 1 MB.
@@ -91,7 +91,7 @@ pub(super) struct Inner {
     explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
     pub counts: Arc<CallCounts>,
-    learnt: RwLock<Capabilities>,
+    capabilities: RwLock<Capabilities>,
     server: RwLock<(Implementation, Option<Release>)>,
 }
 
@@ -114,7 +114,7 @@ impl Client {
             explanations: RwLock::default(),
             counts: Arc::default(),
             server: RwLock::default(),
-            learnt: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
+            capabilities: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
         Client { inner: Arc::new(inner) }
     }
@@ -156,7 +156,7 @@ impl Client {
     }
 
     /// Adapts later requests to the probed product and release.
-    pub fn learn(&self, facts: &Facts) {
+    pub fn learn(&self, facts: &ServerInfo) {
         self.update(|known| *known = facts.capabilities);
         let server = (facts.implementation, facts.version.as_deref().and_then(Release::parse));
         *self.inner.server.write().unwrap_or_else(PoisonError::into_inner) = server;
@@ -172,7 +172,7 @@ impl Client {
 
     /// The known capabilities of the registry.
     pub fn capabilities(&self) -> Capabilities {
-        *self.inner.learnt.read().unwrap_or_else(PoisonError::into_inner)
+        *self.inner.capabilities.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The request counters.
@@ -186,6 +186,6 @@ impl Client {
     }
 
     pub(super) fn update(&self, change: impl FnOnce(&mut Capabilities)) {
-        change(&mut self.inner.learnt.write().unwrap_or_else(PoisonError::into_inner));
+        change(&mut self.inner.capabilities.write().unwrap_or_else(PoisonError::into_inner));
     }
 }

@@ -117,10 +117,10 @@ impl Client {
             (422, Some(42205)) => Ok(SetLevel::ReadOnly { message: message() }),
             // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(SetLevel::ReadOnly { message: message() }),
-            (400 | 422, _) => Ok(SetLevel::Refused { message: reply.told() }),
+            (400 | 422, _) => Ok(SetLevel::Refused { message: reply.summary() }),
             // Apicurio before 3.3 fails on a level that it does not know.
             (500, _) if reply.is_candidate_failure() && self.capabilities().unknown_level_is_500 => {
-                Ok(SetLevel::Refused { message: reply.told() })
+                Ok(SetLevel::Refused { message: reply.summary() })
             }
             _ => Err(reply.write_error()),
         }

@@ -24,7 +24,7 @@ pub enum RegistryError {
         host: String,
     },
     /// 403, or a registry's equivalent.
-    #[error("{host} denied access ({status}){}; check the permissions of the operator's account", because(message))]
+    #[error("{host} denied access ({status}){}; check the permissions of the operator's account", with_colon(message))]
     Forbidden {
         /// The host and port.
         host: String,
@@ -44,7 +44,7 @@ pub enum RegistryError {
         retry_after: Option<Duration>,
     },
     /// Any other 5xx, such as a missing leader (50003, 50004) or storage.
-    #[error("{host} returned a server error ({status}{}){}", slash(code), because(message))]
+    #[error("{host} returned a server error ({status}{}){}", slash(code), with_colon(message))]
     Failing {
         /// The host and port.
         host: String,
@@ -56,7 +56,7 @@ pub enum RegistryError {
         message: String,
     },
     /// A plain 500 for a request with a schema. Other schemas may work.
-    #[error("{host} returned HTTP {status} for this schema{}", because(message))]
+    #[error("{host} returned HTTP {status} for this schema{}", with_colon(message))]
     CandidateFailed {
         /// The host and port.
         host: String,
@@ -66,7 +66,7 @@ pub enum RegistryError {
         message: String,
     },
     /// A 409 caused by a concurrent write.
-    #[error("{host} reports a conflict{}", because(message))]
+    #[error("{host} reports a conflict{}", with_colon(message))]
     Conflict {
         /// The host and port.
         host: String,
@@ -261,7 +261,7 @@ impl RegistryError {
 }
 
 /// Appends the registry's message, if any, without its full stop.
-fn because(message: &str) -> String {
+fn with_colon(message: &str) -> String {
     match message.trim_end_matches('.') {
         "" => String::new(),
         message => format!(": {message}"),
@@ -290,7 +290,7 @@ impl fmt::Display for Unknown {
         match self {
             Unknown::NoAnswer(cause) => write!(f, "{cause}"),
             Unknown::Failed { status, code, message } => {
-                write!(f, "status {status}{}{}", slash(code), because(message))
+                write!(f, "status {status}{}{}", slash(code), with_colon(message))
             }
             Unknown::Unreadable => f.write_str("its response cannot be parsed"),
         }
@@ -306,7 +306,7 @@ impl fmt::Display for Problem {
                 write!(f, "unexpected content (status {status}; {why})")
             }
             Problem::Redirect(status, host) => write!(f, "a redirect to {host} (status {status})"),
-            Problem::Status(status, code, message) => write!(f, "status {status}{}{}", slash(code), because(message)),
+            Problem::Status(status, code, message) => write!(f, "status {status}{}{}", slash(code), with_colon(message)),
         }
     }
 }
@@ -394,21 +394,19 @@ mod tests {
 
     #[rstest]
     #[case::refused(unreachable(Cause::Refused), "connection refused at registry.kafka:8081")]
-    #[case::no_leader(failing(50004), "registry.kafka:8081 has trouble of its own (500/50004): no leader")]
-    #[case::nothing_said(candidate_failed(), "registry.kafka:8081 fails on this schema (500)")]
+    #[case::no_leader(failing(50004), "registry.kafka:8081 returned a server error (500/50004): no leader")]
+    #[case::nothing_said(candidate_failed(), "registry.kafka:8081 returned HTTP 500 for this schema")]
     #[case::lost_write(
         lost(500, Some(50002)),
-        "registry.kafka:8081 did not say whether it did the change: status 500/50002: no store"
+        "registry.kafka:8081 did not confirm the write: status 500/50002: no store"
     )]
     #[case::redirect(
         unexpected(Problem::Redirect(302, "login.example".into())),
-        "registry.kafka:8081 answered a redirect to login.example (status 302) to \
-         GET /subjects/{subject}/versions/latest; check the registry's URL and what stands in front of it"
+        "registry.kafka:8081 returned a redirect to login.example (status 302) for GET /subjects/{subject}/versions/latest; check the registry's URL and any proxy in front of it"
     )]
     #[case::name_refused(
         subject_refused(),
-        "registry.kafka:8081 does not take \"a b\" as the name of a subject; create this resource anew with another one. \
-         Its answer: Artifact ID 'a b' is invalid."
+        r#"registry.kafka:8081 rejects the subject name ""a b"" (Artifact ID 'a b' is invalid.); recreate this resource with another name"#
     )]
     fn messages_name_the_host_and_what_is_wrong(#[case] error: RegistryError, #[case] message: &str) {
         assert_eq!(error.to_string(), message);

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use crate::sync::lock;
 
 /// The cap on a Retry-After delay.
-const LONGEST_REST: Duration = Duration::from_secs(60);
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(60);
 
 /// Bounds of the rate after HTTP 429, in requests a second. Confluent Cloud allows 75 reads and 25 writes.
 const THROTTLED_RATE: (u32, u32) = (5, 50);
@@ -76,7 +76,7 @@ impl Bucket {
 
     /// Suspends all requests for a Retry-After delay, at most a minute.
     pub fn rest(&self, time: Duration, now: Instant) {
-        let until = now + time.min(LONGEST_REST);
+        let until = now + time.min(MAX_RETRY_AFTER);
         let mut not_before = lock(&self.not_before);
         *not_before = Some(not_before.map_or(until, |known| known.max(until)));
     }

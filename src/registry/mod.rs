@@ -19,6 +19,7 @@ pub(crate) mod oauth;
 mod probe;
 mod register;
 mod rejection;
+mod released;
 mod reply;
 mod server_info;
 pub(crate) mod settings;
@@ -38,6 +39,7 @@ pub use config::{Comparison, GlobalSettings, LevelInForce, LevelSource, SetLevel
 pub use error::{Cause, Problem, RegistryError, Unknown};
 pub use limits::{Bucket, Permit, Permits, Priority};
 pub use register::Register;
-pub use rejection::{Refusal, Violation};
-pub use server_info::{Capabilities, Facts, Implementation};
+pub use released::*;
+pub use rejection::{Rejection, Violation};
+pub use server_info::{Capabilities, ServerInfo, Implementation};
 pub use subjects::{Lookup, Stored, StoredReference};

@@ -7,7 +7,7 @@ use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
 use super::reply::Reply;
-use super::server_info::{Capabilities, Facts, Implementation};
+use super::server_info::{Capabilities, ServerInfo, Implementation};
 use super::text::one_line;
 
 /// The prefix of Apicurio's Confluent-compatible API.
@@ -65,7 +65,7 @@ impl Client {
     /// Detects the product and reads the global settings. Does not call [`learn`](Client::learn).
     ///
     /// Fails if the settings cannot be read.
-    pub async fn probe(&self) -> Result<Facts, RegistryError> {
+    pub async fn probe(&self) -> Result<ServerInfo, RegistryError> {
         // Test the credentials first, so that a wrong password costs one failed login instead of five.
         if self.channel()?.sends_secrets() {
             let reply = self.get(Route::GetGlobalLevel, "/config", "").await?;
@@ -80,7 +80,7 @@ impl Client {
             // No response has proved yet that this is a registry that accepts our credentials.
             self.ping().await?;
         }
-        Ok(Facts { implementation, version, cluster_id, capabilities, global })
+        Ok(ServerInfo { implementation, version, cluster_id, capabilities, global })
     }
 
     /// A cheap health check. Fails for rejected credentials, or if two different routes return server errors.
@@ -129,13 +129,13 @@ impl Client {
         if self.implementation() != Implementation::Karapace {
             return Ok(false);
         }
-        let reply = self.hinted(Route::KarapaceHealth).await?;
+        let reply = self.get_detection(Route::KarapaceHealth).await?;
         Ok(reply.object::<KarapaceHealth>().unwrap_or_default().is_ready().map_or(reply.status == 503, |ready| !ready))
     }
 
     async fn confluent(&self) -> Result<Option<Identity>, RegistryError> {
-        let version: Option<VersionBody> = hint(self.hinted(Route::MetadataVersion).await)?;
-        let id: Option<IdBody> = hint(self.hinted(Route::MetadataId).await)?;
+        let version: Option<VersionBody> = hint(self.get_detection(Route::MetadataVersion).await)?;
+        let id: Option<IdBody> = hint(self.get_detection(Route::MetadataId).await)?;
         if version.is_none() && id.is_none() {
             return Ok(None);
         }
@@ -146,7 +146,7 @@ impl Client {
 
     async fn karapace(&self) -> Result<Option<Identity>, RegistryError> {
         // While it starts, it sends the same body with status 503.
-        let reply = self.hinted(Route::KarapaceHealth).await.map(|reply| Reply { status: 200, ..reply });
+        let reply = self.get_detection(Route::KarapaceHealth).await.map(|reply| Reply { status: 200, ..reply });
         let health =
             hint::<KarapaceHealth>(reply)?.filter(|it| it.karapace_version.is_some() || it.is_ready().is_some());
         Ok(health.map(|health| Identity {
@@ -158,7 +158,7 @@ impl Client {
 
     /// Redpanda is recognisable only by its Seastar `Server` header.
     async fn redpanda(&self) -> Result<Identity, RegistryError> {
-        let reply = match self.hinted(Route::RedpandaReady).await {
+        let reply = match self.get_detection(Route::RedpandaReady).await {
             Err(error @ RegistryError::Unreachable { .. }) => return Err(error),
             reply => reply.ok(),
         };
@@ -169,7 +169,7 @@ impl Client {
         Ok(Identity { implementation, ..Identity::default() })
     }
 
-    async fn hinted(&self, route: Route) -> Result<Reply, RegistryError> {
+    async fn get_detection(&self, route: Route) -> Result<Reply, RegistryError> {
         self.get(route, route.template(), "").await
     }
 }

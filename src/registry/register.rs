@@ -3,7 +3,7 @@
 use super::calls::Route;
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::RegistryError;
-use super::rejection::Refusal;
+use super::rejection::Rejection;
 use super::reply::Reply;
 use super::transport::{normalize_query, versions_path};
 use super::wire::RegisteredBody;
@@ -18,7 +18,7 @@ pub enum Register {
         id: SchemaId,
     },
     /// It violates the effective level.
-    Incompatible(Refusal),
+    Incompatible(Rejection),
     /// The registry cannot parse it.
     Invalid {
         /// The registry's message, without the schema text.
@@ -72,18 +72,18 @@ impl Client {
                 Ok(body) => Ok(Register::Accepted { id: SchemaId(body.id) }),
                 Err(_) => Err(reply.unreadable_write()),
             },
-            (409, Some(409 | 40901)) => Ok(Register::Incompatible(Refusal::of_register(&reply.message()))),
+            (409, Some(409 | 40901)) => Ok(Register::Incompatible(Rejection::of_register(&reply.message()))),
             // Apicurio's read-only storage has no error code.
             (409, _) if reply.message().contains("read-only") => Ok(Register::ReadOnly { message: message() }),
             (422, Some(42205)) => Ok(Register::ReadOnly { message: message() }),
             // Redpanda uses 422/422 for an invalid schema.
             (422, Some(42201 | 422)) => Ok(Register::Invalid { message: reply.about_schema() }),
-            (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.told() }),
+            (400 | 413 | 422, _) => Ok(Register::Refused { message: reply.summary() }),
             // Karapace returns 404 to a read-only account.
             (404, Some(40401)) => {
                 Err(RegistryError::Forbidden { host: reply.host.clone(), status: reply.status, message: message() })
             }
-            (500, _) if reply.is_candidate_failure() => Ok(Register::CandidateFailed { message: reply.told() }),
+            (500, _) if reply.is_candidate_failure() => Ok(Register::CandidateFailed { message: reply.summary() }),
             _ => Err(reply.write_error()),
         }
     }

@@ -79,22 +79,22 @@ impl Reply {
     /// The registry's full error message. Other bodies are never quoted, because the URL could point to any service.
     pub fn message(&self) -> String {
         match self.error_body() {
-            ErrorBody { error_code: Some(_), message: Some(message) } => words(&message),
+            ErrorBody { error_code: Some(_), message: Some(message) } => flatten_text(&message),
             _ => String::new(),
         }
     }
 
     /// A one-line message, for errors that state the status separately.
     pub fn short_message(&self) -> String {
-        if self.is_registrys() {
+        if self.is_from_registry() {
             return one_line(&self.message());
         }
         format!("not a registry response ({})", self.media_type())
     }
 
     /// A one-line message that falls back to the status. Never empty.
-    pub fn told(&self) -> String {
-        if !self.is_registrys() {
+    pub fn summary(&self) -> String {
+        if !self.is_from_registry() {
             return format!("not a registry response (status {}, {})", self.status, self.media_type());
         }
         or_status(self, one_line(&self.message()))
@@ -102,11 +102,11 @@ impl Reply {
 
     /// The registry's parse error for the submitted schema. Never empty.
     pub fn about_schema(&self) -> String {
-        if self.is_registrys() { or_status(self, about_schema(&self.message())) } else { self.told() }
+        if self.is_from_registry() { or_status(self, about_schema(&self.message())) } else { self.summary() }
     }
 
     /// Whether the body is empty or has an `error_code`.
-    fn is_registrys(&self) -> bool {
+    fn is_from_registry(&self) -> bool {
         self.first_byte().is_none() || self.error_body().error_code.is_some()
     }
 
@@ -129,15 +129,15 @@ impl Reply {
 
     /// Fails if the response rejects the subject name.
     pub fn about(self, subject: &Subject) -> Result<Reply, RegistryError> {
-        if !self.refuses_subject() {
+        if !self.rejects_subject() {
             return Ok(self);
         }
-        let (subject, why) = (subject.shown().into_owned(), self.told());
+        let (subject, why) = (subject.shown().into_owned(), self.summary());
         Err(RegistryError::SubjectRefused { host: self.host, subject, why })
     }
 
     /// A 400 for a GET can only be about the subject in its path. Confluent uses 42208, and 414 means it is too long.
-    fn refuses_subject(&self) -> bool {
+    fn rejects_subject(&self) -> bool {
         match self.status {
             400 => self.route.method() == "GET",
             414 => true,
@@ -229,13 +229,13 @@ fn or_status(reply: &Reply, said: String) -> String {
 }
 
 /// The strings in a value: Karapace answers a list of objects with `msg`, others a list of strings.
-fn words(value: &Value) -> String {
+fn flatten_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Array(items) => {
-            items.iter().take(20).map(words).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("; ")
+            items.iter().take(20).map(flatten_text).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("; ")
         }
-        Value::Object(fields) => match (fields.get("loc").map(words), fields.get("msg").map(words)) {
+        Value::Object(fields) => match (fields.get("loc").map(flatten_text), fields.get("msg").map(flatten_text)) {
             (Some(place), Some(message)) => format!("{}: {message}", place.replace("; ", ".")),
             (None, Some(message)) => message,
             _ => String::new(),
@@ -295,8 +295,8 @@ mod tests {
     fn of_what_is_no_registrys_answer_nothing_is_repeated(#[case] body: &str) {
         let reply = reply(400, body);
         assert_eq!(reply.message(), "");
-        assert_eq!(reply.short_message(), "an answer that is no registry's (text/plain)");
-        assert_eq!(reply.told(), "an answer that is no registry's (status 400, text/plain)");
+        assert_eq!(reply.short_message(), "not a registry response (text/plain)");
+        assert_eq!(reply.summary(), "not a registry response (status 400, text/plain)");
         for status in [400, 403, 404, 409, 500, 502] {
             let error = Reply { status, ..self::reply(status, body) }.error().to_string();
             assert!(!error.contains("secret"), "{error}");
@@ -310,8 +310,8 @@ mod tests {
     #[case::web_page_as_a_message(r#"{"error_code":42201,"message":"<html>secret"}"#)]
     fn who_says_nothing_is_told_to(#[case] body: &str) {
         let reply = reply(413, body);
-        assert_eq!((reply.told().as_str(), reply.short_message().as_str()), ("status 413 without a word", ""));
-        assert_eq!(reply.about_schema(), "status 413 without a word");
+        assert_eq!((reply.summary().as_str(), reply.short_message().as_str()), ("status 413 without a message", ""));
+        assert_eq!(reply.about_schema(), "status 413 without a message");
     }
 
     #[rstest]
@@ -323,9 +323,9 @@ mod tests {
         Some("a/bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb"),
         "unknown content type"
     )]
-    fn the_type_of_an_answer_is_named_if_it_is_one(#[case] sent: Option<&str>, #[case] told: &str) {
+    fn the_type_of_an_answer_is_named_if_it_is_one(#[case] sent: Option<&str>, #[case] summary: &str) {
         let reply = Reply { content_type: sent.map(str::to_owned), ..reply(400, "x") };
-        assert_eq!(reply.short_message(), format!("an answer that is no registry's ({told})"));
+        assert_eq!(reply.short_message(), format!("not a registry response ({summary})"));
     }
 
     #[rstest]

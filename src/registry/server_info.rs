@@ -23,7 +23,7 @@ pub enum Implementation {
 
 /// The result of probing a registry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Facts {
+pub struct ServerInfo {
     /// The registry product.
     pub implementation: Implementation,
     /// The release, such as `8.3.1`, if it is reported.
@@ -61,18 +61,18 @@ pub struct Capabilities {
     pub not_found_may_be_forbidden: bool,
 }
 
-impl Facts {
+impl ServerInfo {
     /// Replaces the detected product with a declared one.
-    pub fn overridden(self, implementation: Implementation, version: Option<String>) -> Facts {
+    pub fn overridden(self, implementation: Implementation, version: Option<String>) -> ServerInfo {
         let version = version.or(self.version);
         let capabilities = Capabilities::of(implementation, version.as_deref());
-        Facts { implementation, version, capabilities, ..self }
+        ServerInfo { implementation, version, capabilities, ..self }
     }
 
     /// Fills gaps from an earlier probe, so that a partly failed probe changes neither ownership nor capabilities.
-    pub fn or_known(self, known: &Facts) -> Facts {
+    pub fn or_known(self, known: &ServerInfo) -> ServerInfo {
         if self.implementation == Implementation::Unknown {
-            return Facts { global: self.global, ..known.clone() };
+            return ServerInfo { global: self.global, ..known.clone() };
         }
         if self.implementation != known.implementation {
             return self;
@@ -82,7 +82,7 @@ impl Facts {
             Some(version) => (Some(version), self.capabilities),
             None => (known.version.clone(), known.capabilities),
         };
-        Facts { cluster_id, version, capabilities, ..self }
+        ServerInfo { cluster_id, version, capabilities, ..self }
     }
 }
 
@@ -210,15 +210,15 @@ mod tests {
         #[case] cluster_id: Option<&str>,
         #[case] expected: (Implementation, Option<&str>, Option<&str>),
     ) {
-        let facts = |implementation, version: Option<&str>, cluster_id: Option<&str>| Facts {
+        let server = |implementation, version: Option<&str>, cluster_id: Option<&str>| ServerInfo {
             implementation,
             version: version.map(str::to_owned),
             cluster_id: cluster_id.map(str::to_owned),
             capabilities: Capabilities::of(implementation, version),
             global: GlobalSettings { level: None, mode: crate::api::Mode::Readwrite },
         };
-        let known = facts(Implementation::Confluent, Some("8.3.1"), Some("k/r"));
-        let found = facts(implementation, version, cluster_id).or_known(&known);
+        let known = server(Implementation::Confluent, Some("8.3.1"), Some("k/r"));
+        let found = server(implementation, version, cluster_id).or_known(&known);
         assert_eq!((found.implementation, found.version.as_deref(), found.cluster_id.as_deref()), expected);
         assert_eq!(found.capabilities, Capabilities::of(expected.0, expected.1));
     }

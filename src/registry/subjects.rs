@@ -77,10 +77,10 @@ impl Client {
             return Ok(None);
         }
         let body = self.stored_body(&reply, subject)?;
-        match whose(&body.subject, subject) {
-            Whose::Asked => stored(&reply, body).map(Some),
-            Whose::OtherContext => Ok(None),
-            Whose::Another => Err(another(&reply, subject, &body.subject)),
+        match described(&body.subject, subject) {
+            Described::Asked => stored(&reply, body).map(Some),
+            Described::OtherContext => Ok(None),
+            Described::Another => Err(another(&reply, subject, &body.subject)),
         }
     }
 
@@ -101,7 +101,7 @@ impl Client {
             return Ok(None);
         }
         let body: serde_json::Value = successful(&reply)?;
-        body["schema"].as_str().map(|text| Some(text.to_owned())).ok_or_else(|| unfit(&reply, "no schema"))
+        body["schema"].as_str().map(|text| Some(text.to_owned())).ok_or_else(|| malformed(&reply, "no schema"))
     }
 
     /// The live versions in ascending order; empty for an unknown subject. Apicurio lists only the first 500 and the
@@ -160,10 +160,10 @@ impl Client {
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body = self.stored_body(&reply, subject)?;
-                match whose(&body.subject, subject) {
-                    Whose::Asked => Ok(Lookup::Found(version_of(&reply, body.version)?)),
-                    Whose::OtherContext => Ok(Lookup::Absent),
-                    Whose::Another => Err(another(&reply, subject, &body.subject)),
+                match described(&body.subject, subject) {
+                    Described::Asked => Ok(Lookup::Found(version_of(&reply, body.version)?)),
+                    Described::OtherContext => Ok(Lookup::Absent),
+                    Described::Another => Err(another(&reply, subject, &body.subject)),
                 }
             }
             (404, _) if reply.is_not_found() => Ok(Lookup::Absent),
@@ -187,7 +187,7 @@ pub(super) fn successful<T: serde::de::DeserializeOwned>(reply: &Reply) -> Resul
 
 /// The subject that a response describes.
 #[derive(Debug, PartialEq, Eq)]
-enum Whose {
+enum Described {
     /// The requested subject.
     Asked,
     /// The same name in another context, where Confluent also searches.
@@ -196,14 +196,14 @@ enum Whose {
     Another,
 }
 
-fn whose(answered: &str, asked: &Subject) -> Whose {
+fn described(answered: &str, asked: &Subject) -> Described {
     let asked = asked.without_default_context();
     let in_context = |answered: &str| answered.split_once(':').is_some_and(|(_, name)| name == asked);
     match answered.strip_prefix(":.") {
-        _ if answered == asked => Whose::Asked,
-        Some(rest) if rest.strip_prefix(':') == Some(asked) => Whose::Asked,
-        Some(rest) if in_context(rest) => Whose::OtherContext,
-        _ => Whose::Another,
+        _ if answered == asked => Described::Asked,
+        Some(rest) if rest.strip_prefix(':') == Some(asked) => Described::Asked,
+        Some(rest) if in_context(rest) => Described::OtherContext,
+        _ => Described::Another,
     }
 }
 
@@ -219,10 +219,10 @@ fn stored(reply: &Reply, body: StoredBody) -> Result<Stored, RegistryError> {
     let version = version_of(reply, body.version)?;
     let schema_type = match body.schema_type.as_deref() {
         None => SchemaType::Avro,
-        Some(word) => word.parse().map_err(|_| unfit(reply, "unknown schema type"))?,
+        Some(word) => word.parse().map_err(|_| malformed(reply, "unknown schema type"))?,
     };
     let Some(text) = body.schema else {
-        return Err(unfit(reply, "no schema"));
+        return Err(malformed(reply, "no schema"));
     };
     Ok(Stored {
         subject: body.subject,
@@ -246,10 +246,10 @@ fn reference(body: ReferenceBody) -> StoredReference {
 }
 
 fn version_of(reply: &Reply, number: i64) -> Result<Version, RegistryError> {
-    Version::new(number).ok_or_else(|| unfit(reply, "a version that is not a positive number"))
+    Version::new(number).ok_or_else(|| malformed(reply, "a version that is not a positive number"))
 }
 
-fn unfit(reply: &Reply, what: &str) -> RegistryError {
+fn malformed(reply: &Reply, what: &str) -> RegistryError {
     reply.unexpected(Problem::NotTheJson(reply.status, what.to_owned()))
 }
 
@@ -260,20 +260,20 @@ mod tests {
     use super::*;
 
     #[rstest]
-    #[case::plain("orders", "orders", Whose::Asked)]
-    #[case::default_context_told(":.:orders", "orders", Whose::Asked)]
-    #[case::default_context_asked("orders", ":.:orders", Whose::Asked)]
-    #[case::in_a_context(":.ctx:orders", ":.ctx:orders", Whose::Asked)]
-    #[case::found_in_another_context(":.ctx:orders", "orders", Whose::OtherContext)]
-    #[case::name_with_a_colon(":.ctx:a:b", "a:b", Whose::OtherContext)]
-    #[case::alias("orders-v2", "orders", Whose::Another)]
-    #[case::alias_into_a_context(":.ctx:orders-v2", "orders", Whose::Another)]
-    #[case::alias_within_a_context(":.ctx:b", ":.ctx:a", Whose::Another)]
+    #[case::plain("orders", "orders", Described::Asked)]
+    #[case::default_context_told(":.:orders", "orders", Described::Asked)]
+    #[case::default_context_asked("orders", ":.:orders", Described::Asked)]
+    #[case::in_a_context(":.ctx:orders", ":.ctx:orders", Described::Asked)]
+    #[case::found_in_another_context(":.ctx:orders", "orders", Described::OtherContext)]
+    #[case::name_with_a_colon(":.ctx:a:b", "a:b", Described::OtherContext)]
+    #[case::alias("orders-v2", "orders", Described::Another)]
+    #[case::alias_into_a_context(":.ctx:orders-v2", "orders", Described::Another)]
+    #[case::alias_within_a_context(":.ctx:b", ":.ctx:a", Described::Another)]
     fn an_answer_about_another_subject_is_told_from_one_in_another_context(
         #[case] answered: &str,
         #[case] asked: &str,
-        #[case] expected: Whose,
+        #[case] expected: Described,
     ) {
-        assert_eq!(whose(answered, &Subject::parse(asked).unwrap()), expected);
+        assert_eq!(described(answered, &Subject::parse(asked).unwrap()), expected);
     }
 }

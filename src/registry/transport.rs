@@ -99,10 +99,10 @@ impl Client {
                 rate_limit_retries -= 1;
                 continue;
             }
-            if retries == 0 || !may_pass(&result) {
+            if retries == 0 || !is_retryable(&result) {
                 return result;
             }
-            tokio::time::sleep(asked_pause(&result).unwrap_or(PAUSE.delay(RETRIES - retries, fastrand::f64()))).await;
+            tokio::time::sleep(retry_delay(&result).unwrap_or(PAUSE.delay(RETRIES - retries, fastrand::f64()))).await;
             retries -= 1;
         }
     }
@@ -254,7 +254,7 @@ impl Client {
             host: host_and_port(url),
             route,
             status: response.status().as_u16(),
-            retry_after: asked_rest(response.status(), headers),
+            retry_after: retry_after(response.status(), headers),
             redirect_to: header(headers, LOCATION).map(|target| target_host(&host_and_port(url), target)),
             server: header(headers, SERVER).map(str::to_owned),
             content_type: header(headers, CONTENT_TYPE).map(str::to_owned),
@@ -313,7 +313,7 @@ fn is_briefly_rate_limited(result: &Result<Reply, RegistryError>) -> bool {
 }
 
 /// Whether to retry a GET immediately. Timeouts are not retried.
-fn may_pass(result: &Result<Reply, RegistryError>) -> bool {
+fn is_retryable(result: &Result<Reply, RegistryError>) -> bool {
     match result {
         Ok(reply) => matches!(reply.status, 502..=504),
         Err(RegistryError::Unreachable { cause, .. }) => *cause == Cause::Reset,
@@ -321,12 +321,12 @@ fn may_pass(result: &Result<Reply, RegistryError>) -> bool {
     }
 }
 
-fn asked_pause(result: &Result<Reply, RegistryError>) -> Option<Duration> {
+fn retry_delay(result: &Result<Reply, RegistryError>) -> Option<Duration> {
     result.as_ref().ok()?.retry_after.map(|pause| pause.min(LONGEST_PAUSE))
 }
 
 /// The requested delay. Confluent Cloud sends its reset header on all responses, so it counts only with 429.
-fn asked_rest(status: StatusCode, headers: &HeaderMap) -> Option<Duration> {
+fn retry_after(status: StatusCode, headers: &HeaderMap) -> Option<Duration> {
     let seconds = |name| header(headers, name)?.trim().parse().ok().map(Duration::from_secs);
     let reset = || seconds(RATE_LIMIT_RESET).filter(|_| status == StatusCode::TOO_MANY_REQUESTS);
     seconds(RETRY_AFTER).or_else(reset)
@@ -366,6 +366,6 @@ mod tests {
         };
         let headers: HeaderMap = said.iter().map(pair).collect();
         let status = StatusCode::from_u16(status).unwrap();
-        assert_eq!(asked_rest(status, &headers), seconds.map(Duration::from_secs));
+        assert_eq!(retry_after(status, &headers), seconds.map(Duration::from_secs));
     }
 }

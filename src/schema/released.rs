@@ -6,3 +6,5 @@ pub mod shown {
     pub use crate::schema::sanitize::name;
     pub use crate::schema::sanitize::one_line;
 }
+
+pub use super::canonical::CanonicalForm as Form;

@@ -48,6 +48,6 @@ fn named(schema_type: &SchemaType) -> &'static str {
     }
 }
 
-pub(super) fn refuse_blank(text: &str) -> Result<(), TextError> {
+pub(super) fn reject_blank(text: &str) -> Result<(), TextError> {
     if text.trim().is_empty() { Err(TextError::Blank) } else { Ok(()) }
 }

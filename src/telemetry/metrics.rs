@@ -23,8 +23,8 @@ fn seconds() -> Histogram {
 /// The operator's metrics.
 pub struct Metrics {
     registry: Mutex<Registry>,
-    looks: Family<Look, Counter>,
-    look_seconds: Family<Kind, Histogram>,
+    reconciles: Family<Reconcile, Counter>,
+    reconcile_seconds: Family<Kind, Histogram>,
     status_writes: Family<Kind, Counter>,
     disagreements: Family<Disagreement, Counter>,
 }
@@ -61,7 +61,7 @@ struct Kind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct Look {
+struct Reconcile {
     kind: String,
     outcome: &'static str,
 }
@@ -81,11 +81,11 @@ pub struct RegistryFigures {
 
 impl Default for Metrics {
     fn default() -> Self {
-        let (looks, status_writes) = (Family::default(), Family::default());
-        let look_seconds = Family::new_with_constructor(seconds as fn() -> Histogram);
+        let (reconciles, status_writes) = (Family::default(), Family::default());
+        let reconcile_seconds = Family::new_with_constructor(seconds as fn() -> Histogram);
         let mut registry = Registry::with_prefix("schema_registrar");
-        registry.register("reconciles", "Reconciles, by outcome", looks.clone());
-        registry.register("reconcile_seconds", "Reconcile duration", look_seconds.clone());
+        registry.register("reconciles", "Reconciles, by outcome", reconciles.clone());
+        registry.register("reconcile_seconds", "Reconcile duration", reconcile_seconds.clone());
         registry.register("status_writes", "Status writes to the API server", status_writes.clone());
         let disagreements = Family::default();
         registry.register(
@@ -93,7 +93,7 @@ impl Default for Metrics {
             "Changes rejected by only the registry or only the operator",
             disagreements.clone(),
         );
-        Metrics { registry: Mutex::new(registry), looks, look_seconds, status_writes, disagreements }
+        Metrics { registry: Mutex::new(registry), reconciles, reconcile_seconds, status_writes, disagreements }
     }
 }
 
@@ -101,8 +101,8 @@ impl Metrics {
     /// Records a finished reconcile.
     pub fn looked(&self, kind: &str, took: Duration, ended_well: bool) {
         let outcome = if ended_well { "done" } else { "panicked" };
-        self.looks.get_or_create(&Look { kind: kind.to_owned(), outcome }).inc();
-        self.look_seconds.get_or_create(&Kind { kind: kind.to_owned() }).observe(took.as_secs_f64());
+        self.reconciles.get_or_create(&Reconcile { kind: kind.to_owned(), outcome }).inc();
+        self.reconcile_seconds.get_or_create(&Kind { kind: kind.to_owned() }).observe(took.as_secs_f64());
     }
 
     /// Counts a status write.

@@ -37,10 +37,10 @@ fn lines(table: &str) -> Vec<String> {
 
 #[tokio::test]
 async fn a_schema_is_one_line() {
-    let refused = "refused: field currency is new and has no default";
+    let rejected = "refused: field currency is new and has no default";
     let status = json!({
         "observedGeneration": 1, "subject": "orders-value", "latestVersion": 3, "compatibility": {"level": "BACKWARD"},
-        "conditions": conditions(&[("Ready", "False", "Incompatible", refused), ("Compatible", "False", "Incompatible", refused)]),
+        "conditions": conditions(&[("Ready", "False", "Incompatible", rejected), ("Compatible", "False", "Incompatible", rejected)]),
     });
     let spec = json!({"schema": "\"int\"", "subject": "orders-value"});
     with_status("Schema", "orders", &spec, &status).await;
@@ -49,7 +49,7 @@ async fn a_schema_is_one_line() {
     assert!(table[1].starts_with("orders False orders-value AVRO 3 BACKWARD False Incompatible "), "{}", table[1]);
     let wide = lines(&kubectl(&["get", "rschema", "orders", "--output=wide"]).await);
     assert_eq!(wide[0], "NAME READY SUBJECT TYPE LATEST LEVEL COMPATIBLE REASON AGE REGISTRY PLAN MESSAGE");
-    assert!(wide[1].ends_with(&format!("default {refused}")), "{}", wide[1]);
+    assert!(wide[1].ends_with(&format!("default {rejected}")), "{}", wide[1]);
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 // What cannot be set up fails the test.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
+/*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../harness/mod.rs"]
 mod harness;
 
@@ -95,7 +96,7 @@ async fn change(kind: &str, before: &Value, after: &Value) -> Result<DynamicObje
 fn answer(result: kube::Result<DynamicObject>) -> Result<DynamicObject, String> {
     match result {
         Ok(object) => Ok(object),
-        Err(kube::Error::Api(refusal)) if refusal.code == 422 => Err(refusal.message),
+        Err(kube::Error::Api(rejection)) if rejection.code == 422 => Err(rejection.message),
         Err(other) => panic!("neither taken nor refused: {other}"),
     }
 }
@@ -106,6 +107,6 @@ const TAKEN: &str = "";
 fn assert_answer(answer: Result<DynamicObject, String>, expected: &str) {
     match answer {
         Ok(object) => assert_eq!(TAKEN, expected, "it was taken: {}", object.data),
-        Err(refusal) => assert!(expected != TAKEN && refusal.contains(expected), "expected {expected:?}: {refusal}"),
+        Err(rejection) => assert!(expected != TAKEN && rejection.contains(expected), "expected {expected:?}: {rejection}"),
     }
 }

@@ -39,21 +39,21 @@ async fn characters_are_counted_and_not_bytes() {
 
 #[tokio::test]
 async fn one_character_more_is_refused_at_once() {
-    let refusal = apply("too-long", "x".repeat(MOST + 1), &["--server-side"]).await.refused();
-    assert!(refusal.contains("spec.schema: Too long: may not be more than 524288"), "{refusal}");
+    let rejection = apply("too-long", "x".repeat(MOST + 1), &["--server-side"]).await.rejected();
+    assert!(rejection.contains("spec.schema: Too long: may not be more than 524288"), "{rejection}");
 }
 
 #[tokio::test]
 async fn the_longest_text_may_not_grow() {
     apply("grown", "x".repeat(MOST), &["--server-side"]).await.ok();
-    let refusal = apply("grown", "x".repeat(MOST + 1), &["--server-side"]).await.refused();
-    assert!(refusal.contains("spec.schema: Too long"), "{refusal}");
+    let rejection = apply("grown", "x".repeat(MOST + 1), &["--server-side"]).await.rejected();
+    assert!(rejection.contains("spec.schema: Too long"), "{rejection}");
 }
 
 /// The description of the field says so.
 #[tokio::test]
 async fn client_side_apply_takes_less() {
-    let refusal = apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY), &[]).await.refused();
-    assert!(refusal.contains("metadata.annotations: Too long"), "{refusal}");
+    let rejection = apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY), &[]).await.rejected();
+    assert!(rejection.contains("metadata.annotations: Too long"), "{rejection}");
     apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY - 1024), &[]).await.ok();
 }

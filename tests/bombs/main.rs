@@ -25,10 +25,10 @@ static MEMORY: PeakAlloc = PeakAlloc;
 /// What a thread of the operator has.
 const STACK: usize = 2 << 20;
 /// Beyond the texts themselves.
-const MOST_MEMORY: usize = 64 << 20;
+const MAX_MEMORY: usize = 64 << 20;
 /// Detects work that escapes the counted budget. It is not a speed target: spending the whole budget takes about a
 /// second of CPU time on a slow machine.
-const MOST_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } else { 5 });
+const MAX_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } else { 5 });
 
 /// Two versions of a schema.
 pub struct Bomb {
@@ -53,7 +53,7 @@ pub fn pair(name: &'static str, old: String, new: String) -> Bomb {
 }
 
 /// As many as a status lists.
-const MOST_HINTS: usize = 20;
+const MAX_HINTS: usize = 20;
 
 const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
 
@@ -74,7 +74,7 @@ fn every_bomb_is_answered_within_bounds() {
                 let name = format!("{schema_type} {} ({})", bomb.name, profile.name);
                 let expected = outcomes.next().and_then(|line| line.strip_prefix(&format!("{name}: "))).expect(&name);
                 wrong.extend(measure(&name, expected, &|| bomb.judge(schema_type, profile)));
-                wrong.extend(measure(&format!("{name}, hints"), "", &|| bomb.mend(schema_type, profile)));
+                wrong.extend(measure(&format!("{name}, hints"), "", &|| bomb.fix(schema_type, profile)));
                 wrong.extend(measure(&format!("{name}, frozen"), "", &|| bomb.freeze(schema_type, profile)));
             }
         }
@@ -91,9 +91,9 @@ fn measure(name: &str, expected: &str, with: &(impl Fn() -> String + Sync)) -> O
     let (time, memory) = (core_time().saturating_sub(start), MEMORY.peak_usage().saturating_sub(before));
     let answer = answer.unwrap_or_else(|_| "panicked".to_owned());
     let mebibytes = memory as f64 / f64::from(1 << 20);
-    let told = format!("{name}: {} ms, {mebibytes:.1} MiB: {answer}", time.as_millis());
-    println!("{told}");
-    (time > MOST_TIME || memory > MOST_MEMORY || answer == "panicked" || !answer.starts_with(expected)).then_some(told)
+    let reported = format!("{name}: {} ms, {mebibytes:.1} MiB: {answer}", time.as_millis());
+    println!("{reported}");
+    (time > MAX_TIME || memory > MAX_MEMORY || answer == "panicked" || !answer.starts_with(expected)).then_some(reported)
 }
 
 impl Bomb {
@@ -121,7 +121,7 @@ impl Bomb {
     }
 
     /// For how many of the violations that a status lists there is a way out.
-    fn mend(&self, schema_type: SchemaType, profile: &Profile) -> String {
+    fn fix(&self, schema_type: SchemaType, profile: &Profile) -> String {
         let new = self.read(&self.new, Reading::New, schema_type, profile);
         let schema = self.read(&self.old, Reading::Stored, schema_type, profile);
         let history = [Past { version: Version::FIRST, schema }];
@@ -134,8 +134,8 @@ impl Bomb {
         let candidate = Candidate { schema_type, text: &self.new, references: &references };
         let older = Older { version: Version::FIRST, schema: old, text: &self.old, name: "version 1" };
         let terms = Terms { level: Level::FullTransitive, profile, policy: Policy::Strict };
-        let mut effort = judgement.effort;
-        let found = hints(&candidate, &[older], violations, MOST_HINTS, &terms, &mut effort);
+        let mut budget = judgement.effort;
+        let found = hints(&candidate, &[older], violations, MAX_HINTS, &terms, &mut budget);
         format!("{} hints", found.iter().flatten().count())
     }
 
@@ -162,8 +162,8 @@ impl Bomb {
             Verdict::Compatible => format!("compatible{advice}"),
             Verdict::Incompatible(violations) => {
                 let first = &violations[0];
-                let told = engine::sentence(&first.difference, first.direction, first.version);
-                format!("incompatible, {} violations{advice}: {}", violations.len(), short(&told))
+                let reported = engine::sentence(&first.difference, first.direction, first.version);
+                format!("incompatible, {} violations{advice}: {}", violations.len(), short(&reported))
             }
             Verdict::RegistryError(why) => format!("registry error: {}", short(&why)),
             Verdict::Unsupported(why) => format!("unknown: {}{advice}", short(&why)),

@@ -9,7 +9,7 @@ use tokio::sync::OnceCell;
 use crate::harness::{ApiServer, Operator, until};
 use crate::{chart, documents};
 
-const PATIENCE: Duration = Duration::from_secs(150);
+const TIMEOUT: Duration = Duration::from_secs(150);
 
 /// An operator without work ends at once, and not after the grace that work has.
 const SOON: Duration = Duration::from_secs(15);
@@ -102,17 +102,17 @@ async fn the_operator_works_with_the_rights_of_the_chart() {
     let server = server().await;
     let kubeconfig = server.service_account("registrar", "demo-schema-registrar").await;
     let mut operator = Operator::start(&kubeconfig, &["--log=!!!"], &server.folder().join("operator.log"));
-    operator.ready(PATIENCE).await;
+    operator.ready(TIMEOUT).await;
     let log = operator.log_tail();
     assert!(
-        log.contains("WARN") && log.contains("--log is not a filter; info,kube_runtime=warn holds instead"),
+        log.contains("WARN") && log.contains("--log is not a valid filter; using info,kube_runtime=warn"),
         "{log}"
     );
     let version = concat!("version=\"", env!("CARGO_PKG_VERSION"), "\"");
     let started = log.lines().find(|line| line.contains("starting")).expect("the log says that it starts");
     assert!([version, "address=127.0.0.1:", "all namespaces"].iter().all(|part| started.contains(part)), "{started}");
-    assert!(log.contains("ready: all resources are listed"), "{log}");
-    until("the operator to report on the registry", PATIENCE, async || {
+    assert!(log.contains("ready: caches are synced"), "{log}");
+    until("the operator to report on the registry", TIMEOUT, async || {
         let ready = "--output=jsonpath={.status.conditions[?(@.type==\"Ready\")].status}";
         let status = kubectl(&["get", "rregistry", "default", "--namespace=default", ready], "").await;
         if status == "False" { Ok(()) } else { Err(format!("Ready is {status:?}")) }
@@ -123,6 +123,6 @@ async fn the_operator_works_with_the_rights_of_the_chart() {
     let audit = server.audit();
     let asked: Vec<_> = audit.iter().filter(|entry| entry.user == user).collect();
     assert!(asked.iter().any(|entry| entry.verb == "patch" && entry.subresource == "status"), "{asked:?}");
-    let refused: Vec<_> = asked.iter().filter(|entry| entry.code == 403).collect();
-    assert!(refused.is_empty(), "{refused:?}");
+    let rejected: Vec<_> = asked.iter().filter(|entry| entry.code == 403).collect();
+    assert!(rejected.is_empty(), "{rejected:?}");
 }

@@ -43,10 +43,10 @@ async fn the_pod_is_admitted() {
 #[case("/containers/0/securityContext", "capabilities")]
 #[tokio::test]
 async fn the_pod_needs(#[case] within: &str, #[case] setting: &str) {
-    let refusal = pod(|spec| {
+    let rejection = pod(|spec| {
         let context = spec.pointer_mut(within).and_then(Value::as_object_mut).unwrap();
         context.remove(setting).expect("the setting is there");
     });
-    let refusal = refusal.await.refused();
-    assert!(refusal.contains("violates PodSecurity \"restricted:latest\"") && refusal.contains(setting), "{refusal}");
+    let rejection = rejection.await.rejected();
+    assert!(rejection.contains("violates PodSecurity \"restricted:latest\"") && rejection.contains(setting), "{rejection}");
 }

@@ -127,8 +127,8 @@ async fn what_nothing_needs_may_be_null(
 #[case::a_label_that_is_no_text(json!({"podLabels": {"a": true}}), "/podLabels/a")]
 #[tokio::test]
 async fn refused_are(#[case] values: Value, #[case] why: &str) {
-    let refusal = with(&values).await.refused();
-    assert!(refusal.contains(why), "{refusal}");
+    let rejection = with(&values).await.rejected();
+    assert!(rejection.contains(why), "{rejection}");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use rstest::rstest;
 use crate::command::{Scratch, compare, compare_with};
 
 /// The message, without the program's name. Nothing may stand on standard output.
-fn refused(arguments: &[&str]) -> String {
+fn rejected(arguments: &[&str]) -> String {
     let ran = compare_with(arguments, b"");
     assert_eq!((ran.code, ran.stdout.as_str()), (2, ""), "{arguments:?}: {}", ran.stderr);
     let line = ran.stderr.strip_suffix('\n').expect("a line ends");
@@ -22,8 +22,8 @@ fn refused(arguments: &[&str]) -> String {
 )]
 #[case::endless("/dev/zero", "/dev/zero: larger than 8 MiB, the most that is compared")]
 fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
-    assert_eq!(refused(&["orders-1.avsc", file]), message);
-    assert_eq!(refused(&["-o", "json", "orders-1.avsc", file]), message, "in JSON as well");
+    assert_eq!(rejected(&["orders-1.avsc", file]), message);
+    assert_eq!(rejected(&["-o", "json", "orders-1.avsc", file]), message, "in JSON as well");
 }
 
 #[rstest]
@@ -54,14 +54,14 @@ fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
 fn a_text_that_is_no_schema(#[case] name: &str, #[case] content: Vec<u8>, #[case] message: &str) {
     let scratch = Scratch::new();
     let file = scratch.file(name, content);
-    let told = refused(&["orders-1.avsc", &file]);
-    assert_eq!(told, format!("{file}: {}", message.replace("PATH", &file)));
+    let reported = rejected(&["orders-1.avsc", &file]);
+    assert_eq!(reported, format!("{file}: {}", message.replace("PATH", &file)));
 }
 
 #[test]
 fn standard_input_is_read_once() {
     let message = "only one of OLD and NEW can be standard input; name a file for the other";
-    assert_eq!(refused(&["-", "-"]), message);
+    assert_eq!(rejected(&["-", "-"]), message);
 }
 
 #[test]
@@ -72,7 +72,7 @@ fn what_an_older_schema_may_be_is_read_more_leniently_than_a_new_one() {
     let new =
         scratch.file("b.avsc", r#"{"type":"record","name":"R","fields":[{"name":"a","type":"int","default":0}]}"#);
     assert_eq!(compare_with(&[&old, &new], b"").code, 0);
-    assert!(refused(&[&new, &old]).contains("the default of field a is \"x\", which is no int"));
+    assert!(rejected(&[&new, &old]).contains("the default \"x\" of field \"a\" is not a valid int"));
 }
 
 #[rstest]
@@ -106,7 +106,7 @@ fn arguments_that_mean_nothing(#[case] arguments: &str, #[case] message: &str) {
 
 #[test]
 fn a_registry_whose_rules_are_not_known_is_not_guessed_at() {
-    let told = refused(&["--profile", "karapace-6", "customers-1.json", "customers-2.json"]);
+    let reported = rejected(&["--profile", "karapace-6", "customers-1.json", "customers-2.json"]);
     let known = "the rules of confluent-8.3, confluent-7.9, confluent-next";
-    assert_eq!(told, format!("customers-1.json: how karapace-6 judges JSON is not known here; known are {known}"));
+    assert_eq!(reported, format!("customers-1.json: how karapace-6 judges JSON is not known here; known are {known}"));
 }

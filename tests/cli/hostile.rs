@@ -26,38 +26,38 @@ fn a_long_line_is_cut_around_what_is_meant() {
     };
     let (old, new) = (fields("string"), fields("int"));
     assert!(new.len() > 90_000);
-    let told = compared(&old, &new);
+    let reported = compared(&old, &new);
     let column = new.find(r#""type":"int""#).expect("the field is there") + 1;
-    assert!(told.contains(&format!(" --> /new.avsc:1:{column}\n")), "{told}");
-    assert!(told.contains(&format!(" ::: /old.avsc:1:{column}\n")), "{told}");
-    let source = told.lines().find(|line| line.starts_with("1 |")).expect("the line is shown");
+    assert!(reported.contains(&format!(" --> /new.avsc:1:{column}\n")), "{reported}");
+    assert!(reported.contains(&format!(" ::: /old.avsc:1:{column}\n")), "{reported}");
+    let source = reported.lines().find(|line| line.starts_with("1 |")).expect("the line is shown");
     assert!(source.contains(r#""name":"f1500","type":"int""#), "{source}");
-    let widest = told.lines().filter(|line| line.contains('|')).map(|line| line.chars().count()).max();
-    assert!(widest <= Some(120), "{told}");
+    let widest = reported.lines().filter(|line| line.contains('|')).map(|line| line.chars().count()).max();
+    assert!(widest <= Some(120), "{reported}");
 }
 
 #[test]
 fn what_is_long_is_not_underlined_to_its_end() {
     let symbols = (0..500).map(|at| format!("\"S{at}\"")).collect::<Vec<_>>().join(",");
     let kind = format!(r#"{{"type":"enum","name":"E","symbols":[{symbols}]}}"#);
-    let told = compared(&record(r#"{"name":"a","type":"int"}"#), &record(&format!(r#"{{"name":"a","type":{kind}}}"#)));
-    let longest = told.lines().map(|line| line.matches('^').count()).max();
-    assert_eq!(longest, Some(80), "{told}");
+    let reported = compared(&record(r#"{"name":"a","type":"int"}"#), &record(&format!(r#"{{"name":"a","type":{kind}}}"#)));
+    let longest = reported.lines().map(|line| line.matches('^').count()).max();
+    assert_eq!(longest, Some(80), "{reported}");
 }
 
 #[test]
 fn what_goes_over_lines_is_shown_by_its_first() {
     let new = "{\n  \"type\": \"record\",\n  \"name\": \"R\",\n  \"fields\": [\n    {\n      \"name\": \"a\",\n      \"type\": {\n        \"type\": \"array\",\n        \"items\": \"int\"\n      }\n    }\n  ]\n}\n";
-    let told = compared(&record(r#"{"name":"a","type":"int"}"#), new);
-    assert!(told.contains("7 |       \"type\": {\n  |       ^^^^^^^^^\n"), "{told}");
+    let reported = compared(&record(r#"{"name":"a","type":"int"}"#), new);
+    assert!(reported.contains("7 |       \"type\": {\n  |       ^^^^^^^^^\n"), "{reported}");
 }
 
 #[test]
 fn tabs_and_line_ends_of_windows_are_shown_as_blanks() {
     let new = "{\"type\":\"record\",\"name\":\"R\",\r\n\t\"fields\":[\r\n\t\t{\"name\":\"a\",\t\"type\":\"int\"}]}\r\n";
-    let told = compared(&record(r#"{"name":"a","type":"string"}"#), new);
+    let reported = compared(&record(r#"{"name":"a","type":"string"}"#), new);
     let shown = " --> /new.avsc:3:16\n  |\n3 |         {\"name\":\"a\",    \"type\":\"int\"}]}\n  |                         ^^^^^^^^^^^^\n";
-    assert!(told.contains(shown) && !told.contains(['\r', '\t']), "{told}");
+    assert!(reported.contains(shown) && !reported.contains(['\r', '\t']), "{reported}");
 }
 
 /// Escape sequences in a name, a doc, a file's name and an error; also in their form of one byte above ASCII, and marks
@@ -105,10 +105,10 @@ fn hundreds_of_differences_are_counted_and_some_are_shown() {
     let fields = |kind: &str| {
         record(&(0..500).map(|at| format!(r#"{{"name":"f{at}","type":"{kind}"}}"#)).collect::<Vec<_>>().join(","))
     };
-    let told = compared(&fields("string"), &fields("int"));
-    assert!(told.starts_with(
+    let reported = compared(&fields("string"), &fields("int"));
+    assert!(reported.starts_with(
         "Incompatible: /new.avsc may not follow /old.avsc under BACKWARD (confluent-8.3): 500 differences break it.\n"
     ));
-    assert_eq!(told.matches("error[TYPE_MISMATCH]").count(), 50);
-    assert!(told.contains("\n… and 450 more; -o json lists them all.\n"));
+    assert_eq!(reported.matches("error[TYPE_MISMATCH]").count(), 50);
+    assert!(reported.contains("\n… and 450 more; -o json lists them all.\n"));
 }

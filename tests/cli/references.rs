@@ -37,10 +37,10 @@ fn what_breaks_in_a_reference_is_told_where_the_text_uses_it() {
 #[test]
 fn a_new_version_of_a_reference_alone_is_told() {
     let referred = "--old-reference money.proto=money.proto --new-reference money.proto=";
-    let told = |file: &str| compare(&format!("{referred}{file} payments-1.proto payments-1.proto")).stdout;
+    let reported = |file: &str| compare(&format!("{referred}{file} payments-1.proto payments-1.proto")).stdout;
     let advice = "warning[ReferenceBump]: the text did not change, but what it refers to as money.proto did";
-    assert!(told("money-2.proto").contains(advice), "{}", told("money-2.proto"));
-    assert!(!told("money.proto").contains("ReferenceBump"));
+    assert!(reported("money-2.proto").contains(advice), "{}", reported("money-2.proto"));
+    assert!(!reported("money.proto").contains("ReferenceBump"));
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn avro_names_and_json_refs_are_given_alike() {
     assert_eq!(compare_with(&[&money, &wallet, &order, &order], b"").code, 0);
     let out_of_order = compare_with(&[&wallet, &money, &order, &order], b"");
     assert!(
-        out_of_order.code == 2 && out_of_order.stderr.contains("unknown type shop.Money"),
+        out_of_order.code == 2 && out_of_order.stderr.contains("unknown type \"shop.Money\""),
         "{}",
         out_of_order.stderr
     );

@@ -94,11 +94,11 @@ fn lines_in_are_lines_out_in_the_same_order() {
     assert_eq!((ran.code, ran.stderr.as_str()), (0, ""));
     let answers: Vec<serde_json::Value> =
         ran.stdout.lines().map(|line| serde_json::from_str(line).expect("a line is JSON")).collect();
-    let told: Vec<_> =
+    let reported: Vec<_> =
         answers.iter().map(|one| (&one["id"], one["backward"].as_str(), one["forward"].as_str())).collect();
     let (nothing, one, b, three) = (serde_json::Value::Null, 1.into(), "b".into(), 3.into());
     assert_eq!(
-        told,
+        reported,
         [
             (&one, Some("compatible"), Some("incompatible")),
             (&nothing, Some("unsupported"), Some("unsupported")),

@@ -37,7 +37,7 @@ fn standard_input_is_of_the_other_files_type() {
     let ran = compare_with(&["-", "orders-2.avsc"], &old);
     assert_eq!(ran.code, 1);
     assert!(
-        ran.stdout.starts_with("Incompatible: orders-2.avsc may not follow <stdin> under BACKWARD"),
+        ran.stdout.starts_with("Incompatible: orders-2.avsc is not BACKWARD compatible with <stdin>"),
         "{}",
         ran.stdout
     );

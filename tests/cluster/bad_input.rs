@@ -7,7 +7,7 @@ use serde_json::json;
 use super::hostile::{Habit, Hostile};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, World, shared_registry};
+use super::world::{TIMEOUT, World, shared_registry};
 use crate::harness::until;
 
 const FINE: &str = r#"{"type": "record", "name": "Fine", "fields": [{"name": "id", "type": "string"}]}"#;
@@ -90,8 +90,8 @@ async fn a_subject_of_avro_gets_no_version_that_is_none() {
         stage.until_schema_is(&name, "True", "InSync").await;
         stage.until_config_is(&name, "True", "InSync").await;
         stage.apply(&stage.schema(&name, JSON_SCHEMA)).await;
-        let refused = stage.until_schema_is(&name, "False", "InvalidSchema").await;
-        assert_clear(&refused, "set schemaType to JSON");
+        let rejected = stage.until_schema_is(&name, "False", "InvalidSchema").await;
+        assert_clear(&rejected, "set schemaType to JSON");
         assert_eq!(stage.registry.versions(&stage.subject(&name)).await, [1], "under {level}");
     }
     stage.end().await;
@@ -108,9 +108,9 @@ async fn a_text_at_the_bound_is_registered_and_one_above_it_is_refused_at_admiss
     stage.until_schema_is("long", "True", "InSync").await;
 
     let too_long = stage.schema("too-long", &filled(BOUND + 1));
-    let refusal = stage.api("Schema").patch("too-long", &PatchParams::apply("user"), &Patch::Apply(too_long)).await;
-    let refusal = refusal.expect_err("the definition bounds it").to_string();
-    assert!(refusal.contains("spec.schema: Too long"), "{}", &refusal[..refusal.len().min(500)]);
+    let rejection = stage.api("Schema").patch("too-long", &PatchParams::apply("user"), &Patch::Apply(too_long)).await;
+    let rejection = rejection.expect_err("the definition bounds it").to_string();
+    assert!(rejection.contains("spec.schema: Too long"), "{}", &rejection[..rejection.len().min(500)]);
     stage.end().await;
 }
 
@@ -151,8 +151,8 @@ async fn a_subject_that_cannot_be_addressed_is_told_so() {
         stage.apply(&stage.resource("SubjectConfig", name, json!({"subject": subject, "compatibility": "FULL"}))).await;
     }
     // What this registry alone refuses is not the registry's fault either.
-    let refused = format!("{}\u{2028}b", stage.subject("refused"));
-    stage.apply(&stage.resource("Schema", "refused", json!({"subject": refused, "schema": FINE}))).await;
+    let rejected = format!("{}\u{2028}b", stage.subject("refused"));
+    stage.apply(&stage.resource("Schema", "refused", json!({"subject": rejected, "schema": FINE}))).await;
     let it = stage.until_schema_is("refused", "False", "InvalidSubject").await;
     assert!(
         it.is("Stalled") && it.message().contains(r#"bad-subjects.refused\u{2028}b" as the name of a subject"#),
@@ -222,7 +222,7 @@ async fn an_object_that_does_not_decode_is_told_so_and_the_rest_goes_on() {
     odd["spec"]["driftPolicy"] = json!("Sometimes");
     let mut often = stage.registry_resource("often", stage.registry.url());
     often["spec"]["driftCheckSeconds"] = json!("often");
-    until("the loosened definitions to hold", PATIENCE, async || {
+    until("the loosened definitions to hold", TIMEOUT, async || {
         for it in [&odd, &often] {
             let (kind, name) = (it["kind"].as_str().unwrap(), it["metadata"]["name"].as_str().unwrap());
             stage

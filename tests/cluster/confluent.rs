@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::fake::{Answer, Fake, Fault, Flavour};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, shared};
+use super::world::{TIMEOUT, shared};
 use crate::harness::until;
 
 const A: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}"#;
@@ -75,7 +75,7 @@ async fn a_foreign_version_is_put_aside_three_times_an_hour_and_then_told() {
         stage.vet().await;
         assert_eq!(fake.behind("POST", &versions_path, json!({"schema": foreign})).status, 200);
         let reverted = stage
-            .until("Schema", "orders", &format!("put back as version {latest}"), PATIENCE, |orders| {
+            .until("Schema", "orders", &format!("put back as version {latest}"), TIMEOUT, |orders| {
                 orders.state("Ready") == "True" && orders.latest() == Some(latest)
             })
             .await;
@@ -123,8 +123,8 @@ async fn a_subject_that_only_a_web_page_is_answered_about_is_told_of_where_the_o
         for route in ["GET /subjects/{}/versions", "GET /subjects/{}/versions/latest"] {
             fake.fail(route, usize::MAX, Fault::Reply(answer.clone()));
         }
-        let told = stage.until_schema_is("orders", "False", "RegistryError").await;
-        assert!(told.message().contains("GET /subjects/{subject}/versions/latest"), "{told}");
+        let reported = stage.until_schema_is("orders", "False", "RegistryError").await;
+        assert!(reported.message().contains("GET /subjects/{subject}/versions/latest"), "{reported}");
         let registry = stage.record.newest("SchemaRegistry", "default").expect("it is there");
         assert_eq!(registry.reason(), "Connected", "it answers: {registry}");
         fake.heal();
@@ -190,26 +190,26 @@ async fn a_registry_whose_store_takes_no_writes_is_told_and_left_alone_more_and_
     let (stage, fake) = stage("no-store", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
-    let refused = || Fault::Reply(Answer::error(500, 50001, "Error in the backend data store"));
-    fake.fail(REGISTER, 100, refused());
-    fake.fail("PUT /config/{}", 100, refused());
+    let rejected = || Fault::Reply(Answer::error(500, 50001, "Error in the backend data store"));
+    fake.fail(REGISTER, 100, rejected());
+    fake.fail("PUT /config/{}", 100, rejected());
     stage.apply(&stage.schema("orders", B)).await;
     stage.apply(&stage.config("parcels", "FULL")).await;
-    let config = stage.until("SubjectConfig", "parcels", "stalled", PATIENCE, |it| it.is("Stalled")).await;
-    let schema = stage.until("Schema", "orders", "stalled", PATIENCE, |it| it.is("Stalled")).await;
-    for told in [&config, &schema] {
-        assert_eq!(told.reason(), "RegistryError", "{told}");
-        assert!(told.message().contains("(status 500/50001: Error in the backend data store"), "{}", told.message());
+    let config = stage.until("SubjectConfig", "parcels", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
+    let schema = stage.until("Schema", "orders", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
+    for reported in [&config, &schema] {
+        assert_eq!(reported.reason(), "RegistryError", "{reported}");
+        assert!(reported.message().contains("(status 500/50001: Error in the backend data store"), "{}", reported.message());
     }
     let levels = |it: &Snapshot| it.object.pointer("/status/compatibility/levels").cloned();
     let history = stage.record.history("Schema", "orders");
-    let told = history.iter().filter(|it| it.generation() == 2 && it.is_observed()).collect::<Vec<_>>();
-    assert!(told.iter().all(|it| levels(it).is_some()), "what was found out about the change stays: {told:#?}");
-    assert!(told.len() <= 3, "waiting, failed, stalled: {told:#?}");
+    let reported = history.iter().filter(|it| it.generation() == 2 && it.is_observed()).collect::<Vec<_>>();
+    assert!(reported.iter().all(|it| levels(it).is_some()), "what was found out about the change stays: {reported:#?}");
+    assert!(reported.len() <= 3, "waiting, failed, stalled: {reported:#?}");
 
     // Drift checks pass meanwhile.
     for route in [REGISTER, "PUT /config/{}"] {
-        until(&format!("five tries of {route}"), PATIENCE, async || match fake.count(route) {
+        until(&format!("five tries of {route}"), TIMEOUT, async || match fake.count(route) {
             made @ 0..5 => Err(format!("{made} were made")),
             _ => Ok(()),
         })
@@ -237,7 +237,7 @@ async fn a_registry_whose_reads_lag_behind_its_writes_is_waited_for() {
     // The register takes a second, in which the lag that begins with it is set.
     fake.fail(REGISTER, 1, Fault::Delay(Duration::from_secs(1)));
     stage.apply(&stage.schema("orders", B)).await;
-    until("the change to be sent", PATIENCE, async || match fake.count(REGISTER) {
+    until("the change to be sent", TIMEOUT, async || match fake.count(REGISTER) {
         0 => Err("it is not"),
         _ => Ok(()),
     })
@@ -255,14 +255,14 @@ async fn a_refusal_tells_the_registrys_own_reasons() {
     let (stage, _fake) = stage("reasons", Flavour::Confluent).await;
     orders(&stage, A).await;
     stage.apply(&stage.schema("orders", C)).await;
-    let refused = stage.until_schema_is("orders", "False", "Incompatible").await;
-    let violation = &refused.object["status"]["compatibility"]["violations"][0];
-    assert_eq!(violation["rule"], "READER_FIELD_MISSING_DEFAULT_VALUE", "{refused}");
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    let violation = &rejected.object["status"]["compatibility"]["violations"][0];
+    assert_eq!(violation["rule"], "READER_FIELD_MISSING_DEFAULT_VALUE", "{rejected}");
     assert_eq!((&violation["path"], &violation["version"]), (&json!("/fields/1"), &json!(1)), "{violation}");
     assert!(
-        refused.message().starts_with("refused: 1 violation of BACKWARD against version 1: "),
+        rejected.message().starts_with("rejected: not BACKWARD compatible with version 1: "),
         "{}",
-        refused.message()
+        rejected.message()
     );
     stage.end().await;
 }
@@ -276,7 +276,7 @@ async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_t
     assert!(failed.is("Reconciling") || failed.is("Stalled"), "{failed}");
     stage.apply(&stage.schema("parcels", &A.replace("Order", "Parcel"))).await;
     stage
-        .until("Schema", "orders", "stalled or through", PATIENCE, |it| it.is("Stalled") || it.state("Ready") == "True")
+        .until("Schema", "orders", "stalled or through", TIMEOUT, |it| it.is("Stalled") || it.state("Ready") == "True")
         .await;
     stage.until_schema_is("parcels", "True", "InSync").await;
     // Looked at again with the next drift check, by when the registry is well.
@@ -320,12 +320,12 @@ async fn a_level_that_could_not_be_put_back_is_tried_again_and_not_counted() {
     let path = format!("/config/{}", stage.subject("orders"));
     assert_eq!(fake.behind("PUT", &path, json!({"compatibility": "NONE"})).status, 200);
 
-    until("the level to be put back", PATIENCE, async || {
-        let told = stage.events("SubjectConfig", "orders").await;
-        if told.iter().any(|it| it.contains("LevelSet") || it.contains("LevelPutBack")) {
+    until("the level to be put back", TIMEOUT, async || {
+        let reported = stage.events("SubjectConfig", "orders").await;
+        if reported.iter().any(|it| it.contains("LevelSet") || it.contains("LevelPutBack")) {
             Ok(())
         } else {
-            Err(told.join("\n"))
+            Err(reported.join("\n"))
         }
     })
     .await;
@@ -371,8 +371,8 @@ async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
     // Passes BACKWARD: what was written with C has all that A reads.
     stage.apply(&stage.schema("orders", A)).await;
     let is_right = |it: &Snapshot| it.reason() == "Incompatible" && it.text("/status/compatibility/level") == "FORWARD";
-    let refused = stage.until("Schema", "orders", "refused under FORWARD", PATIENCE, is_right).await;
-    assert!(refused.message().contains("violation of FORWARD"), "{}", refused.message());
+    let rejected = stage.until("Schema", "orders", "refused under FORWARD", TIMEOUT, is_right).await;
+    assert!(rejected.message().contains("not FORWARD compatible"), "{}", rejected.message());
     stage.end().await;
 }
 
@@ -387,10 +387,10 @@ async fn a_version_that_was_in_the_way_and_is_deleted_is_not_told_of_after_the_n
     }
     stage.apply(&stage.config("orders", "FULL_TRANSITIVE")).await;
     let broken = |it: &Snapshot| it.is("Ready") && it.object.pointer("/status/history/violations").is_some();
-    stage.until("SubjectConfig", "orders", "broken", PATIENCE, broken).await;
+    stage.until("SubjectConfig", "orders", "broken", TIMEOUT, broken).await;
     let breaks = |it: &Snapshot| it.is("Ready") && it.state("Compatible") == "False";
-    let told = stage.until("Schema", "orders", "told to break its new level", PATIENCE, breaks).await;
-    assert_eq!(told.text("/status/compatibility/levels/FULL_TRANSITIVE"), "Incompatible", "{told}");
+    let reported = stage.until("Schema", "orders", "told to break its new level", TIMEOUT, breaks).await;
+    assert_eq!(reported.text("/status/compatibility/levels/FULL_TRANSITIVE"), "Incompatible", "{reported}");
 
     stage.vet().await;
     fake.behind("DELETE", &format!("/subjects/{}/versions/1", stage.subject("orders")), Value::Null);
@@ -411,7 +411,7 @@ async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
     fake.fail(REGISTER, 1, Fault::Delay(Duration::from_secs(4)));
     let names = ["a", "b", "c", "d"];
     stage.kubectl_apply(&names.map(|name| stage.schema(name, A))).await;
-    until("the first to be sent", PATIENCE, async || match fake.count(REGISTER) {
+    until("the first to be sent", TIMEOUT, async || match fake.count(REGISTER) {
         0 => Err("nothing was sent".to_owned()),
         _ => Ok(()),
     })
@@ -419,7 +419,7 @@ async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
     let paused = |value: Value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
     stage.patch("SchemaRegistry", "default", paused(json!("true"))).await;
     // Of those that nobody looked at, the status speaks of no generation.
-    until("all to be paused", PATIENCE, async || {
+    until("all to be paused", TIMEOUT, async || {
         let reasons = names.map(|name| stage.record.newest("Schema", name).map(|it| it.reason().to_owned()));
         if reasons.iter().flatten().filter(|it| *it == "Paused").count() == names.len() {
             Ok(())
@@ -454,8 +454,8 @@ async fn karapace_has_no_check_against_all_versions_and_is_asked_one_by_one() {
         format!("would register the version after 1 of subject {}", stage.subject("orders"))
     );
     stage.apply(&stage.schema("orders", C)).await;
-    let refused = stage.until_schema_is("orders", "False", "Incompatible").await;
-    assert!(refused.message().contains("currency"), "{}", refused.message());
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert!(rejected.message().contains("currency"), "{}", rejected.message());
     assert_eq!(fake.count(REGISTER), 1, "management is Observe");
     stage.end().await;
 }

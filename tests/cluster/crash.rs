@@ -9,7 +9,7 @@ use tokio::sync::{Mutex, MutexGuard, OnceCell};
 use super::grown::{apply_all, held, version};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, World, shared_registry};
+use super::world::{TIMEOUT, World, shared_registry};
 use crate::harness::until;
 
 /// One world for these tests, and one test at a time in it.
@@ -43,7 +43,7 @@ async fn killed_at_twenty_moments_it_makes_the_right_versions_and_no_other() {
             tokio::time::sleep(Duration::from_millis(random.u64(20..1200))).await;
             world.kill_operator().await;
             world.start_operator_again().await;
-            world.operator().await.ready(PATIENCE).await;
+            world.operator().await.ready(TIMEOUT).await;
         }
         over.set(true);
     };
@@ -96,7 +96,7 @@ async fn edited_while_it_was_down_it_goes_on_or_names_the_version_that_is_in_the
         let registered = registers(&stage).await;
         let moment = registered + random.u64(1..SCHEMAS as u64);
         let kill = async {
-            until(&format!("{moment} registers"), PATIENCE, async || match registers(&stage).await {
+            until(&format!("{moment} registers"), TIMEOUT, async || match registers(&stage).await {
                 made if made >= moment => Ok(()),
                 made => Err(format!("{made} were made")),
             })
@@ -108,7 +108,7 @@ async fn edited_while_it_was_down_it_goes_on_or_names_the_version_that_is_in_the
         world.start_operator_again().await;
 
         for (number, name) in all.iter().enumerate() {
-            let it = stage.until("Schema", name, "settled", PATIENCE, is_settled).await;
+            let it = stage.until("Schema", name, "settled", TIMEOUT, is_settled).await;
             let before = if number < known.len() { vec![1] } else { vec![] };
             in_the_way += usize::from(!it.is("Ready"));
             assert_no_extra_version(&held(&stage, name).await, before, &it);

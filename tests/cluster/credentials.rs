@@ -8,7 +8,7 @@ use super::fake::{Answer, Fake, Fault, Flavour};
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::plain::Plain;
 use super::stage::{Stage, with_spec};
-use super::world::{PATIENCE, World, shared};
+use super::world::{TIMEOUT, World, shared};
 use crate::harness::{Auth, Pki, Registry, Role, Security, TokenIssuer, User, until};
 
 async fn secured(name: &str, security: Security<'_>) -> (Stage<'static>, Registry) {
@@ -112,7 +112,7 @@ async fn rejected_credentials_are_sent_once_and_a_rotation_applies_at_the_next_p
     stage.apply(&stage.schema("orders", V1)).await;
     stage.connect(json!({"auth": basic(), "driftCheckSeconds": 5})).await;
     stage.until_schema_is("orders", "False", "RegistryUnauthorized").await;
-    until("three polls", PATIENCE, async || (secret_reads(&stage) >= 3).then_some(()).ok_or("fewer")).await;
+    until("three polls", TIMEOUT, async || (secret_reads(&stage) >= 3).then_some(()).ok_or("fewer")).await;
     assert!(fake.pauses("GET /config").iter().all(|pause| pause.as_secs() >= 30));
     assert_eq!(fake.count("GET /config"), fake.log().len());
 
@@ -120,7 +120,7 @@ async fn rejected_credentials_are_sent_once_and_a_rotation_applies_at_the_next_p
     stage.apply_secret("sr", json!({"username": "canary", "password": "canary-new\n"})).await;
     let polls = secret_reads(&stage);
     let rotated = ("authorization".to_owned(), format!("Basic {}", BASE64_STANDARD.encode("canary:canary-new")));
-    until("the new password", PATIENCE, async || {
+    until("the new password", TIMEOUT, async || {
         let polled = secret_reads(&stage) - polls;
         let is_used = fake.log().iter().any(|it| it.headers.contains(&rotated));
         assert!(is_used || polled <= 2, "the old password outlived {polled} polls");
@@ -156,7 +156,7 @@ async fn malformed_or_foreign_secrets_affect_only_their_own_connection() {
     }
     for secret in [json!({"name": "auth-other/foreign"}), json!({"name": "foreign", "namespace": "auth-other"})] {
         let apply = ["apply", "--server-side", "--force-conflicts", "-f", "-"];
-        let error = stage.world.server.kubectl(&apply, &broken(bearer(secret)).to_string()).await.refused();
+        let error = stage.world.server.kubectl(&apply, &broken(bearer(secret)).to_string()).await.rejected();
         assert!(error.contains("secretRef.name"), "{error}");
     }
     assert_eq!((fake.log().len(), secret_reads(&other)), (0, 0));

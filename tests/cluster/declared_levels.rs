@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::orders::{V1, WITH_CURRENCY};
 use super::stage::{Stage, with_spec};
-use super::world::PATIENCE;
+use super::world::TIMEOUT;
 
 #[tokio::test]
 async fn a_subject_config_that_is_new_in_the_same_apply_counts() {
@@ -66,6 +66,6 @@ async fn a_level_loosened_by_another_namespace_is_reported_and_the_owners_level_
     stage.register("orders", WITH_CURRENCY, 2).await;
     stage.delete("SubjectConfig", "orders").await;
     platform.end().await;
-    stage.until("Schema", "orders", "warned", PATIENCE, |it| it.advice("UndeclaredLevelNone").is_some()).await;
+    stage.until("Schema", "orders", "warned", TIMEOUT, |it| it.advice("UndeclaredLevelNone").is_some()).await;
     stage.end().await;
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::fake::{Fake, Flavour};
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::Stage;
-use super::world::{PATIENCE, shared};
+use super::world::{TIMEOUT, shared};
 use crate::harness::until;
 
 /// The next drift check, which would put the level back, is ten minutes away.
@@ -22,8 +22,8 @@ async fn a_level_that_someone_else_loosened_is_put_back_before_a_change_is_judge
 
     stage.registry.set_level(&stage.subject("orders"), "NONE").await;
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
-    let refused = stage.until_schema_is("orders", "False", "Incompatible").await;
-    assert!(refused.message().contains("violation of FULL"), "{}", refused.message());
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert!(rejected.message().contains("not FULL compatible"), "{}", rejected.message());
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.until_event("SubjectConfig", "orders", "Normal LevelPutBack: ").await;
     stage.end().await;
@@ -34,7 +34,7 @@ async fn a_level_that_someone_else_loosened_is_put_back_before_a_change_is_judge
 async fn a_change_right_after_the_first_version_waits_for_its_level() {
     let stage = Stage::new("demanded-at-once").await;
     stage.kubectl_apply(&[stage.config("orders", "FULL"), stage.schema("orders", WITH_CURRENCY)]).await;
-    until("the first version", PATIENCE, async || {
+    until("the first version", TIMEOUT, async || {
         match stage.registry.versions(&stage.subject("orders")).await.as_slice() {
             [] => Err("there is none"),
             _ => Ok(()),
@@ -42,8 +42,8 @@ async fn a_change_right_after_the_first_version_waits_for_its_level() {
     })
     .await;
     stage.apply(&stage.schema("orders", V1)).await;
-    let refused = stage.until_schema_is("orders", "False", "Incompatible").await;
-    assert!(refused.message().contains("violation of FULL"), "{}", refused.message());
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert!(rejected.message().contains("not FULL compatible"), "{}", rejected.message());
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
 }
@@ -62,7 +62,7 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
     for _ in 0..3 {
         stage.vet().await;
         fake.behind("PUT", &path, json!({"compatibility": "NONE"}));
-        until("the level to be put back", PATIENCE, async || {
+        until("the level to be put back", TIMEOUT, async || {
             match stage.registry.level(&stage.subject("orders")).await.as_deref() {
                 Some("FULL") => Ok(()),
                 other => Err(format!("{other:?}")),
@@ -76,9 +76,9 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
     stage.until_config_is("orders", "False", "NotHeld").await;
 
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
-    let refused = stage.until_schema_is("orders", "False", "RefusedByEngine").await;
-    assert!(refused.message().contains("violation of FULL"), "{}", refused.message());
-    assert_eq!(refused.text("/status/compatibility/level"), "FULL", "{refused}");
+    let rejected = stage.until_schema_is("orders", "False", "RefusedByEngine").await;
+    assert!(rejected.message().contains("not FULL compatible"), "{}", rejected.message());
+    assert_eq!(rejected.text("/status/compatibility/level"), "FULL", "{rejected}");
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
 
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::orders::{V1, WITH_COUPON};
 use super::references::record;
 use super::stage::Stage;
-use super::world::PATIENCE;
+use super::world::TIMEOUT;
 use crate::harness::until;
 
 #[tokio::test]
@@ -19,13 +19,13 @@ async fn a_registrys_rejection_is_explained_and_not_posted_again() {
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
     let (theirs, ours) = rejected.message().split_once("the operator finds: ").unwrap();
     assert!(
-        theirs.contains("registry default says") && ["total", "int32", "string"].iter().all(|it| ours.contains(it))
+        theirs.contains("registry \"default\" reports") && ["total", "int32", "string"].iter().all(|it| ours.contains(it))
     );
     assert_eq!(rejected.text("/status/compatibility/upgradeOrder"), "Coordinated");
 
     let reads = async || stage.world.calls("their-rules", "GET", "/subjects/{subject}/versions/latest").await;
     let before = reads().await;
-    until("two more reconciles", PATIENCE, async || (reads().await > before + 2).then_some(()).ok_or("fewer")).await;
+    until("two more reconciles", TIMEOUT, async || (reads().await > before + 2).then_some(()).ok_or("fewer")).await;
     assert_eq!(stage.world.calls("their-rules", "POST", "/subjects/{subject}/versions").await, 2);
     stage.registry.set_level("their-rules.orders", "NONE").await;
     stage.until_version("orders", 2).await;

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::PATIENCE;
+use super::world::TIMEOUT;
 
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""}]}"#;
@@ -44,8 +44,8 @@ async fn a_rename_without_alias_is_advised_on_until_it_is_acknowledged() {
     stage.until_schema_is("orders", "True", "InSync").await;
     stage.apply(&stage.schema("orders", RENAMED)).await;
 
-    let told = |it: &Snapshot| it.is_observed() && it.is("Ready") && advice(it, "RenameWithoutAlias").is_some();
-    let orders = stage.until("Schema", "orders", "advised on", PATIENCE, told).await;
+    let reported = |it: &Snapshot| it.is_observed() && it.is("Ready") && advice(it, "RenameWithoutAlias").is_some();
+    let orders = stage.until("Schema", "orders", "advised on", TIMEOUT, reported).await;
     let rename = advice(&orders, "RenameWithoutAlias").expect("it is there");
     let message = rename["message"].as_str().unwrap_or_default();
     assert!(message.contains("remark") && message.contains("note"), "{message}");
@@ -54,9 +54,9 @@ async fn a_rename_without_alias_is_advised_on_until_it_is_acknowledged() {
     let known = json!([{"code": "RenameWithoutAlias", "path": "/fields/1", "reason": "no reader used it"}]);
     stage.patch("Schema", "orders", json!({"spec": {"acknowledge": known}})).await;
     let silent = |it: &Snapshot| it.is_observed() && advice(it, "RenameWithoutAlias").is_none();
-    stage.until("Schema", "orders", "silent", PATIENCE, silent).await;
+    stage.until("Schema", "orders", "silent", TIMEOUT, silent).await;
     stage.patch("Schema", "orders", json!({"spec": {"acknowledge": null}})).await;
-    stage.until("Schema", "orders", "advised on again", PATIENCE, told).await;
+    stage.until("Schema", "orders", "advised on again", TIMEOUT, reported).await;
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2], "advice registers nothing");
     stage.end().await;
 }
@@ -103,7 +103,7 @@ async fn what_someone_else_added_is_named_before_it_is_dropped_and_kept_where_th
 
     stage.apply(&stage.schema("orders", WITH_TOTAL)).await;
     let orders = stage.until_schema_is("orders", "False", "OverwritesForeign").await;
-    assert!(orders.message().contains("would drop field coupon"), "{orders}");
+    assert!(orders.message().contains("would drop field \"coupon\""), "{orders}");
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
 
     stage.apply(&stage.schema("orders", WITH_BOTH)).await;

@@ -8,7 +8,7 @@ use kube::Api;
 use kube::api::DeleteParams;
 
 use super::stage::Stage;
-use super::world::PATIENCE;
+use super::world::TIMEOUT;
 use crate::harness::until;
 
 const SCHEMAS: usize = 50;
@@ -33,7 +33,7 @@ async fn nothing_is_written_on_what_goes_with_its_namespace() {
 
     let namespaces: Api<Namespace> = Api::all(stage.world.server.client().await);
     namespaces.delete("going", &DeleteParams::default()).await.expect("the administrator may delete");
-    until("the namespace to be gone", PATIENCE, async || match namespaces.get_opt("going").await {
+    until("the namespace to be gone", TIMEOUT, async || match namespaces.get_opt("going").await {
         Ok(None) => Ok(()),
         Ok(Some(left)) => Err(format!("{:?}", left.status)),
         Err(error) => Err(error.to_string()),
@@ -43,7 +43,7 @@ async fn nothing_is_written_on_what_goes_with_its_namespace() {
     println!("the namespace went within {went_within:?}");
 
     // All that was there, and the SchemaRegistry.
-    until("all that went to be recorded", PATIENCE, async || {
+    until("all that went to be recorded", TIMEOUT, async || {
         let gone = stage.record.all()[before..].iter().filter(|snapshot| snapshot.gone).count();
         if gone == SCHEMAS + CONFIGS + 1 { Ok(()) } else { Err(format!("{gone} went")) }
     })

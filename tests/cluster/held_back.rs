@@ -5,7 +5,7 @@ use serde_json::json;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, shared_registry};
+use super::world::{TIMEOUT, shared_registry};
 
 #[tokio::test]
 async fn a_missing_registry_is_waited_for_and_then_called_a_mistake() {
@@ -20,7 +20,7 @@ async fn a_missing_registry_is_waited_for_and_then_called_a_mistake() {
     assert!(waiting.is("Reconciling") && waiting.message().contains("other"), "{waiting}");
 
     let stalled = |it: &Snapshot| it.reason() == "RegistryNotFound" && it.is("Stalled");
-    stage.until("Schema", "orders", "stalled", PATIENCE, stalled).await;
+    stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
 
     stage.apply(&stage.registry_resource("other", stage.registry.url())).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -43,8 +43,8 @@ async fn a_registry_that_is_only_observed_is_planned_for_and_never_written_to() 
     assert!(planned.text("/status/plan").contains("would register the version after 1"), "{planned}");
 
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
-    let refused = stage.until_schema_is("orders", "False", "Incompatible").await;
-    assert_eq!(refused.text("/status/plan"), "");
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert_eq!(rejected.text("/status/plan"), "");
     // With a level that would be set first, that one counts.
     stage.apply(&stage.config("orders", "NONE")).await;
     stage.until_config_is("orders", "False", "Planned").await;
@@ -74,7 +74,7 @@ async fn a_registry_that_is_paused_pauses_all_that_use_it() {
     let paused = |value: serde_json::Value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
     stage.patch("SchemaRegistry", "default", paused(json!("yes"))).await;
     let orders = stage.until_schema_is("orders", "Unknown", "Paused").await;
-    assert!(orders.message().contains("from SchemaRegistry default"), "{orders}");
+    assert!(orders.message().contains("from SchemaRegistry \"default\""), "{orders}");
 
     stage.patch("Schema", "orders", json!({"spec": {"schema": WITH_COUPON}})).await;
     stage.until_config_is("orders", "Unknown", "Paused").await;

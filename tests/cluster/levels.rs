@@ -10,7 +10,7 @@ use serde_json::json;
 use super::plain::Plain;
 use super::stage::Stage;
 use super::tables::{Row, rows};
-use super::world::{PATIENCE, shared};
+use super::world::{TIMEOUT, shared};
 use crate::harness::{Registry, Release, Storage};
 
 const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
@@ -18,10 +18,10 @@ const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
 /// What comes of a change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
-    Taken,
-    Refused,
+    Accepted,
+    Rejected,
 }
-use Verdict::{Refused, Taken};
+use Verdict::{Rejected, Accepted};
 
 /// A change of a schema.
 struct Case {
@@ -69,24 +69,24 @@ fn avro_cases() -> Vec<Case> {
     };
     let (two, three, or_open) = (r#""OPEN", "PAID""#, r#""OPEN", "PAID", "LOST""#, r#", "default": "OPEN""#);
     vec![
-        avro("added-with-default", ID, STATUS_OR_NEW, [Taken, Taken, Taken]),
-        avro("added", ID, STATUS, [Refused, Taken, Refused]),
-        avro("removed", STATUS, ID, [Taken, Refused, Refused]),
-        avro("removed-with-default", STATUS_OR_NEW, ID, [Taken, Taken, Taken]),
-        avro("renamed", STATUS, &with(r#"{"name": "state", "type": "string"}"#), [Refused, Refused, Refused]),
+        avro("added-with-default", ID, STATUS_OR_NEW, [Accepted, Accepted, Accepted]),
+        avro("added", ID, STATUS, [Rejected, Accepted, Rejected]),
+        avro("removed", STATUS, ID, [Accepted, Rejected, Rejected]),
+        avro("removed-with-default", STATUS_OR_NEW, ID, [Accepted, Accepted, Accepted]),
+        avro("renamed", STATUS, &with(r#"{"name": "state", "type": "string"}"#), [Rejected, Rejected, Rejected]),
         avro(
             "renamed-with-alias",
             STATUS,
             &with(r#"{"name": "state", "type": "string", "aliases": ["status"]}"#),
-            [Taken, Refused, Refused],
+            [Accepted, Rejected, Rejected],
         ),
-        avro("double-to-int", AMOUNT, &AMOUNT.replace("double", "int"), [Refused, Taken, Refused]),
-        avro("double-to-string", AMOUNT, &AMOUNT.replace("double", "string"), [Refused, Refused, Refused]),
-        avro("int-to-long", COUNT, &COUNT.replace("int", "long"), [Taken, Refused, Refused]),
-        avro("symbol-added", &state(two, ""), &state(three, ""), [Taken, Refused, Refused]),
-        avro("symbol-removed", &state(three, ""), &state(two, ""), [Refused, Taken, Refused]),
-        avro("symbol-added-default", &state(two, or_open), &state(three, or_open), [Taken, Taken, Taken]),
-        avro("symbol-removed-default", &state(three, or_open), &state(two, or_open), [Taken, Taken, Taken]),
+        avro("double-to-int", AMOUNT, &AMOUNT.replace("double", "int"), [Rejected, Accepted, Rejected]),
+        avro("double-to-string", AMOUNT, &AMOUNT.replace("double", "string"), [Rejected, Rejected, Rejected]),
+        avro("int-to-long", COUNT, &COUNT.replace("int", "long"), [Accepted, Rejected, Rejected]),
+        avro("symbol-added", &state(two, ""), &state(three, ""), [Accepted, Rejected, Rejected]),
+        avro("symbol-removed", &state(three, ""), &state(two, ""), [Rejected, Accepted, Rejected]),
+        avro("symbol-added-default", &state(two, or_open), &state(three, or_open), [Accepted, Accepted, Accepted]),
+        avro("symbol-removed-default", &state(three, or_open), &state(two, or_open), [Accepted, Accepted, Accepted]),
     ]
 }
 
@@ -95,10 +95,10 @@ fn json_cases() -> Vec<Case> {
     const NOTE: &str = r#""properties": {"id": {"type": "string"}, "note": {"type": "string"}}"#;
     const AMOUNT: &str = r#""properties": {"amount": {"type": "number"}}"#;
     vec![
-        json_schema("optional-added-closed", ID, NOTE, [Taken, Refused, Refused]),
-        json_schema("optional-removed-closed", NOTE, ID, [Refused, Taken, Refused]),
-        json_schema("made-required", ID, &format!(r#"{ID}, "required": ["id"]"#), [Refused, Taken, Refused]),
-        json_schema("number-to-integer", AMOUNT, &AMOUNT.replace("number", "integer"), [Refused, Taken, Refused]),
+        json_schema("optional-added-closed", ID, NOTE, [Accepted, Rejected, Rejected]),
+        json_schema("optional-removed-closed", NOTE, ID, [Rejected, Accepted, Rejected]),
+        json_schema("made-required", ID, &format!(r#"{ID}, "required": ["id"]"#), [Rejected, Accepted, Rejected]),
+        json_schema("number-to-integer", AMOUNT, &AMOUNT.replace("number", "integer"), [Rejected, Accepted, Rejected]),
     ]
 }
 
@@ -108,27 +108,27 @@ fn protobuf_cases(release: Release) -> Vec<Case> {
     const WITH_NOTE: &str = "message Order { string id = 1; string note = 2; }";
     const WITH_COUNT: &str = "message Order { int32 count = 1; }";
     const TWO: &str = "message Order { string id = 1; } message Bill { string id = 1; }";
-    let full = if release == Release::V3_3_3 { Refused } else { Taken };
+    let full = if release == Release::V3_3_3 { Rejected } else { Accepted };
     vec![
-        protobuf("field-added", ORDER, WITH_NOTE, [Taken, Refused, full]),
-        protobuf("int32-to-int64", WITH_COUNT, &WITH_COUNT.replace("int32", "int64"), [Refused, Refused, Refused]),
-        protobuf("int32-to-string", WITH_COUNT, &WITH_COUNT.replace("int32", "string"), [Refused, Refused, Refused]),
-        protobuf("message-removed", TWO, ORDER, [Refused, Taken, full]),
+        protobuf("field-added", ORDER, WITH_NOTE, [Accepted, Rejected, full]),
+        protobuf("int32-to-int64", WITH_COUNT, &WITH_COUNT.replace("int32", "int64"), [Rejected, Rejected, Rejected]),
+        protobuf("int32-to-string", WITH_COUNT, &WITH_COUNT.replace("int32", "string"), [Rejected, Rejected, Rejected]),
+        protobuf("message-removed", TWO, ORDER, [Rejected, Accepted, full]),
     ]
 }
 
 /// Rows of the field's tables to which Apicurio has another answer than Confluent: Protobuf, by rules of its own.
 const APICURIO_DIFFERS: &[(&str, [Verdict; 3])] = &[
-    ("two-fields-into-a-new-oneof", [Taken, Taken, Taken]),
-    ("one-field-into-an-existing-oneof", [Taken, Taken, Taken]),
-    ("a-removed-number-is-not-reserved", [Refused, Taken, Refused]),
-    ("a-removed-number-is-reserved", [Refused, Refused, Refused]),
-    ("a-varint-to-a-wider-one", [Refused, Refused, Refused]),
+    ("two-fields-into-a-new-oneof", [Accepted, Accepted, Accepted]),
+    ("one-field-into-an-existing-oneof", [Accepted, Accepted, Accepted]),
+    ("a-removed-number-is-not-reserved", [Rejected, Accepted, Rejected]),
+    ("a-removed-number-is-reserved", [Rejected, Rejected, Rejected]),
+    ("a-varint-to-a-wider-one", [Rejected, Rejected, Rejected]),
 ];
 
 /// What teaching texts say, and do not say.
 fn field_tables() -> Vec<Case> {
-    let verdict = |passes: bool| if passes { Taken } else { Refused };
+    let verdict = |passes: bool| if passes { Accepted } else { Rejected };
     let expected = |name: &str, passes: [bool; 3]| {
         let differs = APICURIO_DIFFERS.iter().find(|(row, _)| *row == name);
         differs.map_or_else(|| passes.map(verdict), |(_, verdicts)| *verdicts)
@@ -223,12 +223,12 @@ impl<'a> Tried<'a> {
     /// By what the operator says, which has to fit what the registry then holds.
     async fn verdict_of_resource(&self, stage: &Stage<'_>) -> Verdict {
         let is_judged = |it: &super::snapshot::Snapshot| it.is("Ready") || it.reason() == "Incompatible";
-        let judged = stage.until("Schema", &self.name(), "judged", PATIENCE, is_judged).await;
-        let verdict = if judged.is("Ready") { Taken } else { Refused };
+        let judged = stage.until("Schema", &self.name(), "judged", TIMEOUT, is_judged).await;
+        let verdict = if judged.is("Ready") { Accepted } else { Rejected };
         let versions = stage.registry.versions(&stage.subject(&self.name())).await;
-        assert_eq!(versions.len(), if verdict == Taken { 2 } else { 1 }, "{versions:?} in the registry, but {judged}");
+        assert_eq!(versions.len(), if verdict == Accepted { 2 } else { 1 }, "{versions:?} in the registry, but {judged}");
         assert_eq!(judged.text("/status/compatibility/level"), self.level);
-        assert_eq!(judged.state("Compatible"), if verdict == Taken { "True" } else { "False" });
+        assert_eq!(judged.state("Compatible"), if verdict == Accepted { "True" } else { "False" });
         verdict
     }
 
@@ -238,8 +238,8 @@ impl<'a> Tried<'a> {
         registry.register(subject, schema_type, old).await.ok();
         registry.set_level(subject, self.level).await;
         match registry.register(subject, schema_type, new).await {
-            answer if answer.status == 200 => Taken,
-            answer if answer.status == 409 => Refused,
+            answer if answer.status == 200 => Accepted,
+            answer if answer.status == 409 => Rejected,
             answer => panic!("{self}: the registry answered {answer:?}"),
         }
     }

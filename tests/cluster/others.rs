@@ -7,7 +7,7 @@ use serde_json::json;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, shared_registry};
+use super::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
 
 #[tokio::test]
@@ -104,8 +104,8 @@ async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them(
 
     for (name, versions) in [("bills", vec![1]), ("new-bills", vec![])] {
         stage.apply(&schema(name, "Update", BILL)).await;
-        let refused = stage.until_schema_is(name, "False", "InvalidSchema").await;
-        let message = refused.message();
+        let rejected = stage.until_schema_is(name, "False", "InvalidSchema").await;
+        let message = rejected.message();
         assert!(message.contains("common.Money") && message.contains("add it to spec.references"), "{message}");
         assert_eq!(stage.registry.versions(&stage.subject(name)).await, versions, "{name}");
     }
@@ -176,7 +176,7 @@ async fn a_subject_whose_latest_version_is_the_spec_is_adopted_without_a_write()
         let written = registry.requests().into_iter().filter(|it| it.is_write() && it.path.contains("/adopted.orders"));
         written.count()
     };
-    until("the access log to tell of it", PATIENCE, async || if writes() == 1 { Ok(()) } else { Err(writes()) }).await;
+    until("the access log to tell of it", TIMEOUT, async || if writes() == 1 { Ok(()) } else { Err(writes()) }).await;
 
     stage.apply(&stage.schema("orders", V1)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;

@@ -10,7 +10,7 @@ use super::fake::{Fake, Flavour};
 use super::grown::{apply_all, held, version};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, World, shared, shared_registry};
+use super::world::{TIMEOUT, World, shared, shared_registry};
 use crate::harness::{BlackHole, Registry, Release, Storage, until};
 
 /// From the return of what was away until everything is as it should be.
@@ -87,9 +87,9 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
 async fn stays_cool_while_it_is_away(stage: &Stage<'_>) {
     // By the first try, what was under way has ended.
     wait_for_tries(stage, 1).await;
-    let (calls, pings, cpu) = effort(stage).await;
+    let (calls, pings, cpu) = budget(stage).await;
     wait_for_tries(stage, 3).await;
-    let after = effort(stage).await;
+    let after = budget(stage).await;
     let (calls, pings, cpu) = (after.0 - calls, after.1 - pings, after.2 - cpu);
     assert!(calls <= pings + 1, "{calls} calls were made, of which only {pings} were to find out whether it is back");
     assert!(cpu < Duration::from_secs(2), "{cpu:?} of processor time for doing nothing");
@@ -98,9 +98,9 @@ async fn stays_cool_while_it_is_away(stage: &Stage<'_>) {
 }
 
 async fn wait_for_tries(stage: &Stage<'_>, wanted: u64) {
-    let before = effort(stage).await.1;
-    until(&format!("{wanted} tries whether the registry is back"), PATIENCE, async || {
-        match effort(stage).await.1 - before {
+    let before = budget(stage).await.1;
+    until(&format!("{wanted} tries whether the registry is back"), TIMEOUT, async || {
+        match budget(stage).await.1 - before {
             tried if tried >= wanted => Ok(()),
             tried => Err(format!("{tried} were made")),
         }
@@ -109,7 +109,7 @@ async fn wait_for_tries(stage: &Stage<'_>, wanted: u64) {
 }
 
 /// Calls to the registry, those of them that only try whether it is there, and processor time.
-async fn effort(stage: &Stage<'_>) -> (u64, u64, Duration) {
+async fn budget(stage: &Stage<'_>) -> (u64, u64, Duration) {
     let calls = stage.world.calls(&stage.namespace, "", "").await;
     let pings = stage.world.calls(&stage.namespace, "GET", "/schemas/types").await;
     (calls, pings, stage.world.operator().await.cpu())
@@ -120,7 +120,7 @@ async fn registers(stage: &Stage<'_>) -> u64 {
 }
 
 async fn wait_for_registers(stage: &Stage<'_>, wanted: u64) {
-    until(&format!("{wanted} registers"), PATIENCE, async || match registers(stage).await {
+    until(&format!("{wanted} registers"), TIMEOUT, async || match registers(stage).await {
         made if made >= wanted => Ok(()),
         made => Err(format!("{made} were made")),
     })
@@ -144,7 +144,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
     world.assert_nothing_forbidden();
     world.server.kill();
     // Meanwhile someone else registers a version.
-    until("the change of the last one to be registered", PATIENCE, async || match held(&stage, &names[0]).await {
+    until("the change of the last one to be registered", TIMEOUT, async || match held(&stage, &names[0]).await {
         held if held == [1, 2] => Ok(()),
         held => Err(format!("{held:?}")),
     })
@@ -154,7 +154,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
     let cpu = world.operator().await.cpu();
     // A watch is tried again after 0.8 s at most, then 1.6, 3.2, 5; a status that could not be written after 1, 2, 4.
     let (watches, all) = (tries(world, "watch failed"), tries(world, ""));
-    until("each watch to be tried four times", PATIENCE, async || match tries(world, "watch failed") - watches {
+    until("each watch to be tried four times", TIMEOUT, async || match tries(world, "watch failed") - watches {
         tried if tried >= 12 => Ok(()),
         tried => Err(format!("{tried} tries")),
     })
@@ -184,7 +184,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
 /// How often the operator's log says so far that something could not be had from, or told to, the API server, and that it tries again.
 fn tries(world: &World, what: &str) -> usize {
     let log = std::fs::read_to_string(world.server.folder().join("operator.log")).expect("the log is readable");
-    log.lines().filter(|line| line.contains("trying again") && line.contains(what)).count()
+    log.lines().filter(|line| line.contains("retrying") && line.contains(what)).count()
 }
 
 #[tokio::test]
@@ -207,7 +207,7 @@ async fn a_black_holed_registry_does_not_slow_another_down() {
 
         let connections = hole.connections();
         holed.apply(&holed.default_registry()).await;
-        until("the black hole to be asked", PATIENCE, async || match hole.connections() {
+        until("the black hole to be asked", TIMEOUT, async || match hole.connections() {
             more if more > connections => Ok(()),
             _ => Err("it was not"),
         })
@@ -246,13 +246,13 @@ async fn an_outage_is_noticed_within_two_minutes_though_there_is_nothing_to_do()
 async fn all_wait(stage: &Stage<'_>, names: &[String], reason: &str) {
     for name in names {
         let waits = |it: &Snapshot| it.state("Ready") == "False" && it.reason() == reason;
-        stage.until("Schema", name, reason, PATIENCE, waits).await;
+        stage.until("Schema", name, reason, TIMEOUT, waits).await;
     }
 }
 
 /// Waits until a second passes in which none of the objects changes.
 async fn nothing_is_written(stage: &Stage<'_>) {
-    until("a second without a write", PATIENCE, async || {
+    until("a second without a write", TIMEOUT, async || {
         let before = stage.record.all().len();
         tokio::time::sleep(Duration::from_secs(1)).await;
         match stage.record.all().len() - before {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use futures::future::join_all;
 
 use super::stage::Stage;
-use super::world::{PATIENCE, shared_registry};
+use super::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
 
 const SCHEMAS: usize = 200;
@@ -30,7 +30,7 @@ async fn a_converged_fleet_is_quiet() {
     // The audit log is behind the watch by a moment; one round of looks is more than that.
     wait_for_looks(&stage, 1).await;
     let (asked, sent) = (stage.world.asked_by_operator().len(), registry.requests().len());
-    let (recorded, told) = (stage.record.all().len(), stage.all_events().await.len());
+    let (recorded, reported) = (stage.record.all().len(), stage.all_events().await.len());
 
     wait_for_looks(&stage, LOOKS).await;
 
@@ -49,7 +49,7 @@ async fn a_converged_fleet_is_quiet() {
 
     assert_eq!(stage.record.all().len(), recorded, "an object changed");
     let events = stage.all_events().await;
-    assert_eq!(events.len(), told, "something was told: {events:#?}");
+    assert_eq!(events.len(), reported, "something was told: {events:#?}");
     stage.end().await;
 }
 
@@ -57,7 +57,7 @@ async fn a_converged_fleet_is_quiet() {
 async fn wait_for_looks(stage: &Stage<'_>, rounds: u64) {
     let before = looks(stage).await;
     let wanted = rounds * SCHEMAS as u64;
-    let limit = PATIENCE + Duration::from_secs(10) * u32::try_from(rounds).expect("a few");
+    let limit = TIMEOUT + Duration::from_secs(10) * u32::try_from(rounds).expect("a few");
     until(&format!("{wanted} looks at subjects"), limit, async || {
         // It takes a minute, and asking for the count is not for nothing.
         tokio::time::sleep(Duration::from_secs(1)).await;

@@ -12,7 +12,7 @@ use kube::{Api, Client};
 use tokio::task::JoinHandle;
 
 use super::snapshot::Snapshot;
-use super::world::PATIENCE;
+use super::world::TIMEOUT;
 use crate::harness::until;
 
 /// Our kinds.
@@ -42,7 +42,7 @@ impl Record {
         let seen = Arc::new(Mutex::new(Seen::default()));
         let watch = |kind| tokio::spawn(watch(api(client, namespace, kind), kind, seen.clone()));
         let record = Self { watches: KINDS.map(watch).into(), seen };
-        until("the watches to begin", PATIENCE, async || match record.lock().kinds_listed {
+        until("the watches to begin", TIMEOUT, async || match record.lock().kinds_listed {
             listed if listed >= KINDS.len() => Ok(()),
             listed => Err(format!("{listed} of {} began", KINDS.len())),
         })

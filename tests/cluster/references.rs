@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::fake::{Fake, Flavour};
 use super::stage::{Stage, with_spec};
-use super::world::{PATIENCE, shared};
+use super::world::{TIMEOUT, shared};
 
 /// An Avro record with one field of each of these types. `revision` adds optional fields.
 pub fn record(name: &str, uses: &[&str], revision: usize) -> String {
@@ -77,7 +77,7 @@ async fn a_reference_is_registered_adopted_followed_and_checked(
 
     stage.apply(&typed("money", &money[1])).await;
     assert!(stage.until_version("money", 2).await.object["status"]["brokenDependents"].is_null());
-    stage.until("Schema", "order", "behind", PATIENCE, |it| it.advice("ReferenceBehind").is_some()).await;
+    stage.until("Schema", "order", "behind", TIMEOUT, |it| it.advice("ReferenceBehind").is_some()).await;
     stage.delete("Schema", "order").await;
     stage.apply(&order("OnOwnChange")).await;
     assert_eq!(stage.until_version("order", 1).await.object["status"]["references"], expected);
@@ -90,7 +90,7 @@ async fn a_reference_is_registered_adopted_followed_and_checked(
     assert!(stage.until_schema_is("order", "False", "Incompatible").await.message().contains("string"));
     assert_eq!(stage.registry.versions(&stage.subject("order")).await, [1, 2]);
     stage.delete("Schema", "order").await;
-    stage.until("Schema", "money", "unused", PATIENCE, |it| it.object["status"]["brokenDependents"].is_null()).await;
+    stage.until("Schema", "money", "unused", TIMEOUT, |it| it.object["status"]["brokenDependents"].is_null()).await;
     stage.end().await;
 }
 

@@ -9,7 +9,7 @@ use kube::api::ListParams;
 use serde_json::json;
 
 use super::stage::Stage;
-use super::world::{PATIENCE, World, shared_registry};
+use super::world::{TIMEOUT, World, shared_registry};
 use crate::harness::{AuditEntry, BlackHole, chart, until};
 
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"}]}"#;
@@ -35,7 +35,7 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
     objects_change_while_they_are_looked_at(&stage).await;
 
     let granted = granted(&world).await;
-    until("every right to be used", PATIENCE, async || {
+    until("every right to be used", TIMEOUT, async || {
         let used: BTreeSet<_> = world.asked_by_operator().iter().map(right).collect();
         let unused: Vec<_> = granted.difference(&used).cloned().collect();
         if unused.is_empty() { Ok(()) } else { Err(format!("never used: {unused:#?}")) }
@@ -62,7 +62,7 @@ async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
     for resource in &looked_at {
         stage.apply(resource).await;
     }
-    until("the black hole to be asked", PATIENCE, async || match hole.connections() {
+    until("the black hole to be asked", TIMEOUT, async || match hole.connections() {
         0 => Err("it was not"),
         _ => Ok(()),
     })

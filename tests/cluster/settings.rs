@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::fake::Flavour;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::{Stage, with_spec};
-use super::world::{PATIENCE, shared};
+use super::world::{TIMEOUT, shared};
 use crate::harness::{Registry, until};
 
 #[tokio::test]
@@ -33,7 +33,7 @@ async fn inherited_settings_are_copied_and_follow_their_source() {
     fake.behind("PUT", "/config", json!({"normalize": false, "compatibilityPolicy": null, "validateFields": true}));
     let expected = json!({"compatibilityLevel": "FULL", "normalize": false, "validateFields": true});
     for name in ["config", "schema"] {
-        until("the copies", PATIENCE, async || (config(name) == expected).then_some(()).ok_or(config(name))).await;
+        until("the copies", TIMEOUT, async || (config(name) == expected).then_some(()).ok_or(config(name))).await;
     }
     assert_eq!((config("lost"), fake.count("PUT /config/{}")), (json!({"compatibilityLevel": "FULL"}), 4));
     stage.end().await;
@@ -66,7 +66,7 @@ async fn aliases_and_contexts_are_rejected_before_any_write() {
     fake.behind("PUT", "/config/alias.orders", json!({"alias": "target"}));
     let context = with_spec(stage.config("context", "NONE"), json!({"subject": ":.shop:"}));
     stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL"), context]).await;
-    assert!(stage.until_schema_is("orders", "False", "InvalidSubject").await.message().contains("alias of target"));
+    assert!(stage.until_schema_is("orders", "False", "InvalidSubject").await.message().contains("alias of \"target\""));
     stage.until_config_is("orders", "False", "InvalidSubject").await;
     stage.until_config_is("context", "False", "InvalidSubject").await;
     assert!(fake.log().iter().all(|it| !it.request.is_write()));

@@ -16,7 +16,7 @@ use super::plain::Plain;
 use super::record::{KINDS, Record, api};
 use super::snapshot::Snapshot;
 use super::truth::Truth;
-use super::world::{PATIENCE, World, shared, shared_registry};
+use super::world::{TIMEOUT, World, shared, shared_registry};
 use crate::harness::until;
 
 /// One test's namespace.
@@ -174,13 +174,13 @@ impl<'world> Stage<'world> {
 
     /// Waits until the Ready message of an object contains `part`.
     pub async fn until_message(&self, kind: &'static str, name: &str, part: &str) -> Arc<Snapshot> {
-        self.until(kind, name, part, PATIENCE, |it| it.message().contains(part)).await
+        self.until(kind, name, part, TIMEOUT, |it| it.message().contains(part)).await
     }
 
     /// Waits until a Schema is Ready at this version.
     pub async fn until_version(&self, name: &str, version: i64) -> Arc<Snapshot> {
         let is = |it: &Snapshot| it.is("Ready") && it.latest() == Some(version);
-        self.until("Schema", name, &format!("Ready at version {version}"), PATIENCE, is).await
+        self.until("Schema", name, &format!("Ready at version {version}"), TIMEOUT, is).await
     }
 
     /// Applies a Schema with these fields added to its spec.
@@ -220,7 +220,7 @@ impl<'world> Stage<'world> {
     /// Deletes an object, and waits until that is recorded.
     pub async fn delete(&self, kind: &str, name: &str) {
         self.api(kind).delete(name, &DeleteParams::default()).await.unwrap_or_else(|error| panic!("{name}: {error}"));
-        until(&format!("{kind} {name} to be gone"), PATIENCE, async || {
+        until(&format!("{kind} {name} to be gone"), TIMEOUT, async || {
             self.record.newest(kind, name).map_or(Ok(()), |left| Err(NotYet(Some(left))))
         })
         .await;
@@ -239,7 +239,7 @@ impl<'world> Stage<'world> {
     /// Waits until a SubjectConfig is in sync and has nothing more to tell: its subject's versions were held to its level.
     pub async fn until_config_is_at_rest(&self, name: &str) {
         let is = |it: &Snapshot| it.is("Ready") && !it.text("/status/history/summary").is_empty();
-        self.until("SubjectConfig", name, "held to the versions", PATIENCE, is).await;
+        self.until("SubjectConfig", name, "held to the versions", TIMEOUT, is).await;
     }
 
     /// Waits until a SchemaRegistry's status speaks of what was applied last, and Ready has this status and reason.
@@ -249,7 +249,7 @@ impl<'world> Stage<'world> {
 
     async fn until_is(&self, kind: &'static str, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
         let is = |it: &Snapshot| it.state("Ready") == ready && it.reason() == reason;
-        self.until(kind, name, &format!("{ready} {reason}"), PATIENCE, is).await
+        self.until(kind, name, &format!("{ready} {reason}"), TIMEOUT, is).await
     }
 
     /// Waits until a condition holds of an object whose status speaks of what was applied last.
@@ -301,7 +301,7 @@ impl<'world> Stage<'world> {
 
     /// Waits until an event about a resource begins like this, and returns it.
     pub async fn until_event(&self, kind: &str, name: &str, beginning: &str) -> String {
-        until(&format!("an event of {kind} {name}: {beginning}"), PATIENCE, async || {
+        until(&format!("an event of {kind} {name}: {beginning}"), TIMEOUT, async || {
             let events = self.events(kind, name).await;
             events.iter().find(|it| it.starts_with(beginning)).cloned().ok_or_else(|| format!("there are {events:#?}"))
         })

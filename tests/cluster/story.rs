@@ -5,7 +5,7 @@ use serde_json::json;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
-use super::world::{PATIENCE, shared_registry};
+use super::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
 
 #[tokio::test]
@@ -112,7 +112,7 @@ async fn a_level_that_someone_else_changed_is_put_back() {
 
     let subject = stage.subject("orders");
     stage.registry.set_level(&subject, "NONE").await;
-    until("the level to be put back", PATIENCE, async || match stage.registry.level(&subject).await {
+    until("the level to be put back", TIMEOUT, async || match stage.registry.level(&subject).await {
         Some(level) if level == "FULL" => Ok(()),
         other => Err(format!("it is {other:?}")),
     })
@@ -132,8 +132,8 @@ async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_refused
     stage.kubectl_apply(&[stage.schema("orders", WITH_CURRENCY), stage.config("orders", "NONE")]).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!((orders.latest(), orders.text("/status/compatibility/level")), (Some(2), "NONE"));
-    let refused = |it: &Snapshot| it.is("Stalled") || it.reason() == "Incompatible";
-    let flashed: Vec<_> = stage.record.history("Schema", "orders").into_iter().filter(|it| refused(it)).collect();
+    let rejected = |it: &Snapshot| it.is("Stalled") || it.reason() == "Incompatible";
+    let flashed: Vec<_> = stage.record.history("Schema", "orders").into_iter().filter(|it| rejected(it)).collect();
     assert!(flashed.is_empty(), "it was told as refused meanwhile: {}", flashed[0]);
     assert!(stage.events("Schema", "orders").await.iter().all(|it| it.starts_with("Normal ")));
     stage.end().await;
@@ -181,7 +181,7 @@ async fn comments_in_avro_are_taken_and_make_no_version() {
 
     stage.apply(&stage.schema("orders", &format!("/* an order */ {V1}"))).await;
     let orders =
-        stage.until("Schema", "orders", "looked at again", PATIENCE, |it| it.is_observed() && it.is("Ready")).await;
+        stage.until("Schema", "orders", "looked at again", TIMEOUT, |it| it.is_observed() && it.is("Ready")).await;
     assert_eq!(orders.latest(), Some(1));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
@@ -200,7 +200,7 @@ async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!(orders.text("/status/advice/0/code"), "RegistryIgnoredChange", "{orders}");
     let looked_at = stage.world.calls("ignored", "GET", "/subjects/{subject}/versions").await;
-    until("two more drift checks", PATIENCE, async || {
+    until("two more drift checks", TIMEOUT, async || {
         let looks = stage.world.calls("ignored", "GET", "/subjects/{subject}/versions").await - looked_at;
         if looks >= 2 { Ok(()) } else { Err(format!("{looks} looks")) }
     })
@@ -244,14 +244,14 @@ async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles
     stage.until_schema_is("orders", "True", "InSync").await;
     stage.apply(&schema("number")).await;
     let stalled = |it: &Snapshot| it.reason() == "RegistryError" && it.is("Stalled");
-    let orders = stage.until("Schema", "orders", "stalled", PATIENCE, stalled).await;
+    let orders = stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
     assert!(orders.message().contains("registry default"), "{}", orders.message());
     let registry = shared_registry().await;
     let failures = || {
         let requests = registry.requests().into_iter().filter(|it| it.is_write() && it.status == 500);
         requests.filter(|it| it.path.contains("/fails-over.orders/")).count()
     };
-    until("the access log to tell of all", PATIENCE, async || if failures() >= 3 { Ok(()) } else { Err(failures()) })
+    until("the access log to tell of all", TIMEOUT, async || if failures() >= 3 { Ok(()) } else { Err(failures()) })
         .await;
 
     stage.apply(&stage.schema("bills", V1)).await;

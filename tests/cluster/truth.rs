@@ -102,8 +102,8 @@ fn conditions_are_sound(snapshot: &Snapshot) {
 
 /// What the status says of the object is so of this object, and not of an older one by that name.
 fn speaks_of_itself(snapshot: &Snapshot) {
-    let (told, asked) = (snapshot.text("/status/subject"), snapshot.text("/spec/subject"));
-    assert!(told.is_empty() || asked.is_empty() || told == asked, "the status speaks of another subject: {snapshot}");
+    let (reported, asked) = (snapshot.text("/status/subject"), snapshot.text("/spec/subject"));
+    assert!(reported.is_empty() || asked.is_empty() || reported == asked, "the status speaks of another subject: {snapshot}");
 }
 
 /// What kstatus makes of it: fresh and unobserved is in progress, refused has failed.
@@ -117,8 +117,8 @@ fn waits_end_when_they_should(snapshot: &Snapshot, status: &str) {
         assert!(snapshot.is("Ready"), "kstatus sees what is not Ready as done: {snapshot}");
     }
     if status == "Current" && snapshot.kind == "SubjectConfig" {
-        let (asked, told) = (snapshot.text("/spec/compatibility"), snapshot.text("/status/compatibility/level"));
-        assert_eq!(asked, told, "Ready, and another level is in force: {snapshot}");
+        let (asked, reported) = (snapshot.text("/spec/compatibility"), snapshot.text("/status/compatibility/level"));
+        assert_eq!(asked, reported, "Ready, and another level is in force: {snapshot}");
     }
 }
 

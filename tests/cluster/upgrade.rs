@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::fake::{Fake, Flavour};
 use super::stage::Stage;
-use super::world::{PATIENCE, World};
+use super::world::{TIMEOUT, World};
 use crate::harness::until;
 
 #[tokio::test]
@@ -37,7 +37,7 @@ async fn an_upgrade_writes_nothing() {
     }
 
     world.start_operator_again().await;
-    until("three drift checks", PATIENCE, async || (fake.count("GET /mode") > 3).then_some(()).ok_or("fewer")).await;
+    until("three drift checks", TIMEOUT, async || (fake.count("GET /mode") > 3).then_some(()).ok_or("fewer")).await;
     let log = fake.log();
     assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
     for old in resources {

@@ -11,7 +11,7 @@ use tokio::sync::{Mutex, MutexGuard, OnceCell};
 use crate::harness::{ApiServer, AuditEntry, Operator, Registry, Release, Storage, chart};
 
 /// How long anything that works may take on a busy machine.
-pub const PATIENCE: Duration = Duration::from_secs(150);
+pub const TIMEOUT: Duration = Duration::from_secs(150);
 
 /// An API server and its operator. Stopped when dropped.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl World {
         let operator = Mutex::new(start_operator(&server, &kubeconfig));
         let (was_killed, excused) = Default::default();
         let world = Self { server, operator, was_killed, excused, kubeconfig };
-        world.operator().await.ready(PATIENCE).await;
+        world.operator().await.ready(TIMEOUT).await;
         world
     }
 
@@ -61,7 +61,7 @@ impl World {
         operator.sigkill();
         *operator =
             Operator::start_with_env(&self.kubeconfig, arguments, env, &self.server.folder().join("operator.log"));
-        operator.ready(PATIENCE).await;
+        operator.ready(TIMEOUT).await;
     }
 
     /// The operator's log so far.

@@ -7,7 +7,7 @@ use schema_registrar::schema::avro::{ParseError, Schema, parse};
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::{Value, json};
 
-use crate::vectors::{self, Case, Said};
+use crate::vectors::{self, Case, Recorded};
 
 #[test]
 fn avro_verdicts_are_the_registrys() {
@@ -29,7 +29,7 @@ fn avro_verdicts_are_the_registrys() {
 }
 
 /// What we say otherwise than the registry.
-fn miss(case: &Case, said: &Said, rules: &AvroRules) -> Option<String> {
+fn miss(case: &Case, said: &Recorded, rules: &AvroRules) -> Option<String> {
     let ours = answer(case, rules);
     let theirs = json!({
         "backward": said.backward,
@@ -46,8 +46,8 @@ fn answer(case: &Case, rules: &AvroRules) -> Value {
         .and_then(|new| Ok((new, read(&case.old, &case.old_references, Reading::Stored, rules)?)));
     match pair {
         Ok((new, old)) => {
-            let backward = told(&new, &old, rules);
-            let forward = told(&old, &new, rules);
+            let backward = reported(&new, &old, rules);
+            let forward = reported(&old, &new, rules);
             let mut types: Vec<&str> = backward.iter().filter_map(|line| line.split(' ').next()).collect();
             types.sort_unstable();
             types.dedup();
@@ -77,7 +77,7 @@ fn read(
     parse(text, &references, reading, &rules.parsing)
 }
 
-fn told(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Vec<String> {
+fn reported(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Vec<String> {
     let found = differences(reader, writer, rules, &mut Effort::default()).expect("the pair can be compared");
     assert!(found.iter().all(|difference| difference.breaks), "the library tells only what breaks");
     found.iter().map(|difference| format!("{} {}", difference.rule, difference.path)).collect()

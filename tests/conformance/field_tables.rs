@@ -79,12 +79,12 @@ fn the_page_of_changes_has_every_row() {
 const OPENING: &str = "\
 # What passes
 
-Changes that people ask about, and whether a registry takes them under BACKWARD (new readers read old data), FORWARD (old
-readers read new data) and FULL (both). Each row is tested, against the engine and on a real registry. Much that is taught
-differs in these: another namespace breaks nothing, another record name needs an alias, `string` and `bytes` go both ways,
-the groups of numbers in Protobuf do not mix, and an open JSON model does not extend freely.
+Common changes, and whether a registry accepts them under BACKWARD (new readers read old data), FORWARD (old readers read
+new data) and FULL (both). Each row is tested against the engine and on a real registry. Some contradict common tutorials:
+a new namespace is compatible, a new record name needs an alias, `string` and `bytes` are compatible both ways, Protobuf's
+integer encodings do not mix, and an open JSON model cannot be extended freely.
 
-`schema-registrar compare OLD NEW` answers the same for your own change, and says why.
+`schema-registrar compare OLD NEW` checks and explains your own change.
 ";
 
 fn as_page() -> String {

@@ -47,9 +47,9 @@ fn every_operation_is_answered_as_by_the_registry() {
     let (mut ran, mut misses) = (0, Vec::new());
     for history in &histories {
         for (release, profile) in RELEASES {
-            let said = history.observed.get(release).expect("both releases answered");
-            ran += said.len();
-            misses.extend(history.replay(profile, said).into_iter().map(|miss| format!("{release} {miss}")));
+            let answer = history.observed.get(release).expect("both releases answered");
+            ran += answer.len();
+            misses.extend(history.replay(profile, answer).into_iter().map(|miss| format!("{release} {miss}")));
         }
     }
     let agreed = ran - misses.len();
@@ -59,14 +59,14 @@ fn every_operation_is_answered_as_by_the_registry() {
 }
 
 impl History {
-    fn replay(&self, profile: &'static Profile, said: &[Value]) -> Vec<String> {
-        assert_eq!(self.ops.len(), said.len(), "{} has an answer to each operation", self.id);
+    fn replay(&self, profile: &'static Profile, answer: &[Value]) -> Vec<String> {
+        assert_eq!(self.ops.len(), answer.len(), "{} has an answer to each operation", self.id);
         let mut subject = Subject::new(profile);
         let mut misses = Vec::new();
-        for (at, (operation, said)) in self.ops.iter().zip(said).enumerate() {
+        for (at, (operation, answer)) in self.ops.iter().zip(answer).enumerate() {
             let ours = self.answer(&mut subject, operation);
-            if ours != *said {
-                misses.push(format!("{} operation {at} {operation:?}: {ours}, not {said}", self.id));
+            if ours != *answer {
+                misses.push(format!("{} operation {at} {operation:?}: {ours}, not {answer}", self.id));
             }
         }
         misses

@@ -9,7 +9,7 @@ use schema_registrar::schema::json::{ParseError, Schema, parse};
 use schema_registrar::schema::{Reading, Reference};
 use serde_json::Value;
 
-use crate::vectors::{Case, Said, pairs};
+use crate::vectors::{Case, Recorded, pairs};
 
 /// The exact deviations on mutually recursive 2020-12 schemas, one case per line. The registry's translation duplicates
 /// some subschemas by an unknown rule, so its checker detects the cycle one level earlier or later than ours.
@@ -23,11 +23,11 @@ fn json_verdicts_are_those_of_the_registry() {
     let (mut checked, mut unsettled, mut differ, mut known) = (0, 0, 0, 0);
     for case in &cases {
         for (release, profile) in [("8.3.1", CONFLUENT_8_3), ("head", CONFLUENT_NEXT)] {
-            let said = case.verdicts.get(release).expect("both releases judged");
+            let answer = case.verdicts.get(release).expect("both releases judged");
             let rules = profile.json.expect("it judges JSON Schema");
             checked += 1;
             let mut tally = Tally::default();
-            judge(case, said, &rules, &harmless, &mut tally);
+            judge(case, answer, &rules, &harmless, &mut tally);
             unsettled += usize::from(tally.is_unsettled);
             differ += usize::from(tally.differs);
             let prefix = format!("{} {release}: ", case.id);
@@ -60,30 +60,30 @@ struct Tally {
 
 /// Rules that break nothing, by the registry's own word: it lists them where it takes the change.
 fn harmless_rules(cases: &[Case]) -> HashSet<&str> {
-    let listed = cases.iter().flat_map(|case| case.verdicts.values()).flat_map(|said| {
-        let taken = |verdict: &Value, list| if verdict == &Value::Bool(true) { Option::as_ref(list) } else { None };
-        [taken(&said.backward, &said.backward_diffs), taken(&said.forward, &said.forward_diffs)]
+    let listed = cases.iter().flat_map(|case| case.verdicts.values()).flat_map(|answer| {
+        let accepted = |verdict: &Value, list| if verdict == &Value::Bool(true) { Option::as_ref(list) } else { None };
+        [accepted(&answer.backward, &answer.backward_diffs), accepted(&answer.forward, &answer.forward_diffs)]
     });
     listed.flatten().flatten().map(|line| rule(line)).collect()
 }
 
-fn judge(case: &Case, said: &Said, rules: &JsonRules, harmless: &HashSet<&str>, tally: &mut Tally) {
+fn judge(case: &Case, answer: &Recorded, rules: &JsonRules, harmless: &HashSet<&str>, tally: &mut Tally) {
     let (old, new) = match (read(case, true), read(case, false)) {
         (Ok(old), Ok(new)) => (old, new),
         (old, new) => {
             let errors: Vec<ParseError> = [old.err(), new.err()].into_iter().flatten().collect();
-            if !errors.iter().all(ParseError::is_refusal) || !said.errors.to_string().contains("parse-") {
-                tally.wrong.push(format!("cannot be read: {errors:?}, said {}", said.errors));
+            if !errors.iter().all(ParseError::is_refusal) || !answer.errors.to_string().contains("parse-") {
+                tally.wrong.push(format!("cannot be read: {errors:?}, said {}", answer.errors));
             }
             return;
         }
     };
     let none = Vec::new();
-    let backward = said.backward_diffs.as_ref().unwrap_or(&none);
-    let forward = said.forward_diffs.as_ref().unwrap_or(&none);
+    let backward = answer.backward_diffs.as_ref().unwrap_or(&none);
+    let forward = answer.forward_diffs.as_ref().unwrap_or(&none);
     for (direction, reader, writer, verdict, lenient, list) in [
-        ("backward", &new, &old, &said.backward, &said.backward_lenient, backward),
-        ("forward", &old, &new, &said.forward, &said.forward_lenient, forward),
+        ("backward", &new, &old, &answer.backward, &answer.backward_lenient, backward),
+        ("forward", &old, &new, &answer.forward, &answer.forward_lenient, forward),
     ] {
         let ours = compare(reader, writer, rules, Policy::Strict, &mut Effort::default());
         if &verdict_of(&ours) != verdict {
@@ -96,14 +96,14 @@ fn judge(case: &Case, said: &Said, rules: &JsonRules, harmless: &HashSet<&str>, 
         let Ok(ours) = ours else { continue };
         tally.is_unsettled |= ours.is_unsettled;
         let listed: Vec<String> = ours.differences.iter().map(|d| format!("{} {}", d.rule, d.path)).collect();
-        if ours.is_unsettled || said.diff_paths_unstable {
+        if ours.is_unsettled || answer.diff_paths_unstable {
             // Of places that vary only the rules are left.
-            let told = |line: &str| if said.diff_paths_unstable { rule(line) } else { line }.to_owned();
+            let reported = |line: &str| if answer.diff_paths_unstable { rule(line) } else { line }.to_owned();
             let breaking = |list: &[String]| {
                 let mut all: Vec<String> =
-                    list.iter().filter(|line| !harmless.contains(rule(line))).map(|line| told(line)).collect();
+                    list.iter().filter(|line| !harmless.contains(rule(line))).map(|line| reported(line)).collect();
                 all.sort();
-                if said.diff_paths_unstable {
+                if answer.diff_paths_unstable {
                     all.dedup();
                 }
                 all
@@ -119,7 +119,7 @@ fn judge(case: &Case, said: &Said, rules: &JsonRules, harmless: &HashSet<&str>, 
             tally.wrong.push(format!("{direction} {listed:?} instead of {list:?}"));
         }
         let types: BTreeSet<&str> = listed.iter().map(|line| rule(line)).collect();
-        let said_types: BTreeSet<&str> = said.types.iter().flatten().map(String::as_str).collect();
+        let said_types: BTreeSet<&str> = answer.types.iter().flatten().map(String::as_str).collect();
         if direction == "backward" && types != said_types {
             tally.wrong.push(format!("types {types:?} instead of {said_types:?}"));
         }

@@ -10,7 +10,7 @@ use crate::vectors::{self, Case};
 
 #[test]
 fn what_breaks_is_found_in_the_text() {
-    let (mut told, mut missed) = (0, Vec::new());
+    let (mut reported, mut missed) = (0, Vec::new());
     let cases = ["AVRO", "JSON", "PROTOBUF"].map(|format| vectors::pairs(format).0).into_iter().flatten();
     for case in cases.filter(|case| case.old_references.is_empty() && case.new_references.is_empty()) {
         let Some((old, new)) = parsed(&case) else { continue };
@@ -18,14 +18,14 @@ fn what_breaks_is_found_in_the_text() {
             let Ok(all) = differences(reader, writer, &CONFLUENT_8_3, Policy::Strict) else { continue };
             let breaking: Vec<(Direction, &Difference)> =
                 all.iter().filter(|one| one.breaks).map(|one| (direction, one)).collect();
-            told += breaking.len();
+            reported += breaking.len();
             let places = locate_all(schema_type(&case), &case.old, &case.new, &breaking);
             let lost = breaking.iter().zip(places).filter(|(_, place)| place.is_none());
             missed.extend(lost.map(|((_, one), _)| format!("{}: {} {}", case.id, one.rule, one.path)));
         }
     }
-    println!("{told} differences that break, {} of them not found", missed.len());
-    assert!(told > 0, "nothing breaks");
+    println!("{reported} differences that break, {} of them not found", missed.len());
+    assert!(reported > 0, "nothing breaks");
     assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
 

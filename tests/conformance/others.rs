@@ -25,12 +25,12 @@ const FORMATS: [(&str, SchemaType); 3] =
 struct Answers {
     id: String,
     #[serde(flatten)]
-    by_registry: BTreeMap<String, Said>,
+    by_registry: BTreeMap<String, Recorded>,
 }
 
 /// Each true, false or "error".
 #[derive(Deserialize)]
-struct Said {
+struct Recorded {
     backward: Value,
     forward: Value,
 }
@@ -54,8 +54,8 @@ fn verdicts_of_other_registries_are_theirs() {
             ran += cases.len();
             covered.push((name, registry));
             for case in &cases {
-                let said = answers.get(&case.id).and_then(|answers| answers.by_registry.get(registry));
-                let miss = miss(case, schema_type, said.expect("the registry was asked"), profile);
+                let answer = answers.get(&case.id).and_then(|answers| answers.by_registry.get(registry));
+                let miss = miss(case, schema_type, answer.expect("the registry was asked"), profile);
                 match (miss, NOT_REPRODUCED.contains(&(&case.id, registry))) {
                     (None, false) => {}
                     (Some(_), true) => known += 1,
@@ -83,12 +83,12 @@ fn is_judged(schema_type: SchemaType, profile: &Profile) -> bool {
 }
 
 /// What we say otherwise than the registry.
-fn miss(case: &Case, schema_type: SchemaType, said: &Said, profile: &Profile) -> Option<String> {
+fn miss(case: &Case, schema_type: SchemaType, answer: &Recorded, profile: &Profile) -> Option<String> {
     let (own, candidates) = (references(&case.old_references), references(&case.new_references));
     let old = engine::read_stored(schema_type, &case.old, &own, &candidates, profile);
     let new = engine::read(schema_type, &case.new, &candidates, Reading::New, profile);
     let ours = [verdict(&new, &old, profile), verdict(&old, &new, profile)];
-    let theirs = [said.backward.clone(), said.forward.clone()];
+    let theirs = [answer.backward.clone(), answer.forward.clone()];
     (ours != theirs).then(|| format!("{ours:?} instead of {theirs:?}"))
 }
 

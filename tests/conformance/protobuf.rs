@@ -7,7 +7,7 @@ use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Difference, Failur
 use schema_registrar::schema::{Reading, Reference, protobuf};
 use serde::Deserialize;
 
-use crate::vectors::{self, Said};
+use crate::vectors::{self, Recorded};
 
 const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CONFLUENT_NEXT)];
 
@@ -43,22 +43,22 @@ fn compatible(differences: &[Difference]) -> bool {
 }
 
 /// What is wrong about our answer; nothing, if it is what the registry said.
-fn miss(said: &Said, ours: Result<Option<Ours>, String>) -> Option<String> {
+fn miss(answer: &Recorded, ours: Result<Option<Ours>, String>) -> Option<String> {
     let ours = match ours {
         Ok(ours) => ours,
         Err(why) => return Some(why),
     };
-    let refused = said.backward == "error" || said.forward == "error";
+    let rejected = answer.backward == "error" || answer.forward == "error";
     let Some(ours) = ours else {
-        return (!refused).then(|| "we call it invalid, the registry takes it".to_owned());
+        return (!rejected).then(|| "we call it invalid, the registry takes it".to_owned());
     };
-    if refused {
-        return Some(format!("we take it, the registry says {}", said.errors));
+    if rejected {
+        return Some(format!("we take it, the registry says {}", answer.errors));
     }
     let mut wrong = Vec::new();
     for (direction, differences, verdict, list) in [
-        ("backward", &ours.backward, &said.backward, &said.backward_diffs),
-        ("forward", &ours.forward, &said.forward, &said.forward_diffs),
+        ("backward", &ours.backward, &answer.backward, &answer.backward_diffs),
+        ("forward", &ours.forward, &answer.forward, &answer.forward_diffs),
     ] {
         if *verdict != compatible(differences) {
             wrong.push(format!("{direction} is {verdict}"));
@@ -72,8 +72,8 @@ fn miss(said: &Said, ours: Result<Option<Ours>, String>) -> Option<String> {
     let mut types: Vec<&str> = ours.backward.iter().map(|difference| difference.rule.name()).collect();
     types.sort_unstable();
     types.dedup();
-    if said.types.as_ref().is_some_and(|said| *said != types) {
-        wrong.push(format!("types {types:?}, not {:?}", said.types));
+    if answer.types.as_ref().is_some_and(|answer| *answer != types) {
+        wrong.push(format!("types {types:?}, not {:?}", answer.types));
     }
     (!wrong.is_empty()).then(|| wrong.join("; "))
 }
@@ -92,8 +92,8 @@ fn every_pair_is_judged_as_by_the_registry() {
         let old = (&*case.old, referred(&case.old_references));
         let new = (&*case.new, referred(&case.new_references));
         for (release, profile) in RELEASES {
-            let said = case.verdicts.get(release).expect("both releases judged the case");
-            if let Some(miss) = miss(said, compare(profile, &old, &new)) {
+            let answer = case.verdicts.get(release).expect("both releases judged the case");
+            if let Some(miss) = miss(answer, compare(profile, &old, &new)) {
                 misses.push(format!("{} at {release}: {miss}", case.id));
             }
         }
@@ -159,10 +159,10 @@ impl Listed {
             Err(why) => return Some(why),
         };
         let ours = if self.level == "FORWARD" { ours.forward } else { ours.backward };
-        let said = self.verdicts.get(release)?;
-        let expected: Vec<_> = said.differences.iter().map(|said| (&*said.r#type, &*said.path, said.ok)).collect();
+        let answer = self.verdicts.get(release)?;
+        let expected: Vec<_> = answer.differences.iter().map(|answer| (&*answer.r#type, &*answer.path, answer.ok)).collect();
         let listed: Vec<_> = ours.iter().map(|ours| (ours.rule.name(), &*ours.path, !ours.breaks)).collect();
-        let agrees = listed == expected && compatible(&ours) == said.compatible;
+        let agrees = listed == expected && compatible(&ours) == answer.compatible;
         (!agrees).then(|| format!("{listed:?}, not {expected:?}"))
     }
 }

@@ -72,7 +72,7 @@ impl Row {
             schema: read(text, self.old_references, Reading::Stored),
         };
         let history: Vec<Past> = (1..).zip(self.old).map(past).collect();
-        told(&judge_candidate(&candidate, &history, level, profile, policy).verdict, history.len() > 1)
+        reported(&judge_candidate(&candidate, &history, level, profile, policy).verdict, history.len() > 1)
     }
 }
 
@@ -91,7 +91,7 @@ fn understand(question: &str) -> (Level, &'static Profile, Policy) {
     (level, profile, policy)
 }
 
-fn told(verdict: &Verdict, names_versions: bool) -> String {
+fn reported(verdict: &Verdict, names_versions: bool) -> String {
     let line = |violation: &Violation| {
         let version = if names_versions { format!("v{} ", violation.version) } else { String::new() };
         format!("{version}{} {}", violation.difference.rule, violation.difference.path)

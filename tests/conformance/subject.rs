@@ -81,7 +81,7 @@ impl Subject {
         let live: Vec<i64> = self.live().collect();
         match self.judge(new, &live) {
             Verdict::Compatible => {}
-            Verdict::Incompatible(violations) => return self.told(failure(409, 40901), &violations),
+            Verdict::Incompatible(violations) => return self.reported(failure(409, 40901), &violations),
             Verdict::RegistryError(_) => return failure(500, 500),
             Verdict::Unsupported(why) => return json!({ "cannot be told": why }),
         }
@@ -106,7 +106,7 @@ impl Subject {
         match self.judge(new, &versions) {
             Verdict::Compatible => json!({ "status": 200, "is_compatible": true }),
             Verdict::Incompatible(violations) => {
-                self.told(json!({ "status": 200, "is_compatible": false }), &violations)
+                self.reported(json!({ "status": 200, "is_compatible": false }), &violations)
             }
             Verdict::RegistryError(_) => failure(500, 500),
             Verdict::Unsupported(why) => json!({ "cannot be told": why }),
@@ -188,7 +188,7 @@ impl Subject {
     /// What the registry's messages tell: the version that it stopped at, and what it found there. Confluent leaves the
     /// version out where a level asks for both directions and the forward one alone fails, and tells of another type in
     /// a plain sentence.
-    fn told(&self, mut answer: Value, violations: &[Violation]) -> Value {
+    fn reported(&self, mut answer: Value, violations: &[Violation]) -> Value {
         let stopped_at = violations[0].version;
         let there = || violations.iter().filter(|violation| violation.version == stopped_at);
         let types: BTreeSet<&str> = there().map(|violation| violation.difference.rule.name()).collect();

@@ -25,7 +25,7 @@ pub struct Case {
     #[serde(default)]
     pub new_references: Vec<Reference>,
     /// What the registry said: "8.3.1" and "head".
-    pub verdicts: BTreeMap<String, Said>,
+    pub verdicts: BTreeMap<String, Recorded>,
 }
 
 /// A named schema.
@@ -45,7 +45,7 @@ pub struct Reference {
 
 /// What one release said.
 #[derive(Clone, Debug, Deserialize)]
-pub struct Said {
+pub struct Recorded {
     /// true, false or "error".
     pub backward: serde_json::Value,
     /// true, false or "error".

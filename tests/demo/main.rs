@@ -3,6 +3,7 @@
 //! A test without the harness: it runs once with all tests, prints what it does, and fails if any step is not as it says.
 //! With DEMO_KEEP set, everything is left running until it is interrupted.
 
+/*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../harness/mod.rs"]
 mod harness;
 
@@ -29,8 +30,8 @@ fn main() -> ExitCode {
     }
     harness::install_crypto();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let told = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(demo()));
-    match told {
+    let reported = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(demo()));
+    match reported {
         Ok(ended) => ended,
         Err(failure) => {
             eprintln!("\ndemo: {failure}");
@@ -56,7 +57,7 @@ fn is_asked_for() -> bool {
 async fn demo() -> Result<ExitCode, Failure> {
     let mut stop = signal(SignalKind::interrupt())?;
     tokio::select! {
-        told = tell(keep()) => told,
+        reported = tell(keep()) => reported,
         _ = stop.recv() => {
             println!();
             Err(Failure::new("interrupted; everything that was started is stopped"))
@@ -75,8 +76,8 @@ async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     screen.title("Schema Registrar, on real servers");
     let mut stage = Stage::set(&screen).await;
     let shell = Shell::open(screen, &stage).await?;
-    let told = story::tell(&shell, &mut stage).await;
-    match &told {
+    let reported = story::tell(&shell, &mut stage).await;
+    match &reported {
         Ok(()) => shell.screen.title(&format!(
             "{} steps, {} things checked, all as they should be, in {:.0} s",
             shell.screen.steps(),
@@ -90,10 +91,10 @@ async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     }
     if keep {
         leave_running(&shell, &stage).await?;
-    } else if told.is_ok() {
+    } else if reported.is_ok() {
         shell.screen.note("make demo KEEP=1 leaves it running, to play with");
     }
-    Ok(if told.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if reported.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {

@@ -62,8 +62,8 @@ async fn each_example_fits_the_definitions() {
     let (_, registry) =
         examples().into_iter().find(|(_, text)| text.contains("driftCheckSeconds")).expect("one sets it");
     let misspelt = registry.replace("driftCheckSeconds", "driftCheckSecond");
-    let refusal = server().await.kubectl(&DRY_RUN, &misspelt).await.refused();
-    assert!(refusal.contains("spec.driftCheckSecond"), "a field that is none is refused: {refusal}");
+    let rejection = server().await.kubectl(&DRY_RUN, &misspelt).await.rejected();
+    assert!(rejection.contains("spec.driftCheckSecond"), "a field that is none is refused: {rejection}");
 }
 
 #[tokio::test]

@@ -34,7 +34,7 @@ pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
         ("GET", ["mode"] | ["mode", _]) => Ok(Answer::ok(json!({"mode": "READWRITE"}))),
         _ => Ok(Answer::text(404, "application/json", "")),
     };
-    plain(answer.unwrap_or_else(|refusal| refusal))
+    plain(answer.unwrap_or_else(|rejection| rejection))
 }
 
 /// It answers with the plain type, whatever was asked for.

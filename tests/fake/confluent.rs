@@ -30,7 +30,7 @@ pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
     {
         *subject = target.to_owned();
     }
-    route(store, judge, &request).unwrap_or_else(|refusal| refusal)
+    route(store, judge, &request).unwrap_or_else(|rejection| rejection)
 }
 
 fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {

@@ -23,7 +23,7 @@ struct Sent {
 }
 
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
-    route(store, judge, request).unwrap_or_else(|refusal| refusal)
+    route(store, judge, request).unwrap_or_else(|rejection| rejection)
 }
 
 fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {

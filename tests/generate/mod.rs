@@ -27,8 +27,8 @@ where
     let config = Config { cases, failure_persistence: None, max_shrink_iters: 4_000, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, rng);
     let failed = runner.run(&values, |value| property(&value).map_err(proptest::test_runner::TestCaseError::fail));
-    let told = failed.err().map(|error| error.to_string());
-    assert!(told.is_none(), "{}", told.unwrap_or_default());
+    let reported = failed.err().map(|error| error.to_string());
+    assert!(reported.is_none(), "{}", reported.unwrap_or_default());
 }
 
 /// The element at a place that is counted round and round.

@@ -16,7 +16,7 @@ use kube::{Api, Client, Config};
 use super::{AuditEntry, Output, Process, Scratch, audit, free_port, programs, tools, until};
 
 /// How long a server may take to start or to end. It takes a second or two on an idle machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
 
@@ -60,7 +60,7 @@ impl ApiServer {
             Mutex::new(Process::start("kube-apiserver", apiserver_command(&scratch, port, etcd_port), &log));
         let certificate = scratch.join("certificates/apiserver.crt");
         // The file is there before its text is, and a client that read it empty trusts no server, however long it tries.
-        until("kube-apiserver to write its certificate", PATIENCE, async || {
+        until("kube-apiserver to write its certificate", TIMEOUT, async || {
             assert_running(&apiserver);
             let text = fs::read_to_string(&certificate).map_err(|error| error.to_string())?;
             if text.trim_end().ends_with("-----END CERTIFICATE-----") { Ok(()) } else { Err("half written".to_owned()) }
@@ -201,7 +201,7 @@ fn kubeconfig(port: u16, certificate: &Path, token: &str) -> String {
 
 async fn wait_ready(apiserver: &Mutex<Process>, admin: &Path) {
     let client = client(admin).await;
-    until("kube-apiserver to be ready", PATIENCE, async || {
+    until("kube-apiserver to be ready", TIMEOUT, async || {
         assert_running(apiserver);
         let request = axum::http::Request::get("/readyz").body(Vec::new()).expect("a request without a body is valid");
         client.request_text(request).await

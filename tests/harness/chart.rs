@@ -23,8 +23,8 @@ pub async fn definitions_are_served(server: &ApiServer) {
     server.kubectl(&["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"], "").await.ok();
     let list = ["api-resources", "--api-group=schemaregistrar.dev", "--cached=false", "--output=name"];
     until("discovery to tell of the three kinds", Duration::from_secs(30), async || {
-        let told = server.kubectl(&list, "").await.stdout;
-        if told.lines().count() == 3 { Ok(()) } else { Err(told) }
+        let reported = server.kubectl(&list, "").await.stdout;
+        if reported.lines().count() == 3 { Ok(()) } else { Err(reported) }
     })
     .await;
 }

@@ -10,7 +10,7 @@ use tokio::sync::OnceCell;
 
 use crate::harness::{self, ApiServer, until};
 
-const PATIENCE: Duration = Duration::from_secs(150);
+const TIMEOUT: Duration = Duration::from_secs(150);
 
 /// One control plane for the tests that do not stop it.
 async fn server() -> &'static ApiServer {
@@ -57,8 +57,8 @@ async fn a_custom_resource_definition_is_served() {
             .to_string()
     };
     server.kubectl(&["create", "-f", "-"], &harness("yes")).await.ok();
-    let refusal = server.kubectl(&["apply", "-f", "-"], &harness("far too long")).await.refused();
-    assert!(refusal.contains("Too long"), "{refusal}");
+    let rejection = server.kubectl(&["apply", "-f", "-"], &harness("far too long")).await.rejected();
+    assert!(rejection.contains("Too long"), "{rejection}");
 }
 
 #[tokio::test]
@@ -72,7 +72,7 @@ async fn a_deleted_namespace_goes_away_with_what_is_in_it() {
     let namespaces: Api<Namespace> = Api::all(client);
     namespaces.delete("short-lived", &DeleteParams::default()).await.unwrap();
 
-    until("the namespace to be gone", PATIENCE, async || match namespaces.get_opt("short-lived").await.unwrap() {
+    until("the namespace to be gone", TIMEOUT, async || match namespaces.get_opt("short-lived").await.unwrap() {
         None => Ok(()),
         Some(namespace) => Err(format!("it is {:?}", namespace.status)),
     })
@@ -96,8 +96,8 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
 
     let kubeconfig = server.service_account("rights", "reader").await;
     harness::kubectl(&kubeconfig, &["-n", "rights", "get", "configmaps"], "").await.ok();
-    let refusal = harness::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.refused();
-    assert!(refusal.contains("Forbidden") || refusal.contains("forbidden"), "{refusal}");
+    let rejection = harness::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.rejected();
+    assert!(rejection.contains("Forbidden") || rejection.contains("forbidden"), "{rejection}");
 
     let of_reader = |entry: &harness::AuditEntry| {
         entry.user == "system:serviceaccount:rights:reader" && entry.resource == "configmaps"
@@ -110,7 +110,7 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
 async fn a_watch_is_in_the_audit_log_while_it_lasts() {
     let watches_namespaces =
         |entry: &harness::AuditEntry| entry.verb == "watch" && entry.resource == "namespaces" && entry.code == 200;
-    until("the controllers to watch namespaces", PATIENCE, async || {
+    until("the controllers to watch namespaces", TIMEOUT, async || {
         if server().await.audit().iter().any(watches_namespaces) { Ok(()) } else { Err("no such entry") }
     })
     .await;
@@ -130,7 +130,7 @@ async fn a_killed_api_server_comes_back_with_its_data() {
     let same_client = namespaces.get("durable").await.unwrap();
     assert_eq!(same_client.metadata.name.as_deref(), Some("durable"));
     let kubeconfig = server.service_account("durable", "default");
-    until("the controllers to work again", PATIENCE, async || {
+    until("the controllers to work again", TIMEOUT, async || {
         let accounts: Api<ServiceAccount> = Api::namespaced(server.client().await, "durable");
         accounts.get_opt("default").await.unwrap().map(drop).ok_or("no ServiceAccount default")
     })

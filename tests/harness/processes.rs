@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::harness::{Process, Scratch, until};
 
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Set in the copy of this binary that [`a_test_that_dies_leaves_nothing_running`] starts; the value is where to write the child's id.
 const DIE: &str = "BED_START_A_CHILD_AND_DIE";
@@ -24,7 +24,7 @@ fn is_running(pid: &str) -> bool {
 }
 
 async fn wait_until_gone(pid: &str) {
-    until("the process to be gone", PATIENCE, async || if is_running(pid) { Err("it still runs") } else { Ok(()) })
+    until("the process to be gone", TIMEOUT, async || if is_running(pid) { Err("it still runs") } else { Ok(()) })
         .await;
 }
 
@@ -60,7 +60,7 @@ async fn time_and_memory_of_a_process_are_known() {
     let mut command = Command::new("sh");
     command.args(["-c", "while :; do :; done"]);
     let process = Process::start("busy sh", command, &scratch.join("log"));
-    until("the process to use time", PATIENCE, async || match process.cpu() {
+    until("the process to use time", TIMEOUT, async || match process.cpu() {
         time if time >= Duration::from_millis(50) => Ok(()),
         time => Err(format!("it has used {time:?}")),
     })

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::harness::{self, BlackHole, Registry, Release, Request, Storage, until};
 
 /// How long the access log may be behind.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 const SCHEMA: &str = r#"{"type": "record", "name": "Bed", "fields": [{"name": "legs", "type": "int"}]}"#;
 
@@ -41,9 +41,9 @@ async fn survives_being_killed(release: Release) {
     registry.set_global_level("FULL").await;
     register(&registry, "beds%2Fone").await;
     // The log is a moment behind the answers, and what was not written yet dies with the server.
-    until("the access log to tell of both writes", PATIENCE, async || {
-        let told = registry.requests().iter().filter(|request| request.is_write()).count();
-        if told == 2 { Ok(()) } else { Err(told) }
+    until("the access log to tell of both writes", TIMEOUT, async || {
+        let reported = registry.requests().iter().filter(|request| request.is_write()).count();
+        if reported == 2 { Ok(()) } else { Err(reported) }
     })
     .await;
 

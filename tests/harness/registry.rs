@@ -12,7 +12,7 @@ use super::security::{AdminAccess, Security};
 use super::{Process, Scratch, free_port, java, until};
 
 /// How long it may take to start or to end. It starts in 2 to 5 s on an idle machine.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Marks a line of the access log among the others.
 const ACCESS: &str = "harness-access ";
@@ -127,7 +127,7 @@ impl Registry {
     pub async fn stop(&self) {
         let what = format!("Apicurio Registry {} to end", self.release);
         self.process().signal("TERM");
-        until(&what, PATIENCE, async || self.process().ended().ok_or("still running")).await;
+        until(&what, TIMEOUT, async || self.process().ended().ok_or("still running")).await;
     }
 
     /// SIGKILL.
@@ -176,7 +176,7 @@ impl Registry {
         static MARKS: AtomicUsize = AtomicUsize::new(0);
         let mark = format!("/subjects/log-mark-{}/versions", MARKS.fetch_add(1, Ordering::Relaxed));
         self.http().get(format!("{}{mark}", self.url())).send().await.expect("the registry answers");
-        until("the registry's log to be written", PATIENCE, async || {
+        until("the registry's log to be written", TIMEOUT, async || {
             let mut requests = self.requests();
             let end = requests.iter().position(|request| request.path.ends_with(&mark)).ok_or("it is not yet")?;
             requests.truncate(end);
@@ -197,7 +197,7 @@ impl Registry {
     async fn wait_ready(&self) {
         let url = format!("http://127.0.0.1:{}/health/ready", self.management_port);
         let client = self.http();
-        until(&format!("Apicurio Registry {} to be ready", self.release), PATIENCE, async || {
+        until(&format!("Apicurio Registry {} to be ready", self.release), TIMEOUT, async || {
             self.process().assert_running();
             client.get(&url).send().await.and_then(reqwest::Response::error_for_status)?;
             // The management port opens before the main one.

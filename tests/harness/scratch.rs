@@ -65,12 +65,12 @@ fn remove_abandoned(root: &Path) {
 pub fn free_port() -> u16 {
     const RANGE: std::ops::Range<u16> = 20_000..32_000;
     static TAKEN: Mutex<Option<HashSet<u16>>> = Mutex::new(None);
-    let mut taken = TAKEN.lock().expect("no panic while the ports were locked");
-    let taken = taken.get_or_insert_default();
+    let mut accepted = TAKEN.lock().expect("no panic while the ports were locked");
+    let accepted = accepted.get_or_insert_default();
     for _ in RANGE {
         let port = fastrand::u16(RANGE);
-        if !taken.contains(&port) && TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            taken.insert(port);
+        if !accepted.contains(&port) && TcpListener::bind(("127.0.0.1", port)).is_ok() {
+            accepted.insert(port);
             return port;
         }
     }

@@ -51,6 +51,6 @@ async fn a_file_is_downloaded_from_a_maven_repository() {
     };
     download("1.0").await.ok();
     assert_eq!(fs::read_to_string(&file).unwrap(), "an archive");
-    let refusal = download("2.0").await.refused();
-    assert!(refusal.contains("org.example:harness@2.0"), "{refusal}");
+    let rejection = download("2.0").await.rejected();
+    assert!(rejection.contains("org.example:harness@2.0"), "{rejection}");
 }

@@ -28,7 +28,7 @@ impl Output {
     }
 
     /// Standard error of a command that has to fail; panics with what it printed otherwise.
-    pub fn refused(self) -> String {
+    pub fn rejected(self) -> String {
         let Self { command, stdout, stderr, code } = self;
         assert!(code != 0, "`{command}` should have failed\n{stderr}{stdout}");
         stderr

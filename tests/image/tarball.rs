@@ -101,7 +101,7 @@ async fn files_are_readable_by_any_user_and_writable_only_by_root() {
 async fn bad_input_is_rejected(#[case] binary: &str, #[case] tag: &str, #[case] bundle: &str, #[case] message: &str) {
     let Some(()) = require_linux() else { return };
     let output = Scratch::new("image-rejected").join("image.tar");
-    let error = pack(binary, tag, bundle, &output).await.refused();
+    let error = pack(binary, tag, bundle, &output).await.rejected();
     assert!(error.contains(message), "{error}");
     assert!(!output.exists());
 }

@@ -48,7 +48,7 @@ fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
 fn the_order_of_fields_symbols_and_branches_does_not_matter() {
     for_all(400, (changes(), any::<u64>()), |((old, new), order)| {
         let reordered = |schema: &Avro| texts(&schema.clone().reordered(*order));
-        laws::are_judged_alike([&texts(old), &reordered(old)], [&texts(new), &reordered(new)])
+        laws::have_equal_verdicts([&texts(old), &reordered(old)], [&texts(new), &reordered(new)])
     });
 }
 
@@ -59,6 +59,6 @@ fn a_reference_is_as_good_as_what_it_refers_to() {
             let (text, references) = schema.text_and_references();
             Texts { schema_type: SchemaType::Avro, text, references }
         };
-        laws::are_judged_alike([&texts(old), &referring(old)], [&texts(new), &referring(new)])
+        laws::have_equal_verdicts([&texts(old), &referring(old)], [&texts(new), &referring(new)])
     });
 }

@@ -42,7 +42,7 @@ fn a_transitive_level_asks_for_each_version() {
 fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
     for_all(400, (changes(), drafts()), |((old, new), draft)| {
         let renamed = |schema: &Json| laws::text(SchemaType::Json, schema.renamed_text(*draft));
-        laws::are_judged_alike([&texts(old, *draft), &renamed(old)], [&texts(new, *draft), &renamed(new)])
+        laws::have_equal_verdicts([&texts(old, *draft), &renamed(old)], [&texts(new, *draft), &renamed(new)])
     });
 }
 
@@ -50,7 +50,7 @@ fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
 fn the_order_of_keys_and_of_lists_that_mean_sets_does_not_matter() {
     for_all(400, (changes(), drafts(), any::<u64>()), |((old, new), draft, order)| {
         let reordered = |schema: &Json| laws::text(SchemaType::Json, schema.reordered_text(*draft, *order));
-        laws::are_judged_alike([&texts(old, *draft), &reordered(old)], [&texts(new, *draft), &reordered(new)])
+        laws::have_equal_verdicts([&texts(old, *draft), &reordered(old)], [&texts(new, *draft), &reordered(new)])
     });
 }
 
@@ -68,12 +68,12 @@ fn a_reference_is_as_good_as_what_it_refers_to() {
             let text = schema.inlined_text(*draft).unwrap_or_else(|| schema.text(*draft));
             laws::text(SchemaType::Json, text)
         };
-        laws::are_judged_alike([&texts(old, *draft), &inlined(old)], [&texts(new, *draft), &inlined(new)])?;
+        laws::have_equal_verdicts([&texts(old, *draft), &inlined(old)], [&texts(new, *draft), &inlined(new)])?;
         let referring = |schema: &Json| match schema.text_and_references(*draft) {
             Some((text, references)) => Texts { schema_type: SchemaType::Json, text, references },
             None => texts(schema, *draft),
         };
-        laws::are_judged_alike([&texts(old, *draft), &referring(old)], [&texts(new, *draft), &referring(new)])
+        laws::have_equal_verdicts([&texts(old, *draft), &referring(old)], [&texts(new, *draft), &referring(new)])
     });
     // The other cases compare a text with itself.
     assert!(inlined_count.get() >= 100 && external_count.get() >= 100, "{inlined_count:?}, {external_count:?}");

@@ -74,7 +74,7 @@ fn throws(judgement: &Judgement) -> bool {
 #[derive(Default)]
 pub struct Mix {
     passed: Cell<u32>,
-    refused: Cell<u32>,
+    rejected: Cell<u32>,
 }
 
 impl Mix {
@@ -82,7 +82,7 @@ impl Mix {
         let judgement = judge(new, &[old], Level::Backward, &CONFLUENT_8_3);
         let counted = match under(&judgement, Level::Backward) {
             Answer::Compatible => &self.passed,
-            Answer::Incompatible => &self.refused,
+            Answer::Incompatible => &self.rejected,
             Answer::RegistryError => return Ok(()),
             Answer::Unknown => return Err(format!("it cannot be told: {judgement:?}\n{old:#?}\n{new:#?}")),
         };
@@ -91,9 +91,9 @@ impl Mix {
     }
 
     pub fn assert_both(&self) {
-        let (passed, refused) = (self.passed.get(), self.refused.get());
-        println!("{passed} changes pass BACKWARD, {refused} are refused");
-        assert!(passed.min(refused) * 5 > passed.max(refused), "{passed} pass and {refused} are refused");
+        let (passed, rejected) = (self.passed.get(), self.rejected.get());
+        println!("{passed} changes pass BACKWARD, {rejected} are refused");
+        assert!(passed.min(rejected) * 5 > passed.max(rejected), "{passed} pass and {rejected} are refused");
     }
 }
 
@@ -102,23 +102,23 @@ impl Mix {
 pub fn directions_mirror(old: &Texts, new: &Texts) -> Result<(), String> {
     for profile in PROFILES {
         let (there, back) = (judge(new, &[old], Level::Full, profile), judge(old, &[new], Level::Full, profile));
-        let told = || format!("{}: {there:?} and {back:?}\n{}\n{}", profile.name, old.text, new.text);
+        let reported = || format!("{}: {there:?} and {back:?}\n{}\n{}", profile.name, old.text, new.text);
         let mirrored = under(&there, Level::Backward) == under(&back, Level::Forward)
             && under(&there, Level::Forward) == under(&back, Level::Backward);
         if !mirrored {
-            return Err(format!("not mirrored: {}", told()));
+            return Err(format!("not mirrored: {}", reported()));
         }
         let both = [under(&there, Level::Forward), under(&there, Level::Backward)];
         if under(&there, Level::Full) != both_ways(both) {
-            return Err(format!("FULL is not both: {}", told()));
+            return Err(format!("FULL is not both: {}", reported()));
         }
         for (one, all) in TRANSITIVE {
             if under(&there, one) != under(&there, all) {
-                return Err(format!("{all} is not {one}: {}", told()));
+                return Err(format!("{all} is not {one}: {}", reported()));
             }
         }
         if under(&there, Level::None) != Answer::Compatible {
-            return Err(format!("NONE refuses: {}", told()));
+            return Err(format!("NONE refuses: {}", reported()));
         }
     }
     Ok(())
@@ -170,7 +170,7 @@ fn all_of(answers: impl IntoIterator<Item = Answer>) -> Answer {
 
 /// What is the same schema, written in another way, is judged the same: each way of writing the old one against each of
 /// the new one.
-pub fn are_judged_alike(old: [&Texts; 2], new: [&Texts; 2]) -> Result<(), String> {
+pub fn have_equal_verdicts(old: [&Texts; 2], new: [&Texts; 2]) -> Result<(), String> {
     are_judged_as(old, new, &[(0, 1), (1, 0), (1, 1)])
 }
 

@@ -48,6 +48,6 @@ fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
 fn the_order_of_declarations_does_not_matter() {
     for_all(400, (changes(), any::<u64>()), |((old, new), order)| {
         let reordered = |schema: &Proto| laws::text(SchemaType::Protobuf, schema.reordered_text(*order));
-        laws::are_judged_alike([&texts(old), &reordered(old)], [&texts(new), &reordered(new)])
+        laws::have_equal_verdicts([&texts(old), &reordered(old)], [&texts(new), &reordered(new)])
     });
 }

@@ -123,12 +123,12 @@ fn every_integer_in_a_spec_has_bounds() {
 
 #[test]
 fn a_default_is_told_in_the_description() {
-    let told = |schema: &Value| {
+    let reported = |schema: &Value| {
         let description = schema["description"].as_str().unwrap_or_default().to_lowercase();
         description.contains("default")
     };
     let defaulted = schemas().into_iter().filter(|(_, schema)| !schema["default"].is_null() && !is(schema, "object"));
-    let silent: Vec<String> = defaulted.filter(|(_, schema)| !told(schema)).map(|(path, _)| path).collect();
+    let silent: Vec<String> = defaulted.filter(|(_, schema)| !reported(schema)).map(|(path, _)| path).collect();
     assert_eq!(silent, [""; 0]);
 }
 

@@ -80,15 +80,15 @@ async fn a_subject_lives(client: &Client) {
     assert_eq!(check, Ok(Check::Compatible));
     let other =
         r#"{"type":"record","name":"Barge","fields":[{"name":"hull","type":"int"},{"name":"crew","type":"int"}]}"#;
-    let Ok(Check::Incompatible(refusal)) = client.check(&orders, &avro(other), Level::Backward).await else {
+    let Ok(Check::Incompatible(rejection)) = client.check(&orders, &avro(other), Level::Backward).await else {
         panic!("compatible")
     };
-    assert!(refusal.violations.is_empty(), "its check never says why");
-    let Ok(Register::Incompatible(refusal)) = client.register(&orders, &avro(other), Placement::Append).await else {
+    assert!(rejection.violations.is_empty(), "its check never says why");
+    let Ok(Register::Incompatible(rejection)) = client.register(&orders, &avro(other), Placement::Append).await else {
         panic!("not refused")
     };
-    assert_eq!(refusal.message, "Incompatible artifact: orders-value [AVRO], num of incompatible diffs: {2}");
-    let mut reasons: Vec<_> = refusal
+    assert_eq!(rejection.message, "Incompatible artifact: orders-value [AVRO], num of incompatible diffs: {2}");
+    let mut reasons: Vec<_> = rejection
         .violations
         .iter()
         .map(|v| (v.rule.as_deref().unwrap_or_default(), v.path.as_deref().unwrap_or_default()))
@@ -233,8 +233,8 @@ async fn names_survive(client: &Client) {
 /// What it takes for no id. That is about the name, and says nothing of the registry.
 async fn names_are_refused(client: &Client) {
     for name in ["x".repeat(1024), "a\u{2028}b".to_owned()] {
-        let refused = subject(&name);
-        for read in [client.latest(&refused).await.map(drop), client.versions(&refused).await.map(drop)] {
+        let rejected = subject(&name);
+        for read in [client.latest(&rejected).await.map(drop), client.versions(&rejected).await.map(drop)] {
             let error = read.expect_err("no such name is taken");
             assert!(matches!(error, RegistryError::SubjectRefused { .. }) && !error.hits_breaker(), "{error:?}");
         }

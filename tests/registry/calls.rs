@@ -107,11 +107,11 @@ async fn what_a_register_refuses() {
     let register =
         async |text: &str| client.register(&orders, &avro(text), Placement::Append).await.expect("an answer");
 
-    let Register::Incompatible(refusal) = register(BARGE_STRICT).await else { panic!("not refused") };
-    let violation = &refusal.violations[0];
+    let Register::Incompatible(rejection) = register(BARGE_STRICT).await else { panic!("not refused") };
+    let violation = &rejection.violations[0];
     assert_eq!(violation.rule.as_deref(), Some("READER_FIELD_MISSING_DEFAULT_VALUE"));
     assert_eq!((violation.path.as_deref(), violation.version), (Some("/fields/1"), Some(version(1))));
-    assert!(refusal.message.contains("orders-value") && !refusal.message.contains("Barge"), "{}", refusal.message);
+    assert!(rejection.message.contains("orders-value") && !rejection.message.contains("Barge"), "{}", rejection.message);
 
     let Register::Invalid { message } =
         register(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"Zed"}]}"#).await
@@ -156,11 +156,11 @@ async fn other_answers_to_a_register() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders-value"));
     for (status, code, message, expected) in cases {
-        fake.fail("POST /subjects/{}/versions", 1, Fault::Reply(refused(status, code, message)));
+        fake.fail("POST /subjects/{}/versions", 1, Fault::Reply(rejected(status, code, message)));
         let answer = client.register(&orders, &avro(BARGE), Placement::Append).await;
         assert_eq!(answer, Ok(expected), "{status}/{code}");
     }
-    fake.fail("POST /subjects/{}/versions", 1, Fault::Reply(refused(422, 42208, "Invalid subject")));
+    fake.fail("POST /subjects/{}/versions", 1, Fault::Reply(rejected(422, 42208, "Invalid subject")));
     let error = client.register(&orders, &avro(BARGE), Placement::Append).await.expect_err("refused");
     assert!(matches!(error, RegistryError::SubjectRefused { .. }), "{error:?}");
     assert_eq!(fake.routes().len(), 9, "none is asked twice");
@@ -174,18 +174,18 @@ async fn a_check_asks_about_all_versions_at_once() {
     assert_eq!(check(BARGE).await, Check::Compatible, "a subject that is not there");
     history(&fake, "orders-value", &[BARGE]);
     assert_eq!(check(BARGE_TONS).await, Check::Compatible);
-    let Check::Incompatible(refusal) = check(BARGE_STRICT).await else { panic!("compatible") };
-    assert_eq!(refusal.violations.len(), 1);
-    assert_eq!(refusal.violations[0].version, Some(version(1)));
+    let Check::Incompatible(rejection) = check(BARGE_STRICT).await else { panic!("compatible") };
+    assert_eq!(rejection.violations.len(), 1);
+    assert_eq!(rejection.violations[0].version, Some(version(1)));
     let Check::Invalid { message } = check(BROKEN).await else { panic!("not invalid") };
     assert_eq!(message, "it is not JSON");
     assert_eq!(fake.count("POST /compatibility/subjects/{}/versions"), 4);
     assert_eq!(fake.routes().len(), 4, "{:?}", fake.routes());
     assert_eq!(fake.log()[0].request.query, [("verbose".to_owned(), "true".to_owned())]);
 
-    fake.fail("*", 1, Fault::Reply(refused(500, 500, "")));
+    fake.fail("*", 1, Fault::Reply(rejected(500, 500, "")));
     assert_eq!(check(BARGE).await, Check::CandidateFailed { message: "status 500 without a word".to_owned() });
-    fake.fail("*", 1, Fault::Reply(refused(422, 42201, "Empty schema")));
+    fake.fail("*", 1, Fault::Reply(rejected(422, 42201, "Empty schema")));
     assert_eq!(check(BARGE).await, Check::Invalid { message: "Empty schema".to_owned() });
 }
 
@@ -240,14 +240,14 @@ async fn answers_to_a_level() {
         (422, 42205, "READONLY", SetLevel::ReadOnly { message: "READONLY".to_owned() }),
         (422, 42203, "bad", SetLevel::Refused { message: "bad".to_owned() }),
     ] {
-        fake.fail("PUT /config/{}", 1, Fault::Reply(refused(status, code, message)));
+        fake.fail("PUT /config/{}", 1, Fault::Reply(rejected(status, code, message)));
         assert_eq!(set().await, expected, "{status}/{code}");
     }
-    fake.fail("PUT /config/{}", 1, Fault::Reply(refused(500, 0, "bad")));
+    fake.fail("PUT /config/{}", 1, Fault::Reply(rejected(500, 0, "bad")));
     let failed = client.set_level(&orders, Level::Full).await;
     assert!(matches!(failed, Err(RegistryError::Failing { .. })), "it may pass: {failed:?}");
     fake.clear_log();
-    fake.fail("PUT /config/{}", 1, Fault::Reply(refused(409, 0, "rule already exists")));
+    fake.fail("PUT /config/{}", 1, Fault::Reply(rejected(409, 0, "rule already exists")));
     assert_eq!(set().await, SetLevel::Stored);
     assert_eq!(fake.routes().len(), 2, "once more, since two of us met");
 }

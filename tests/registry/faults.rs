@@ -27,14 +27,14 @@ async fn nobody_listens() {
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));
     fake.stop();
-    let refused = RegistryError::Unreachable { host: host(&fake), cause: Cause::Refused };
-    assert_eq!(client.latest(&orders).await, Err(refused.clone()));
-    assert_eq!(client.ping().await, Err(refused.clone()));
-    assert_eq!(client.probe().await, Err(refused.clone()));
-    assert_eq!(refused.to_string(), format!("connection refused at {}", host(&fake)));
+    let rejected = RegistryError::Unreachable { host: host(&fake), cause: Cause::Refused };
+    assert_eq!(client.latest(&orders).await, Err(rejected.clone()));
+    assert_eq!(client.ping().await, Err(rejected.clone()));
+    assert_eq!(client.probe().await, Err(rejected.clone()));
+    assert_eq!(rejected.to_string(), format!("connection refused at {}", host(&fake)));
     // What was not sent was not done.
-    assert_eq!(client.register(&orders, &avro(BARGE), Placement::Append).await, Err(refused.clone()));
-    assert_eq!(client.set_level(&orders, Level::Full).await, Err(refused));
+    assert_eq!(client.register(&orders, &avro(BARGE), Placement::Append).await, Err(rejected.clone()));
+    assert_eq!(client.set_level(&orders, Level::Full).await, Err(rejected));
     fake.restart().await;
     assert_eq!(client.latest(&orders).await, Ok(None));
 }
@@ -92,7 +92,7 @@ async fn a_read_is_not_tried_again_where_that_cannot_help() {
     let (client, orders) = (client(&fake), subject("orders"));
     for status in [400, 401, 403, 405, 406, 409, 418, 422, 429, 500, 501] {
         fake.clear_log();
-        fake.fail(LATEST, 1, Fault::Reply(refused(status, i64::from(status), "")));
+        fake.fail(LATEST, 1, Fault::Reply(rejected(status, i64::from(status), "")));
         client.latest(&orders).await.expect_err("a failure");
         assert_eq!(fake.count(LATEST), 1, "{status}");
     }
@@ -108,9 +108,9 @@ async fn a_write_whose_outcome_is_not_known_says_so_and_is_sent_once() {
         (Fault::DoneNeverAnswer, Unknown::NoAnswer(Cause::Timeout), true),
         (Fault::Reset, Unknown::NoAnswer(Cause::Reset), false),
         (Fault::DoneReset, Unknown::NoAnswer(Cause::Reset), true),
-        (Fault::DoneReply(refused(500, 50001, "store")), failed(500, Some(50001), "store"), true),
-        (Fault::DoneReply(refused(500, 50002, "timeout")), failed(500, Some(50002), "timeout"), true),
-        (Fault::Reply(refused(500, 50002, "timeout")), failed(500, Some(50002), "timeout"), false),
+        (Fault::DoneReply(rejected(500, 50001, "store")), failed(500, Some(50001), "store"), true),
+        (Fault::DoneReply(rejected(500, 50002, "timeout")), failed(500, Some(50002), "timeout"), true),
+        (Fault::Reply(rejected(500, 50002, "timeout")), failed(500, Some(50002), "timeout"), false),
         (
             Fault::DoneReply(Answer::text(502, "text/html", "<html>")),
             failed(502, None, &no_registry("text/html")),
@@ -154,16 +154,16 @@ async fn a_write_that_was_certainly_not_done_says_that() {
         |status, message: &str| RegistryError::Forbidden { host: host(&fake), status, message: message.into() };
     let conflict = RegistryError::Conflict { host: host(&fake), message: "limit exceeded".into() };
     let cases = [
-        (refused(500, 50003, "m"), failing(50003)),
-        (refused(500, 50004, "m"), failing(50004)),
-        (refused(429, 42901, "").header("Retry-After", "1"), overloaded(429, Some(1))),
-        (refused(503, 50301, "write collision"), overloaded(503, None)),
+        (rejected(500, 50003, "m"), failing(50003)),
+        (rejected(500, 50004, "m"), failing(50004)),
+        (rejected(429, 42901, "").header("Retry-After", "1"), overloaded(429, Some(1))),
+        (rejected(503, 50301, "write collision"), overloaded(503, None)),
         (Answer::empty(503).header("Retry-After", "3"), overloaded(503, Some(3))),
         (Answer::empty(401), RegistryError::Unauthorized { host: host(&fake) }),
         (Answer::json(403, json!({"message": "Forbidden"})), forbidden(403, "")),
         // Karapace's way to say it to someone who may only read.
-        (refused(404, 40401, "Subject 'orders' not found."), forbidden(404, "Subject 'orders' not found.")),
-        (refused(409, 0, "limit exceeded"), conflict.clone()),
+        (rejected(404, 40401, "Subject 'orders' not found."), forbidden(404, "Subject 'orders' not found.")),
+        (rejected(409, 0, "limit exceeded"), conflict.clone()),
     ];
     for (answer, expected) in cases {
         fake.clear_log();
@@ -179,10 +179,10 @@ async fn the_outcome_of_a_level_may_be_unknown_too() {
     let (client, orders) = (hasty(&fake), subject("orders"));
     fake.fail("PUT /config/{}", 1, Fault::DoneReset);
     assert_eq!(client.set_level(&orders, Level::Full).await, Err(no_answer(&fake, Cause::Reset)));
-    fake.fail("PUT /config/{}", 1, Fault::DoneReply(refused(500, 50001, "Failed to update compatibility level")));
+    fake.fail("PUT /config/{}", 1, Fault::DoneReply(rejected(500, 50001, "Failed to update compatibility level")));
     let error = client.set_level(&orders, Level::Full).await.expect_err("not known");
     assert!(matches!(error, RegistryError::OutcomeUnknown { .. }), "{error}");
-    fake.fail("PUT /config/{}", 2, Fault::Reply(refused(409, 0, "rule already exists")));
+    fake.fail("PUT /config/{}", 2, Fault::Reply(rejected(409, 0, "rule already exists")));
     let error = client.set_level(&orders, Level::Full).await.expect_err("twice");
     assert!(matches!(error, RegistryError::Conflict { .. }), "{error}");
     assert_eq!(client.set_level(&orders, Level::Full).await, Ok(SetLevel::Stored));
@@ -222,7 +222,7 @@ async fn answers_that_no_registry_gives() {
         ("a version beyond numbers", with("version", json!(1e300))),
         ("a format that is none", with("schemaType", json!("XML"))),
         ("not found, of nothing that we know", Answer::text(404, "application/json", "\"Not Found\"")),
-        ("a teapot", refused(418, 418, "teapot")),
+        ("a teapot", rejected(418, 418, "teapot")),
     ];
     let fake = Fake::start(Flavour::Confluent).await;
     let (client, orders) = (client(&fake), subject("orders"));

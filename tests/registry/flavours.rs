@@ -57,8 +57,8 @@ async fn a_registry_behind_a_gateway_that_hides_it_is_unknown_and_works() {
     assert_eq!((facts.version.clone(), facts.cluster_id.clone()), (None, None));
     assert_eq!(facts.global.level, Some(Level::Backward));
     // What a person says wins.
-    let told = facts.overridden(Implementation::Confluent, Some("7.6.4".to_owned()));
-    assert!(told.capabilities.make_latest);
+    let reported = facts.overridden(Implementation::Confluent, Some("7.6.4".to_owned()));
+    assert!(reported.capabilities.make_latest);
 }
 
 #[tokio::test]
@@ -124,13 +124,13 @@ async fn karapace_is_asked_about_one_version_at_a_time() {
     assert_eq!(fake.routes(), [CHECK_LATEST], "what it has not is not asked for again");
 
     fake.clear_log();
-    let Check::Incompatible(refusal) = check(BARGE_STRICT, Level::BackwardTransitive).await else {
+    let Check::Incompatible(rejection) = check(BARGE_STRICT, Level::BackwardTransitive).await else {
         panic!("compatible")
     };
     assert_eq!(fake.routes(), ["GET /subjects/{}/versions", CHECK_ONE, CHECK_ONE]);
     let asked: Vec<_> = fake.log()[1..].iter().map(|logged| logged.request.path[4].clone()).collect();
     assert_eq!(asked, ["2", "1"], "newest first");
-    assert_eq!(refusal.violations[0].rule.as_deref(), Some("READER_FIELD_MISSING_DEFAULT_VALUE"));
+    assert_eq!(rejection.violations[0].rule.as_deref(), Some("READER_FIELD_MISSING_DEFAULT_VALUE"));
     assert_eq!(check(BARGE_TONS, Level::FullTransitive).await, Check::Compatible);
 }
 
@@ -146,7 +146,7 @@ async fn a_registry_without_any_check_says_so() {
 async fn a_check_that_knows_no_versions_where_there_are_some_is_about_rights() {
     let fake = Fake::start(Flavour::Confluent).await;
     history(&fake, "orders", &[BARGE]);
-    fake.fail(CHECK_ALL, 1, Fault::Reply(refused(404, 40401, "Subject 'orders' not found.")));
+    fake.fail(CHECK_ALL, 1, Fault::Reply(rejected(404, 40401, "Subject 'orders' not found.")));
     let error = client(&fake).check(&subject("orders"), &avro(BARGE), Level::Backward).await.expect_err("hidden");
     assert!(matches!(error, RegistryError::Forbidden { status: 404, .. }), "{error:?}");
 }
@@ -181,16 +181,16 @@ async fn karapace_registers_and_looks_up() {
     let latest = client.latest(&orders).await.expect("an answer").expect("a version");
     assert_ne!(&*latest.text, BARGE, "its text has other key order");
     assert_eq!(client.lookup(&orders, &avro(BARGE), false).await, Ok(Lookup::Found(version(1))));
-    let Ok(Register::Incompatible(refusal)) = client.register(&orders, &avro(BARGE_STRICT), Placement::Append).await
+    let Ok(Register::Incompatible(rejection)) = client.register(&orders, &avro(BARGE_STRICT), Placement::Append).await
     else {
         panic!("not refused")
     };
-    assert_eq!(refusal.message, "Incompatible schema, compatibility_mode=BACKWARD. Incompatibilities: tons");
-    assert_eq!(refusal.violations, [], "its list cannot be told apart; the check gives it");
+    assert_eq!(rejection.message, "Incompatible schema, compatibility_mode=BACKWARD. Incompatibilities: tons");
+    assert_eq!(rejection.violations, [], "its list cannot be told apart; the check gives it");
     assert!(matches!(client.lookup(&orders, &avro(BROKEN), false).await, Ok(Lookup::Invalid(_))));
 
     // The same words as for "no such subject" mean "not allowed" there.
-    fake.fail("PUT /config/{}", 1, Fault::Reply(refused(404, 40401, "")));
+    fake.fail("PUT /config/{}", 1, Fault::Reply(rejected(404, 40401, "")));
     let error = client.set_level(&orders, Level::Full).await.expect_err("not allowed");
     assert!(matches!(error, RegistryError::Forbidden { .. }), "{error:?}");
 }
@@ -244,16 +244,16 @@ async fn apicurio_gives_reasons_only_when_it_refuses() {
     let (client, orders) = (learned(&fake).await, subject("orders"));
     history(&fake, "orders", &[BARGE]);
     client.set_level(&orders, Level::Backward).await.expect("an answer");
-    let Ok(Check::Incompatible(refusal)) = client.check(&orders, &avro(BARGE_STRICT), Level::Backward).await else {
+    let Ok(Check::Incompatible(rejection)) = client.check(&orders, &avro(BARGE_STRICT), Level::Backward).await else {
         panic!("compatible")
     };
-    assert_eq!((refusal.message.as_str(), refusal.violations.len()), ("", 0));
-    let Ok(Register::Incompatible(refusal)) = client.register(&orders, &avro(BARGE_STRICT), Placement::Append).await
+    assert_eq!((rejection.message.as_str(), rejection.violations.len()), ("", 0));
+    let Ok(Register::Incompatible(rejection)) = client.register(&orders, &avro(BARGE_STRICT), Placement::Append).await
     else {
         panic!("not refused")
     };
-    assert_eq!(refusal.message, "Incompatible artifact: orders [AVRO], num of incompatible diffs: {1}");
-    assert_eq!(refusal.violations[0].path.as_deref(), Some("/fields/1"));
+    assert_eq!(rejection.message, "Incompatible artifact: orders [AVRO], num of incompatible diffs: {1}");
+    assert_eq!(rejection.violations[0].path.as_deref(), Some("/fields/1"));
     // No schema of its own: an invalid one is one that it does not have.
     assert_eq!(client.lookup(&orders, &avro(BROKEN), false).await, Ok(Lookup::Absent));
     let check = client.check(&subject("none"), &avro(BARGE), Level::Backward).await;

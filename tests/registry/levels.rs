@@ -53,8 +53,8 @@ async fn verdict(client: &Client, name: &str, level: Level, change: &Change) -> 
     let registered = client.register(&named, &candidate(&change.new), Placement::Append).await.expect("an answer");
     let passes = match registered {
         Register::Accepted { .. } => true,
-        Register::Incompatible(refusal) => {
-            assert!(!refusal.violations.is_empty(), "{} under {level}: {refusal:?}", change.what);
+        Register::Incompatible(rejection) => {
+            assert!(!rejection.violations.is_empty(), "{} under {level}: {rejection:?}", change.what);
             false
         }
         other => panic!("{} under {level}: {other:?}", change.what),
@@ -73,7 +73,7 @@ async fn a_history_that_only_a_transitive_level_refuses(client: &Client) {
         record(&format!(r#"{a},{{"name":"b","type":"int","default":0}}"#)),
         record(&format!(r#"{a},{{"name":"b","type":"int"}}"#)),
     ];
-    for (level, taken) in [(Level::Backward, true), (Level::BackwardTransitive, false)] {
+    for (level, accepted) in [(Level::Backward, true), (Level::BackwardTransitive, false)] {
         let named = subject(&format!("{named}-{level}"));
         client.set_level(&named, level).await.expect("an answer");
         for step in &steps[..2] {
@@ -81,7 +81,7 @@ async fn a_history_that_only_a_transitive_level_refuses(client: &Client) {
             assert!(matches!(answer, Ok(Register::Accepted { .. })), "{answer:?}");
         }
         let last = client.register(&named, &steps[2], Placement::Append).await.expect("an answer");
-        assert_eq!(matches!(last, Register::Accepted { .. }), taken, "{level}: {last:?}");
+        assert_eq!(matches!(last, Register::Accepted { .. }), accepted, "{level}: {last:?}");
     }
 }
 

@@ -19,18 +19,18 @@ async fn what_confluent_said() {
     let client = client(&fake);
     let mut read = 0;
     for body in refusals(&scenarios) {
-        let refusal = heard(&fake, &client, &body).await;
+        let rejection = heard(&fake, &client, &body).await;
         let text = body.to_string().replace("\\\"", "\"");
         let named = text.matches("{errorType:").count().min(100);
-        let with_rule = refusal.violations.iter().filter(|violation| violation.rule.is_some()).count();
-        assert_eq!(with_rule, named, "{text}\n{refusal:?}");
-        for violation in &refusal.violations {
+        let with_rule = rejection.violations.iter().filter(|violation| violation.rule.is_some()).count();
+        assert_eq!(with_rule, named, "{text}\n{rejection:?}");
+        for violation in &rejection.violations {
             assert_eq!(violation.path.is_some(), violation.rule.is_some(), "{violation:?}");
             assert_eq!(violation.version.is_some(), text.contains("{oldSchemaVersion:"), "{violation:?}");
             assert!(!violation.message.is_empty(), "{violation:?}");
             is_fit_for_a_message(&violation.message);
         }
-        is_fit_for_a_message(&refusal.message);
+        is_fit_for_a_message(&rejection.message);
         read += 1;
     }
     assert!(read >= AT_LEAST, "only {read} refusals");
@@ -43,11 +43,11 @@ async fn what_karapace_said() {
     let client = client(&fake);
     let mut read = 0;
     for body in refusals(&scenarios) {
-        let refusal = heard(&fake, &client, &body).await;
+        let rejection = heard(&fake, &client, &body).await;
         let messages = body["messages"].as_array().map_or(0, Vec::len);
-        assert_eq!(refusal.violations.len(), messages, "{body}\n{refusal:?}");
-        assert!(refusal.violations.iter().all(|violation| !violation.message.is_empty()), "{refusal:?}");
-        is_fit_for_a_message(&refusal.message);
+        assert_eq!(rejection.violations.len(), messages, "{body}\n{rejection:?}");
+        assert!(rejection.violations.iter().all(|violation| !violation.message.is_empty()), "{rejection:?}");
+        is_fit_for_a_message(&rejection.message);
         read += 1;
     }
     assert!(read >= 8, "only {read} refusals");
@@ -74,12 +74,12 @@ async fn heard(fake: &Fake, client: &Client, body: &Value) -> Refusal {
     fake.fail("*", 2, Fault::Reply(Answer::json(status, body.clone())));
     if status == 409 {
         match client.register(&orders, &candidate, Placement::Append).await {
-            Ok(Register::Incompatible(refusal)) => refusal,
+            Ok(Register::Incompatible(rejection)) => rejection,
             other => panic!("{body}: {other:?}"),
         }
     } else {
         match client.check(&orders, &candidate, Level::Backward).await {
-            Ok(Check::Incompatible(refusal)) => refusal,
+            Ok(Check::Incompatible(rejection)) => rejection,
             other => panic!("{body}: {other:?}"),
         }
     }

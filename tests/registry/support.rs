@@ -82,6 +82,6 @@ pub fn numbers(fake: &Fake, subject: &str) -> Value {
     fake.behind("GET", &format!("/subjects/{subject}/versions"), Value::Null).value()
 }
 
-pub fn refused(status: u16, code: i64, message: &str) -> Answer {
+pub fn rejected(status: u16, code: i64, message: &str) -> Answer {
     Answer::error(status, code, message)
 }

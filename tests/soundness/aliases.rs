@@ -34,40 +34,40 @@ fn what_is_read_by_aliases_keeps_its_values() {
 
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     if verdict::reads(SchemaType::Avro, reader, writer, &CONFLUENT_8_3) != Some(true) {
-        return tally.proves_nothing("it does not read by verdict");
+        return tally.skip("it does not read by verdict");
     }
     if UNREAD.is_advised(SchemaType::Avro, reader, writer, &CONFLUENT_8_3).is_ok() {
         tally.excused(UNREAD);
         return Ok(());
     }
     if [reader, writer].into_iter().any(has_endless_default) {
-        return tally.proves_nothing("apache-avro takes a map's default for a record that has it, for ever");
+        return tally.skip("apache-avro takes a map's default for a record that has it, for ever");
     }
     let seen = seen_by(&reader.text, &writer.text);
     if has_namesakes(&seen, &mut HashSet::new()) {
-        return tally.proves_nothing("two types have one name then, which no text can say");
+        return tally.skip("two types have one name then, which no text can say");
     }
     let seen = text(seen.to_string());
     let [plain, written_with] = [reader, writer].map(|side| text(without_aliases(&side.text).to_string()));
     let (Some(new), Some(old)) = (Side::read(&plain), Side::read(&written_with)) else {
-        return tally.proves_nothing("apache-avro does not read the schema");
+        return tally.skip("apache-avro does not read the schema");
     };
-    let told = |why: &str| format!("{why}\n{reader:#?}\n{writer:#?}\nseen as {}", seen.text);
-    let Some(under_new_names) = Side::read(&seen) else { return Err(told("no schema is left under the new names")) };
+    let reported = |why: &str| format!("{why}\n{reader:#?}\n{writer:#?}\nseen as {}", seen.text);
+    let Some(under_new_names) = Side::read(&seen) else { return Err(reported("no schema is left under the new names")) };
     for at in 0..VALUES {
         let Some(value) = any_value(&old, seed.wrapping_add(at)) else {
-            return tally.proves_nothing("no value of it ends");
+            return tally.skip("no value of it ends");
         };
         let bytes = written(&old, value.clone())?;
         match decoded(&new, &under_new_names, &bytes) {
             Ok(read) => {
                 if let Some(field) = lost(&value, &read) {
-                    return Err(told(&format!("{field} of {value:?} is lost in {read:?}")));
+                    return Err(reported(&format!("{field} of {value:?} is lost in {read:?}")));
                 }
             }
             Err(why) => match known_to_pass_wrongly(&plain, &seen, &bytes) {
                 Some(spot) => tally.excused(spot),
-                None => return Err(told(&format!("{value:?} is not read: {why}"))),
+                None => return Err(reported(&format!("{value:?} is not read: {why}"))),
             },
         }
     }

@@ -63,33 +63,33 @@ impl Side {
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     match verdict::reads(SchemaType::Avro, reader, writer, PROFILE) {
         Some(true) => {}
-        Some(false) => return tally.proves_nothing("it does not read by verdict"),
-        None => return tally.proves_nothing("there is no verdict"),
+        Some(false) => return tally.skip("it does not read by verdict"),
+        None => return tally.skip("there is no verdict"),
     }
     if [reader, writer].into_iter().any(has_endless_default) {
-        return tally.proves_nothing("apache-avro takes a map's default for a record that has it, for ever");
+        return tally.skip("apache-avro takes a map's default for a record that has it, for ever");
     }
     if [reader, writer].into_iter().any(has_alias_of_another) {
-        return tally.proves_nothing("apache-avro takes an alias for the name of another type");
+        return tally.skip("apache-avro takes an alias for the name of another type");
     }
     let (Some(new), Some(old)) = (Side::read(reader), Side::read(writer)) else {
-        return tally.proves_nothing("apache-avro does not read the schema");
+        return tally.skip("apache-avro does not read the schema");
     };
     for at in 0..VALUES {
         let Some(value) = any_value(&old, seed.wrapping_add(at)) else {
-            return tally.proves_nothing("no value of it ends");
+            return tally.skip("no value of it ends");
         };
         let bytes = written(&old, value.clone())?;
         if let Err(why) = decoded(&new, &old, &bytes) {
-            let told = || format!("{value:?} is not read: {why}\n{reader:#?}\n{writer:#?}");
+            let reported = || format!("{value:?} is not read: {why}\n{reader:#?}\n{writer:#?}");
             match known_to_pass_wrongly(reader, writer, &bytes) {
                 Some(LOGICAL_TYPE) if logical_types(reader) == logical_types(writer) => tally.excused(DECIMAL),
                 Some(spot) => {
                     let advised = spot.is_advised(SchemaType::Avro, reader, writer, PROFILE);
-                    advised.map_err(|why| format!("{why}: {}", told()))?;
+                    advised.map_err(|why| format!("{why}: {}", reported()))?;
                     tally.excused(spot);
                 }
-                None => return Err(told()),
+                None => return Err(reported()),
             }
         }
     }
@@ -139,17 +139,17 @@ fn has_alias_of_another(texts: &Texts) -> bool {
 
 pub fn written(side: &Side, value: Value) -> Result<Vec<u8>, String> {
     let writer = apache_avro::writer::datum::GenericDatumWriter::builder(&side.schema);
-    let told = |error: apache_avro::Error| format!("a value of the old schema cannot be written with it: {error}");
-    let writer = writer.schemata(side.all()).map_err(told)?.build().map_err(told)?;
-    writer.write_value_to_vec(value).map_err(told)
+    let reported = |error: apache_avro::Error| format!("a value of the old schema cannot be written with it: {error}");
+    let writer = writer.schemata(side.all()).map_err(reported)?.build().map_err(reported)?;
+    writer.write_value_to_vec(value).map_err(reported)
 }
 
 pub fn decoded(new: &Side, old: &Side, bytes: &[u8]) -> Result<Value, String> {
     let reader = apache_avro::reader::datum::GenericDatumReader::builder(&old.schema);
-    let told = |error: apache_avro::Error| error.to_string();
-    let reader = reader.writer_schemata(old.all()).map_err(told)?;
-    let reader = reader.reader_schema(&new.schema).reader_schemata(new.all()).map_err(told)?;
-    reader.build().map_err(told)?.read_value(&mut &bytes[..]).map_err(told)
+    let reported = |error: apache_avro::Error| error.to_string();
+    let reader = reader.writer_schemata(old.all()).map_err(reported)?;
+    let reader = reader.reader_schema(&new.schema).reader_schemata(new.all()).map_err(reported)?;
+    reader.build().map_err(reported)?.read_value(&mut &bytes[..]).map_err(reported)
 }
 
 const LOGICAL_TYPE: Spot = Spot::new("the logical type changed", &[Code::LogicalTypeChanged]);

@@ -55,15 +55,15 @@ fn proves(
 ) -> Result<(), String> {
     match verdict::reads_under(policy, SchemaType::Json, reader, writer, profile) {
         Some(true) => {}
-        Some(false) => return tally.proves_nothing("it does not read by verdict"),
-        None => return tally.proves_nothing("there is no verdict"),
+        Some(false) => return tally.skip("it does not read by verdict"),
+        None => return tally.skip("there is no verdict"),
     }
     let value = |texts: &Texts| serde_json::from_str::<Value>(&texts.text).ok();
     let (Some(new), Some(old)) = (value(reader), value(writer)) else {
-        return tally.proves_nothing("serde_json does not read the schema");
+        return tally.skip("serde_json does not read the schema");
     };
     let (Some(new_valid), Some(old_valid)) = (validator(&new, reader), validator(&old, writer)) else {
-        return tally.proves_nothing("the validator does not read the schema");
+        return tally.skip("the validator does not read the schema");
     };
     let mut instances = Instances::new([&old, &new], seed);
     let mut tried = 0;
@@ -94,15 +94,15 @@ fn proves(
                     .collect();
                 let is_advised =
                     |spot: &Spot| spot.is_advised_at(SchemaType::Json, reader, writer, (profile, policy), &places);
-                let told = spots.iter().find(|spot| is_advised(spot).is_ok());
+                let reported = spots.iter().find(|spot| is_advised(spot).is_ok());
                 let why = || is_advised(&spots[0]).err().unwrap_or_default();
-                let told = told.ok_or_else(|| format!("{}: {instance}\n{reader:#?}\n{writer:#?}", why()))?;
+                let reported = reported.ok_or_else(|| format!("{}: {instance}\n{reader:#?}\n{writer:#?}", why()))?;
                 if verdict::reads_by_order(SchemaType::Json, reader, writer, (profile, policy)) {
                     return Err(format!(
-                        "{told:?} though readers may be upgraded first: {instance}\n{reader:#?}\n{writer:#?}"
+                        "{reported:?} though readers may be upgraded first: {instance}\n{reader:#?}\n{writer:#?}"
                     ));
                 }
-                tally.excused(*told);
+                tally.excused(*reported);
             }
             None => return Err(format!("{instance} is not valid under the new schema\n{reader:#?}\n{writer:#?}")),
         }
@@ -130,14 +130,14 @@ fn what_is_said_to_rule_out_no_data_rules_out_none() {
 fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     let breaking = verdict::breaking(SchemaType::Json, reader, writer, &CONFLUENT_8_3).unwrap_or_default();
     if breaking.is_empty() || breaking.iter().any(|difference| difference.harm != Harm::None) {
-        return tally.proves_nothing("nothing is refused, or not for nothing");
+        return tally.skip("nothing is refused, or not for nothing");
     }
     let value = |texts: &Texts| serde_json::from_str::<Value>(&texts.text).ok();
     let Some((new, old)) = value(reader).zip(value(writer)) else {
-        return tally.proves_nothing("serde_json does not read the schema");
+        return tally.skip("serde_json does not read the schema");
     };
     let Some((new_valid, old_valid)) = validator(&new, reader).zip(validator(&old, writer)) else {
-        return tally.proves_nothing("the validator does not read the schema");
+        return tally.skip("the validator does not read the schema");
     };
     let mut instances = Instances::new([&old, &new], seed);
     let valid = (0..INSTANCES).map(|_| instances.any(&old)).filter(|instance| old_valid.is_valid(instance));

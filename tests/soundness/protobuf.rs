@@ -52,12 +52,12 @@ fn what_registries_let_pass_decodes_without_loss() {
 fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &Tally) -> Result<(), String> {
     let reads_by_order = verdict::reads_by_order(SchemaType::Protobuf, reader, writer, (profile, Policy::Strict));
     match verdict::reads(SchemaType::Protobuf, reader, writer, profile) {
-        Some(false) if !reads_by_order => return tally.proves_nothing("it does not read by verdict"),
+        Some(false) if !reads_by_order => return tally.skip("it does not read by verdict"),
         Some(_) => {}
-        None => return tally.proves_nothing("there is no verdict"),
+        None => return tally.skip("there is no verdict"),
     }
     let (Some(new), Some(old)) = (compiled(reader), compiled(writer)) else {
-        return tally.proves_nothing("the compiler does not read the file");
+        return tally.skip("the compiler does not read the file");
     };
     let mut rng = fastrand::Rng::with_seed(seed);
     let mut values = 0;
@@ -74,17 +74,17 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &
             values += 1;
             let message = any_message(&before, &mut rng, 0);
             let Some(lost) = lost(&message, &after) else { continue };
-            let told = || format!("{message} loses {}: {}\n{reader:#?}\n{writer:#?}", lost.was.full_name(), lost.why);
+            let reported = || format!("{message} loses {}: {}\n{reader:#?}\n{writer:#?}", lost.was.full_name(), lost.why);
             if reads_by_order {
-                return Err(format!("though readers may be upgraded first: {}", told()));
+                return Err(format!("though readers may be upgraded first: {}", reported()));
             }
             match lost.known_to_pass_wrongly(reader, writer) {
                 Some(spot) => {
                     let advised = spot.is_advised(SchemaType::Protobuf, reader, writer, profile);
-                    advised.map_err(|why| format!("{why}: {}", told()))?;
+                    advised.map_err(|why| format!("{why}: {}", reported()))?;
                     tally.excused(spot);
                 }
-                None => return Err(told()),
+                None => return Err(reported()),
             }
         }
     }

@@ -37,7 +37,7 @@ impl Tally {
     }
 
     /// A pair that proves nothing.
-    pub fn proves_nothing(&self, why: &'static str) -> Result<(), String> {
+    pub fn skip(&self, why: &'static str) -> Result<(), String> {
         *self.counts.borrow_mut().unused.entry(why).or_default() += 1;
         Ok(())
     }

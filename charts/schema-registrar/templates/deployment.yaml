@@ -54,7 +54,7 @@ spec:
         - --allow-link-local
         {{- end }}
         env:
-        # Events say which pod told them.
+        # The source of events.
         - name: POD_NAME
           valueFrom:
             fieldRef:

@@ -14,7 +14,7 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::{Answer, Past};
-use crate::schema::{Form, Reading, Reference, TextError, Version, is_plainly_another_type};
+use crate::schema::{CanonicalForm, Reading, Reference, TextError, Version, is_plainly_another_type};
 
 /// The name of the older schema in messages.
 pub const OLD: &str = "the old schema";
@@ -75,7 +75,7 @@ pub struct Reported {
 /// A schema that does not parse.
 #[derive(Debug, thiserror::Error)]
 #[error("{file}: {error}{hint}")]
-pub struct NotRead {
+pub struct ParseFailure {
     file: String,
     error: Unreadable,
     hint: String,
@@ -115,7 +115,7 @@ fn missing_imports(source: &Source) -> Vec<String> {
 }
 
 /// Compares two schemas.
-pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparison, NotRead> {
+pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparison, ParseFailure> {
     let is_same_text = old.schema_type == new.schema_type && is_same(new.schema_type, &old.text, &new.text);
     let referred = changed_references(old, new);
     // A registry gives the same schema the same id.
@@ -181,7 +181,7 @@ impl Versions for Pair<'_> {
 }
 
 impl Pair<'_> {
-    fn assess(&self, profile: &Profile, max_hints: usize) -> Result<Assessment, NotRead> {
+    fn assess(&self, profile: &Profile, max_hints: usize) -> Result<Assessment, ParseFailure> {
         let (Pair { old, new, .. }, Terms { level, policy, is_key, .. }) = (*self, *self.terms);
         let request = Request {
             candidate: Candidate { schema_type: new.schema_type, text: &new.text, references: &new.references() },
@@ -192,21 +192,21 @@ impl Pair<'_> {
             detail: Detail::Everything,
             max_hints,
         };
-        let not_read = |source: &Source, error| {
+        let parse_failure = |source: &Source, error| {
             let hint = pinpoint::avro_error(source, profile).unwrap_or_default() + &hint(source, &error);
-            NotRead { file: source.name.clone(), hint, error }
+            ParseFailure { file: source.name.clone(), hint, error }
         };
         if let Some(Past { schema: Err(error), .. }) = self.parse(ONLY, profile) {
-            return Err(not_read(old, error));
+            return Err(parse_failure(old, error));
         }
         // A stored schema may have unresolved types, but their changes would go unnoticed.
         if !missing_imports(old).is_empty()
             && let Err(error @ Unreadable::Undefined(_)) =
                 formats::read(old.schema_type, &old.text, &old.references(), Reading::New, profile)
         {
-            return Err(not_read(old, error));
+            return Err(parse_failure(old, error));
         }
-        request.parse(profile).map_err(|error| not_read(new, error))?;
+        request.parse(profile).map_err(|error| parse_failure(new, error))?;
         Ok(assess(&request))
     }
 
@@ -244,7 +244,7 @@ impl Pair<'_> {
         let reported = |there: &&Profile| {
             let theirs = match self.assess(there, 0) {
                 Ok(assessment) => assessment.verdict.into(),
-                Err(NotRead { error, .. }) => error.into(),
+                Err(ParseFailure { error, .. }) => error.into(),
             };
             advice::divergence(level, (profile.name, &ours), (there.name, &theirs))
         };
@@ -254,7 +254,7 @@ impl Pair<'_> {
 
 /// Whether two texts differ only in formatting.
 fn is_same(schema_type: SchemaType, one: &str, other: &str) -> bool {
-    let form = |text| Form::read(schema_type, text).ok();
+    let form = |text| CanonicalForm::read(schema_type, text).ok();
     one == other || form(one).zip(form(other)).is_some_and(|(one, other)| one == other)
 }
 

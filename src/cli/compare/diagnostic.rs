@@ -7,7 +7,7 @@ use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snip
 use super::comparison::Reported;
 use super::input::Source;
 use super::pinpoint::Location;
-use crate::cli::output::{Look, bounded, harmless};
+use crate::cli::output::{Terminal, bounded, without_controls};
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Located, Side};
 
@@ -19,23 +19,23 @@ pub struct Display {
     renderer: Renderer,
     /// The terminal width, in characters.
     width: usize,
-    old: Shown,
-    new: Shown,
+    old: SourceFile,
+    new: SourceFile,
     have_references: bool,
 }
 
 /// A sanitized file for display.
-struct Shown {
+struct SourceFile {
     name: String,
     text: String,
 }
 
 impl Display {
-    pub fn new(old: &Source, new: &Source, look: Look) -> Display {
-        let renderer = if look.is_coloured { Renderer::styled().hyperlink(false) } else { Renderer::plain() };
-        let shown = |source: &Source| Shown { name: bounded(&source.name), text: harmless(source.file()) };
+    pub fn new(old: &Source, new: &Source, terminal: Terminal) -> Display {
+        let renderer = if terminal.is_coloured { Renderer::styled().hyperlink(false) } else { Renderer::plain() };
+        let shown = |source: &Source| SourceFile { name: bounded(&source.name), text: without_controls(source.file()) };
         let have_references = [old, new].iter().any(|source| !source.references().is_empty());
-        let (renderer, width) = (renderer.term_width(look.width), look.width);
+        let (renderer, width) = (renderer.term_width(terminal.width), terminal.width);
         Display { renderer, width, old: shown(old), new: shown(new), have_references }
     }
 
@@ -44,7 +44,7 @@ impl Display {
             Group::with_title(level.primary_title(bounded(&reported.message)).id(reported.difference.rule.name()));
         let parts = reported.place.as_ref().map(|place| self.parts(place)).unwrap_or_default();
         group = match &reported.place {
-            Some(_) => group.elements(parts.iter().map(Part::snippet)),
+            Some(_) => group.elements(parts.iter().map(Excerpt::snippet)),
             None if reported.difference.path.is_empty() => group,
             None => group.element(Level::NOTE.message(self.elsewhere(reported))),
         };
@@ -66,7 +66,7 @@ impl Display {
         format!("at {}{where_else}", bounded(&reported.difference.path))
     }
 
-    fn parts(&self, place: &Located) -> Vec<Part<'_>> {
+    fn parts(&self, place: &Located) -> Vec<Excerpt<'_>> {
         match place.side {
             Side::Old => self
                 .old
@@ -93,7 +93,7 @@ impl Display {
 }
 
 /// An excerpt of one line. The renderer's cost grows with its input, so it never gets the whole file.
-struct Part<'t> {
+struct Excerpt<'t> {
     name: &'t str,
     text: &'t str,
     /// From 1.
@@ -106,16 +106,16 @@ struct Part<'t> {
     label: &'static str,
 }
 
-impl Shown {
+impl SourceFile {
     /// The span with up to `width` characters of context on each side.
-    fn part(&self, span: &Range<usize>, width: usize, kind: AnnotationKind, label: &'static str) -> Option<Part<'_>> {
+    fn part(&self, span: &Range<usize>, width: usize, kind: AnnotationKind, label: &'static str) -> Option<Excerpt<'_>> {
         let span = clipped(&self.text, span);
         let (before, after) = (self.text.get(..span.start)?, self.text.get(span.end..)?);
         let line_start = before.rfind('\n').map_or(0, |at| at + 1);
         let start = before[line_start..].char_indices().rev().take(width).last().map_or(0, |(at, _)| at) + line_start;
         let is_end = |(count, (_, character)): &(usize, (usize, char))| *count == width || *character == '\n';
         let length = after.char_indices().enumerate().find(is_end).map_or(after.len(), |(_, (at, _))| at);
-        Some(Part {
+        Some(Excerpt {
             name: &self.name,
             text: self.text[start..span.end + length].trim_end_matches('\r'),
             line: 1 + before.matches('\n').count(),
@@ -127,7 +127,7 @@ impl Shown {
     }
 }
 
-impl Part<'_> {
+impl Excerpt<'_> {
     fn snippet(&self) -> Snippet<'_, Annotation<'_>> {
         let mut annotation = self.kind.span(self.span.clone());
         if !self.label.is_empty() {

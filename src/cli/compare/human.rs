@@ -9,7 +9,7 @@ use super::comparison::{Comparison, Reported, Terms};
 use super::diagnostic::Display;
 use super::input::Source;
 use crate::api::Level;
-use crate::cli::output::{Look, bounded};
+use crate::cli::output::{Terminal, bounded};
 use crate::compat::advice::Code;
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::{Direction, UpgradeOrder};
@@ -29,12 +29,12 @@ pub struct Report<'a> {
     pub terms: &'a Terms<'a>,
     /// Whether to show differences that do not violate the level.
     pub shows_all: bool,
-    pub look: Look,
+    pub terminal: Terminal,
 }
 
 impl Report<'_> {
     pub fn render(&self) -> String {
-        let display = Display::new(self.old, self.new, self.look);
+        let display = Display::new(self.old, self.new, self.terminal);
         let mut parts = vec![self.verdict()];
         parts.extend(self.differences(&display));
         parts.extend(self.left_out());
@@ -67,7 +67,7 @@ impl Report<'_> {
 
     /// The differences, without those that another one already covers.
     fn causes(&self) -> impl Iterator<Item = &Reported> {
-        self.comparison.differences.iter().filter(|reported| !reported.difference.is_told_elsewhere())
+        self.comparison.differences.iter().filter(|reported| !reported.difference.is_duplicate())
     }
 
     fn breaks_the_level(&self, reported: &Reported) -> bool {
@@ -103,8 +103,8 @@ impl Report<'_> {
         };
         let both = [(Direction::Backward, Level::Backward), (Direction::Forward, Level::Forward)];
         let reported: Vec<String> = both.into_iter().filter_map(hidden).collect();
-        let is_told = !self.shows_all && !reported.is_empty();
-        is_told.then(|| format!("{}, which was not requested; --all shows the details.", reported.join(" and ")))
+        let is_shown = !self.shows_all && !reported.is_empty();
+        is_shown.then(|| format!("{}, which was not requested; --all shows the details.", reported.join(" and ")))
     }
 
     fn levels(&self) -> String {
@@ -120,14 +120,14 @@ impl Report<'_> {
 
     fn advice(&self, display: &Display) -> Vec<String> {
         // The upgrade order is reported for this pair instead.
-        let given = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
-        let mut given: Vec<_> = given.collect();
+        let remaining = self.comparison.advice.iter().filter(|(advice, _)| advice.code != Code::UpgradeOrder);
+        let mut remaining: Vec<_> = remaining.collect();
         // Few clients use the latest version automatically.
         let is_note = |code: Code| code.is_standing() || code == Code::LatestClients;
         let grade = |code: Code| if is_note(code) { Grade::NOTE } else { Grade::WARNING };
         let mut parts = Vec::new();
-        while let Some(code) = given.first().map(|(advice, _)| advice.code) {
-            let group: Vec<_> = given.extract_if(.., |(advice, _)| advice.code == code).collect();
+        while let Some(code) = remaining.first().map(|(advice, _)| advice.code) {
+            let group: Vec<_> = remaining.extract_if(.., |(advice, _)| advice.code == code).collect();
             let shown = group.len().min(if self.shows_all { MAX_SHOWN } else { MAX_PER_CODE });
             parts.extend(
                 group[..shown].iter().map(|(advice, location)| display.advice(grade(code), advice, location.as_ref())),
@@ -145,7 +145,7 @@ impl Report<'_> {
             Answer::Incompatible => AnsiColor::BrightRed,
             Answer::RegistryError | Answer::Unknown => AnsiColor::Yellow,
         };
-        if self.look.is_coloured { colour.on_default().bold() } else { Style::new() }
+        if self.terminal.is_coloured { colour.on_default().bold() } else { Style::new() }
     }
 }
 

@@ -33,7 +33,7 @@ pub struct Source {
     pub referenced: Vec<(String, Source)>,
     pub declared: Declared,
     /// The whole file, if the schema is embedded in a manifest.
-    around: Option<(String, manifest::Lines)>,
+    manifest_file: Option<(String, manifest::Lines)>,
 }
 
 /// Which files to read.
@@ -115,12 +115,12 @@ impl Source {
 
     /// The text of the whole file.
     pub fn file(&self) -> &str {
-        self.around.as_ref().map_or(&self.text, |(file, _)| file)
+        self.manifest_file.as_ref().map_or(&self.text, |(file, _)| file)
     }
 
     /// Maps a span in the schema to a span in the file.
     pub fn in_file(&self, span: Range<usize>) -> Range<usize> {
-        self.around.as_ref().map_or(span.clone(), |(_, lines)| lines.in_file(&span))
+        self.manifest_file.as_ref().map_or(span.clone(), |(_, lines)| lines.in_file(&span))
     }
 }
 
@@ -145,7 +145,7 @@ struct Text {
     schema: String,
     /// The type, if the file declares it.
     schema_type: Option<SchemaType>,
-    around: Option<(String, manifest::Lines)>,
+    manifest_file: Option<(String, manifest::Lines)>,
     /// What to call the schema if its lines are not those of the file.
     part: Option<&'static str>,
     declared: Declared,
@@ -163,14 +163,14 @@ impl Text {
             return Ok(Text {
                 schema: text,
                 schema_type: None,
-                around: None,
+                manifest_file: None,
                 part: None,
                 declared: Declared::default(),
             });
         };
         let part = read.lines.is_none().then_some(part);
-        let around = read.lines.map(|lines| (text, lines));
-        Ok(Text { schema: read.schema, schema_type: Some(read.schema_type), around, part, declared: read.declared })
+        let manifest_file = read.lines.map(|lines| (text, lines));
+        Ok(Text { schema: read.schema, schema_type: Some(read.schema_type), manifest_file, part, declared: read.declared })
     }
 }
 
@@ -186,7 +186,7 @@ fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&Named
         read.push((name.clone(), source(path, schema_type, Text::read(path, true)?, &[])?));
     }
     let name = text.part.map_or_else(|| shown(file), |part| format!("{} ({part})", shown(file)));
-    Ok(Source { name, schema_type, text: text.schema, referenced: read, declared: text.declared, around: text.around })
+    Ok(Source { name, schema_type, text: text.schema, referenced: read, declared: text.declared, manifest_file: text.manifest_file })
 }
 
 fn extension(file: &Path) -> String {

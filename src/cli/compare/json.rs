@@ -8,7 +8,7 @@ use super::comparison::{Comparison, Reported, Terms};
 use super::input::Source;
 use super::pinpoint::Location;
 use super::position::Lines;
-use super::verdict::{self, Word};
+use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
 use crate::cli::output::bounded;
 use crate::compat::advice::{Advice, Code};
@@ -24,16 +24,16 @@ struct Report<'a> {
     profile: &'a str,
     policy: &'static str,
     level: Level,
-    verdict: Word,
-    backward: Word,
-    forward: Word,
-    levels: BTreeMap<String, Word>,
+    verdict: VerdictName,
+    backward: VerdictName,
+    forward: VerdictName,
+    levels: BTreeMap<String, VerdictName>,
     #[serde(skip_serializing_if = "Option::is_none")]
     upgrade_order: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
     differences: Vec<Finding<'a>>,
-    advice: Vec<Known<'a>>,
+    advice: Vec<AdviceEntry<'a>>,
 }
 
 #[derive(Serialize)]
@@ -53,7 +53,7 @@ struct Finding<'a> {
 }
 
 #[derive(Serialize)]
-struct Known<'a> {
+struct AdviceEntry<'a> {
     code: &'static str,
     path: &'a str,
     message: &'a str,
@@ -64,7 +64,7 @@ struct Known<'a> {
 }
 
 pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms<'_>) -> String {
-    let words = comparison.levels.map(Word::from);
+    let words = comparison.levels.map(VerdictName::from);
     let report = Report {
         old: &old.name,
         new: &new.name,
@@ -124,7 +124,7 @@ fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source)
     comparison.differences.iter().map(one).collect()
 }
 
-fn known((advice, location): &(Advice, Option<Location>)) -> Known<'_> {
+fn known((advice, location): &(Advice, Option<Location>)) -> AdviceEntry<'_> {
     let Advice { code, path, message, remedy } = advice;
-    Known { code: code.as_str(), path, message, remedy: remedy.as_deref(), location: location.clone() }
+    AdviceEntry { code: code.as_str(), path, message, remedy: remedy.as_deref(), location: location.clone() }
 }

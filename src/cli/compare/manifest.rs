@@ -219,10 +219,10 @@ mod tests {
         resource("  schema: {\"type\": \"string\"}\n"),
         "spec.schema is not a string; write it as a block, after `schema: |`"
     )]
-    #[case::two([resource("  schema: a\n"), resource("  schema: b\n")].join("---\n"), "it holds 2 resources of kind Schema; name a file that holds one")]
+    #[case::two([resource("  schema: a\n"), resource("  schema: b\n")].join("---\n"), "contains 2 resources of kind Schema; use a file with only one")]
     #[case::a_type_that_there_is_none_of(
         resource("  schemaType: XML\n  schema: a\n"),
-        "there is no schemaType XML; the types are AVRO, JSON, PROTOBUF"
+        r#"unknown schemaType "XML"; expected AVRO, JSON or PROTOBUF"#
     )]
     fn what_is_no_schema_is_told(#[case] file: String, #[case] message: &str) {
         assert_eq!(read(&file).unwrap_err().to_string(), message);

@@ -19,7 +19,7 @@ use std::process::ExitCode;
 
 use clap::ValueEnum;
 
-use super::output::{self, Look, bounded};
+use super::output::{self, Terminal, bounded};
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
@@ -126,7 +126,7 @@ fn policy(word: &str) -> Result<Policy, String> {
 }
 
 /// The exit code for an error or an unknown verdict.
-const COULD_NOT_TELL: u8 = 2;
+const EXIT_ERROR: u8 = 2;
 
 pub fn run(arguments: &CompareArguments) -> ExitCode {
     let result = match (&arguments.old, &arguments.new) {
@@ -135,7 +135,7 @@ pub fn run(arguments: &CompareArguments) -> ExitCode {
     };
     result.unwrap_or_else(|error| {
         eprintln!("schema-registrar: {}", bounded(&error.to_string()));
-        ExitCode::from(COULD_NOT_TELL)
+        ExitCode::from(EXIT_ERROR)
     })
 }
 
@@ -158,9 +158,9 @@ fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode
     let text = match arguments.output {
         Output::Json => json::render(&comparison, &old, &new, &terms),
         Output::Human => {
-            let look = Look::of_standard_output();
+            let terminal = Terminal::of_standard_output();
             let (comparison, shows_all) = (&comparison, arguments.all);
-            human::Report { comparison, old: &old, new: &new, terms: &terms, shows_all, look }.render()
+            human::Report { comparison, old: &old, new: &new, terms: &terms, shows_all, terminal }.render()
         }
     };
     output::print(&text)?;
@@ -171,6 +171,6 @@ fn exit_code(comparison: &Comparison) -> ExitCode {
     match comparison.verdict {
         Answer::Compatible => ExitCode::SUCCESS,
         Answer::Incompatible => ExitCode::FAILURE,
-        Answer::RegistryError | Answer::Unknown => ExitCode::from(COULD_NOT_TELL),
+        Answer::RegistryError | Answer::Unknown => ExitCode::from(EXIT_ERROR),
     }
 }

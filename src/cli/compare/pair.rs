@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use super::object::Object;
-use super::verdict::{self, Word};
+use super::verdict::{self, VerdictName};
 use crate::api::SchemaType;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Taken;
+use crate::compat::model::impact::Coverage;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::schema::{Reading, Reference, Version};
 
@@ -57,16 +57,16 @@ pub struct Answer<'a> {
     /// Echoed verbatim.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<&'a RawValue>,
-    backward: Word,
-    forward: Word,
-    differences: Vec<Told>,
+    backward: VerdictName,
+    forward: VerdictName,
+    differences: Vec<DifferenceEntry>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
 }
 
 /// One difference. `breaks` is false for those that the registry lists but accepts.
 #[derive(Serialize)]
-struct Told {
+struct DifferenceEntry {
     direction: &'static str,
     rule: &'static str,
     path: String,
@@ -91,7 +91,7 @@ pub fn answer<'a>(line: &'a [u8], profile: &Profile) -> Answer<'a> {
     let new = formats::read(schema_type, &pair.new, &candidates, Reading::New, profile);
     match (old, new) {
         (Ok(old), Ok(new)) => {
-            let mut answer = judged(pair.id, &old, &new, profile, policy);
+            let mut answer = compared(pair.id, &old, &new, profile, policy);
             // The verdict stays the registry's, which does not check a stored schema's imports.
             if schema_type == SchemaType::Protobuf
                 && pair.old.contains("import")
@@ -111,19 +111,19 @@ fn references<'a>(named: &'a [Object<Named<'_>>]) -> Vec<Reference<'a>> {
     named.iter().map(|Object(one)| Reference { name: &one.name, text: &one.schema }).collect()
 }
 
-fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Profile, policy: Policy) -> Answer<'a> {
+fn compared<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Profile, policy: Policy) -> Answer<'a> {
     let (mut differences, mut reason) = (Vec::new(), None);
     let mut word = |direction: Direction, reader: &Parsed, writer: &Parsed| match formats::differences(
         reader, writer, profile, policy,
     ) {
         Ok(all) => {
-            let word = Word::of(&Ok(all.as_slice()));
-            differences.extend(all.into_iter().map(|difference| told(direction, difference)));
+            let word = VerdictName::of(&Ok(all.as_slice()));
+            differences.extend(all.into_iter().map(|difference| entry(direction, difference)));
             word
         }
         Err(failure) => {
             reason = Some(failure.to_string());
-            Word::of(&Err(&failure))
+            VerdictName::of(&Err(&failure))
         }
     };
     let backward = word(Direction::Backward, new, old);
@@ -132,10 +132,10 @@ fn judged<'a>(id: Option<&'a RawValue>, old: &Parsed, new: &Parsed, profile: &Pr
 }
 
 /// Leaves the data impact unknown, which is too expensive to compute in a batch.
-fn told(direction: Direction, difference: Finding) -> Told {
-    let difference = difference.knowing(Taken::Unknown);
-    let message = formats::sentence(&difference, direction, OLD);
-    Told {
+fn entry(direction: Direction, difference: Finding) -> DifferenceEntry {
+    let difference = difference.with_coverage(Coverage::Unknown);
+    let message = formats::render(&difference, direction, OLD);
+    DifferenceEntry {
         direction: verdict::direction(direction),
         rule: difference.rule.name(),
         path: difference.path,
@@ -146,13 +146,13 @@ fn told(direction: Direction, difference: Finding) -> Told {
 
 fn unreadable<'a>(id: Option<&'a RawValue>, which: &str, error: Unreadable) -> Answer<'a> {
     // The registry returns an error for a schema that it cannot parse.
-    let word = if error.is_refusal() { Word::RegistryError } else { Word::Unsupported };
+    let word = if error.is_refusal() { VerdictName::RegistryError } else { VerdictName::Unsupported };
     Answer { id, backward: word, forward: word, differences: Vec::new(), reason: Some(format!("{which}: {error}")) }
 }
 
 /// The output for a malformed line.
 pub fn bad(id: Option<&RawValue>, reason: String) -> Answer<'_> {
-    let word = Word::Unsupported;
+    let word = VerdictName::Unsupported;
     Answer { id, backward: word, forward: word, differences: Vec::new(), reason: Some(reason) }
 }
 
@@ -185,9 +185,8 @@ mod tests {
         let new = r#"{"properties":{"b":{},"c":{}},"required":["c"],"dependencies":{"b":["c"]}}"#;
         let line = serde_json::json!({"schemaType": "JSON", "old": old, "new": new}).to_string();
         let answer = answer(line.as_bytes(), &CONFLUENT_8_3);
-        let told: Vec<&str> = answer.differences.iter().filter(|one| one.breaks).map(|one| &*one.message).collect();
-        let expected = "property b needs c beside it in this schema and not in version 1, so this schema may refuse data \
-                        that version 1 allows";
-        assert_eq!(told, [expected]);
+        let entry: Vec<&str> = answer.differences.iter().filter(|one| one.breaks).map(|one| &*one.message).collect();
+        let expected = r#"property "b" requires "c" in this schema but not in version 1, so this schema may reject data that version 1 allows"#;
+        assert_eq!(entry, [expected]);
     }
 }

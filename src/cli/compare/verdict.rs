@@ -9,7 +9,7 @@ use crate::compat::verdicts::Answer;
 /// A verdict without its reasons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Word {
+pub enum VerdictName {
     Compatible,
     Incompatible,
     /// The registry would return an error.
@@ -18,25 +18,25 @@ pub enum Word {
     Unsupported,
 }
 
-impl Word {
+impl VerdictName {
     /// The verdict for one direction.
-    pub fn of(compared: &Result<&[Finding], &Failure>) -> Word {
+    pub fn of(compared: &Result<&[Finding], &Failure>) -> VerdictName {
         match compared {
-            Ok(all) if all.iter().any(|difference| difference.breaks) => Word::Incompatible,
-            Ok(_) => Word::Compatible,
-            Err(Failure::RegistryError(_)) => Word::RegistryError,
-            Err(Failure::Unsupported(_)) => Word::Unsupported,
+            Ok(all) if all.iter().any(|difference| difference.breaks) => VerdictName::Incompatible,
+            Ok(_) => VerdictName::Compatible,
+            Err(Failure::RegistryError(_)) => VerdictName::RegistryError,
+            Err(Failure::Unsupported(_)) => VerdictName::Unsupported,
         }
     }
 }
 
-impl From<Answer> for Word {
-    fn from(answer: Answer) -> Word {
+impl From<Answer> for VerdictName {
+    fn from(answer: Answer) -> VerdictName {
         match answer {
-            Answer::Compatible => Word::Compatible,
-            Answer::Incompatible => Word::Incompatible,
-            Answer::RegistryError => Word::RegistryError,
-            Answer::Unknown => Word::Unsupported,
+            Answer::Compatible => VerdictName::Compatible,
+            Answer::Incompatible => VerdictName::Incompatible,
+            Answer::RegistryError => VerdictName::RegistryError,
+            Answer::Unknown => VerdictName::Unsupported,
         }
     }
 }

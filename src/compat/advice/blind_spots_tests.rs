@@ -13,10 +13,10 @@ fn is_covered(case: &Case, code_and_path: &str) {
     for direction in directions(case.level) {
         assert!(case.passes(*direction), "the registry refuses this ({direction:?}), so it is no blind spot");
     }
-    let given = case.given();
+    let collected = case.collected();
     let is_it =
         |advice: &crate::compat::advice::model::Advice| format!("{} {}", advice.code, advice.path) == code_and_path;
-    assert!(given.iter().any(is_it), "{code_and_path} is not among {given:#?}");
+    assert!(collected.iter().any(is_it), "{code_and_path} is not among {collected:#?}");
 }
 
 fn record(fields: &str) -> String {

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rstest::rstest;
 
-use super::collector::Told;
+use super::collector::Measured;
 use super::frozen;
 use super::history::of_history;
 use super::notation::Case;
@@ -20,10 +20,10 @@ const LIMIT: Duration = Duration::from_secs(120);
 /// Runs every advice function and counts the results.
 fn all_advice(case: &Case) -> usize {
     let start = Instant::now();
-    let given = case.given();
-    let said = given.len() + case.standing().len();
+    let collected = case.collected();
+    let said = collected.len() + case.standing().len();
     assert!(start.elapsed() < LIMIT, "took {:?}", start.elapsed());
-    assert!(given.len() < 10_000, "{} pieces of advice", given.len());
+    assert!(collected.len() < 10_000, "{} pieces of advice", collected.len());
     said
 }
 
@@ -80,9 +80,9 @@ fn ten_thousand_fields(#[case] schema_type: SchemaType, #[case] old: String, #[c
     r##"{"properties":{"a":{"type":"string","format":"date"},"n":{"$ref":"#"}}}"##
 )]
 fn what_refers_to_itself_is_told_once(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
-    let given = Case::of(schema_type, old, new).given();
-    let said: HashSet<&str> = given.iter().map(|advice| &*advice.message).collect();
-    assert!(!given.is_empty() && given.len() == said.len() && said.len() <= 2, "{given:#?}");
+    let collected = Case::of(schema_type, old, new).collected();
+    let said: HashSet<&str> = collected.iter().map(|advice| &*advice.message).collect();
+    assert!(!collected.is_empty() && collected.len() == said.len() && said.len() <= 2, "{collected:#?}");
 }
 
 /// Unions whose branches all reference each other.
@@ -218,9 +218,9 @@ fn json_of_long_name(format: &str) -> String {
 #[case::json(SchemaType::Json, json_of_long_name("date"), json_of_long_name("email"))]
 fn a_long_name_is_not_told_a_thousand_times(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
     let case = Case::of(schema_type, &old, &new);
-    for told in [case.given(), case.standing(), crate::compat::advice::of_schema(&case.new)] {
-        let bytes: usize = told.iter().map(Told::bytes).sum();
-        assert!(bytes < 8 << 20, "{} pieces of {bytes} bytes", told.len());
+    for reported in [case.collected(), case.standing(), crate::compat::advice::of_schema(&case.new)] {
+        let bytes: usize = reported.iter().map(Measured::bytes).sum();
+        assert!(bytes < 8 << 20, "{} pieces of {bytes} bytes", reported.len());
     }
-    assert!(!case.given().is_empty() || !case.standing().is_empty());
+    assert!(!case.collected().is_empty() || !case.standing().is_empty());
 }

@@ -7,31 +7,31 @@ const MAX_ADVICE: usize = 1_000;
 const MAX_BYTES: usize = 1 << 20;
 
 /// An entry with a known rendered size.
-pub(in crate::compat) trait Told {
+pub(in crate::compat) trait Measured {
     fn bytes(&self) -> usize;
 }
 
 /// A list that drops entries once it reaches its limits.
-pub(in crate::compat) struct Given<T> {
+pub(in crate::compat) struct Collector<T> {
     all: Vec<T>,
     bytes: usize,
 }
 
-impl<T: Told> Given<T> {
-    pub(in crate::compat) fn new() -> Given<T> {
-        Given { all: Vec::new(), bytes: 0 }
+impl<T: Measured> Collector<T> {
+    pub(in crate::compat) fn new() -> Collector<T> {
+        Collector { all: Vec::new(), bytes: 0 }
     }
 
-    pub(in crate::compat) fn of(all: impl IntoIterator<Item = T>) -> Given<T> {
-        let mut given = Given::new();
+    pub(in crate::compat) fn of(all: impl IntoIterator<Item = T>) -> Collector<T> {
+        let mut collected = Collector::new();
         let mut all = all.into_iter();
-        while !given.is_full() {
+        while !collected.is_full() {
             match all.next() {
-                Some(one) => given.push(one),
+                Some(one) => collected.push(one),
                 None => break,
             }
         }
-        given
+        collected
     }
 
     pub(in crate::compat) fn is_full(&self) -> bool {
@@ -54,7 +54,7 @@ impl<T: Told> Given<T> {
     }
 }
 
-impl Told for Advice {
+impl Measured for Advice {
     fn bytes(&self) -> usize {
         self.path.len() + self.message.len() + self.remedy.as_ref().map_or(0, String::len)
     }
@@ -66,13 +66,13 @@ mod tests {
     use crate::compat::advice::code::Code;
     use crate::compat::advice::messages::advice;
 
-    fn told(count: usize, bytes: usize) -> usize {
-        Given::of((0..count).map(|_| advice(Code::Renamed, "", "m".repeat(bytes), ""))).into_vec().len()
+    fn reported(count: usize, bytes: usize) -> usize {
+        Collector::of((0..count).map(|_| advice(Code::Renamed, "", "m".repeat(bytes), ""))).into_vec().len()
     }
 
     #[test]
     fn so_much_is_told_and_no_more() {
-        assert_eq!((told(999, 100), told(2_000, 100)), (999, 1_000));
-        assert_eq!((told(4, 200_000), told(1_000, 200_000)), (4, 6));
+        assert_eq!((reported(999, 100), reported(2_000, 100)), (999, 1_000));
+        assert_eq!((reported(4, 200_000), reported(1_000, 200_000)), (4, 6));
     }
 }

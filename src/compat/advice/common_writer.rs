@@ -16,7 +16,7 @@ pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
     let shares = search.may_share(old.root(), new.root(), 0);
     let why = search.why.filter(|_| !shares && search.seen.len() < MAX_PAIRS)?;
     let subject = why.field.map_or_else(|| "the schema".to_owned(), |field| Element::field(field, None).to_string());
-    Some(Conflict { subject, old: words(old, why.old), new: words(new, why.new) })
+    Some(Conflict { subject, old: describe(old, why.old), new: describe(new, why.new) })
 }
 
 /// Two types without a common writer.
@@ -37,7 +37,7 @@ struct Search<'s> {
 }
 
 /// The number of union branches named in a message.
-const MOST_LISTED: usize = 20;
+const MAX_LISTED: usize = 20;
 
 const MAX_DEPTH: usize = 100;
 
@@ -100,11 +100,11 @@ impl<'s> Search<'s> {
 }
 
 /// `int`, `record shop.Order`, `fixed Id of 16 bytes`, `null or string`
-fn words(schema: &Schema, id: TypeId) -> String {
+fn describe(schema: &Schema, id: TypeId) -> String {
     let kind = schema.kind(id);
     match (kind, kind.names()) {
         (Kind::Union(branches), _) => {
-            lists::first(MOST_LISTED, branches.iter().map(|&branch| words(schema, branch)), " or ")
+            lists::first(MAX_LISTED, branches.iter().map(|&branch| describe(schema, branch)), " or ")
         }
         (Kind::Fixed(fixed), _) => format!("fixed {} of {} bytes", fixed.name, fixed.size),
         (_, Some((name, _))) => format!("{} {name}", kind.word()),

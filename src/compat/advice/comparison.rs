@@ -7,10 +7,10 @@ use super::model::{Advice, Change};
 use crate::api::Level;
 use crate::compat::explain::json;
 use crate::compat::formats::{self, Parsed};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::{Direction, UpgradeOrder, upgrade_order};
 use crate::compat::model::finding::{Failure, Finding};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::Oneof;
 use crate::compat::model::rule::protobuf::Rule;
@@ -39,12 +39,12 @@ struct Comparison {
 
 impl Compared {
     pub(super) fn of(change: &Change<'_>) -> Compared {
-        let mut effort = Effort::default();
-        let backward = Comparison::of(change, Direction::Backward, &mut effort);
-        let forward = Comparison::of(change, Direction::Forward, &mut effort);
+        let mut budget = Budget::default();
+        let backward = Comparison::of(change, Direction::Backward, &mut budget);
+        let forward = Comparison::of(change, Direction::Forward, &mut budget);
         let asks = |direction| directions(change.level).contains(&direction);
         let is_slow = backward.is_slow && asks(Direction::Backward) || forward.is_slow && asks(Direction::Forward);
-        Compared { backward, forward, is_slow, is_exhausted: effort.is_spent(), denied: Breaks::NOBODY }
+        Compared { backward, forward, is_slow, is_exhausted: budget.is_spent(), denied: Breaks::NOBODY }
     }
 
     /// Records that advice found data to be affected.
@@ -53,7 +53,7 @@ impl Compared {
     }
 
     /// Records the prover's result, which overrides the registry's verdict for the upgrade order.
-    pub(super) fn show(&mut self, direction: Direction, is_read: Option<bool>) {
+    pub(super) fn record_proof(&mut self, direction: Direction, is_read: Option<bool>) {
         match direction {
             Direction::Backward => self.backward.is_read = is_read,
             Direction::Forward => self.forward.is_read = is_read,
@@ -70,7 +70,7 @@ impl Compared {
     fn decodes(&self, direction: Direction) -> Option<bool> {
         let mut all = self.result(direction).as_ref().ok()?.iter();
         let is_read = self.in_direction(direction).is_read;
-        Some(is_read.unwrap_or_else(|| all.all(|one| !one.breaks || one.harm == Harm::None)))
+        Some(is_read.unwrap_or_else(|| all.all(|one| !one.breaks || one.harm == Impact::None)))
     }
 
     pub(super) fn upgrade_order(&self) -> Option<UpgradeOrder> {
@@ -92,12 +92,12 @@ impl Compared {
 
     /// Whether some data certainly cannot be read.
     fn surely_fails(&self, direction: Direction) -> bool {
-        self.differences(direction).iter().any(|one| one.breaks && one.harm == Harm::Certain)
+        self.differences(direction).iter().any(|one| one.breaks && one.harm == Impact::Certain)
     }
 
     /// Protobuf: whether old readers lack only whole messages and oneof fields, which they skip.
     fn only_adds_messages(&self) -> bool {
-        let does_harm = |one: &&Finding| one.breaks && one.harm != Harm::None;
+        let does_harm = |one: &&Finding| one.breaks && one.harm != Impact::None;
         let mut harmful = self.differences(Direction::Forward).iter().filter(does_harm).peekable();
         let is_skipped =
             |one: &Finding| matches!(one.rule.of_protobuf(), Some(Rule::MessageRemoved | Rule::OneofFieldRemoved));
@@ -121,20 +121,20 @@ impl Compared {
 }
 
 impl Comparison {
-    fn of(change: &Change<'_>, direction: Direction, effort: &mut Effort) -> Comparison {
-        if effort.is_spent() {
+    fn of(change: &Change<'_>, direction: Direction, budget: &mut Budget) -> Comparison {
+        if budget.is_spent() {
             let differences = Err(Failure::Unsupported("comparing these schemas takes too long".to_owned()));
             return Comparison { differences, is_slow: false, took_shortcut: false, is_read: None };
         }
         let (reader, writer) = change.sides(direction);
         if let (Parsed::Json(reader), Parsed::Json(writer), Some(rules)) = (reader, writer, change.profile.json) {
-            let compared = json::compare(reader, writer, &rules, change.policy, effort);
+            let compared = json::compare(reader, writer, &rules, change.policy, budget);
             let (is_slow, took_shortcut) =
                 compared.as_ref().map_or((false, false), |it| (it.is_slow, it.took_shortcut));
             let differences = compared.map(|compared| compared.differences);
             return Comparison { differences, is_slow, took_shortcut, is_read: None };
         }
-        let differences = formats::differences_within(reader, writer, change.profile, change.policy, effort);
+        let differences = formats::differences_within(reader, writer, change.profile, change.policy, budget);
         let by_name = change.profile.protobuf.is_some_and(|rules| rules.oneof == Oneof::ByName);
         let took_shortcut = match change.new {
             Parsed::Protobuf(_) => by_name,

@@ -10,7 +10,7 @@ pub(super) struct Conflict {
 }
 
 impl Conflict {
-    pub(super) fn words(&self, old: &str, new: &str) -> String {
+    pub(super) fn describe(&self, old: &str, new: &str) -> String {
         let subject = &self.subject;
         match (&*self.old, &*self.new) {
             ("", _) => format!("only {new} has {subject}"),

@@ -93,27 +93,27 @@ mod tests {
     #[case::there_refuses(
         Reply::Takes,
         refuses("TYPE_MISMATCH"),
-        "here takes this change under FULL, and there would refuse it (TYPE_MISMATCH)"
+        "here accepts this change under FULL, and there would reject it (TYPE_MISMATCH)"
     )]
     #[case::here_refuses(
         refuses("TYPE_MISMATCH"),
         Reply::Takes,
-        "here refuses this change under FULL (TYPE_MISMATCH), and there would take it"
+        "here rejects this change under FULL (TYPE_MISMATCH), and there would accept it"
     )]
-    #[case::there_fails(Reply::Takes, Reply::Fails, "here takes this change under FULL, and there would fail over it")]
-    #[case::here_fails(Reply::Fails, Reply::Takes, "here fails over this change under FULL, and there would take it")]
+    #[case::there_fails(Reply::Takes, Reply::Fails, "here accepts this change under FULL, and there would return an error")]
+    #[case::here_fails(Reply::Fails, Reply::Takes, "here returns an error for this change under FULL, and there would accept it")]
     #[case::nobody_knows_of_there(
         Reply::Takes,
         Reply::Unknown("no rules".into()),
-        "there may answer otherwise: no rules"
+        "there may give a different verdict: no rules"
     )]
     #[case::nobody_knows_of_here(
         Reply::Unknown("no rules".into()),
         Reply::Takes,
-        "here may take this change under FULL or not, and there would take it"
+        "here has an unknown verdict under FULL, and there would accept it"
     )]
     fn another_answer_is_told(#[case] ours: Reply, #[case] theirs: Reply, #[case] message: &str) {
-        let told = divergence(Level::Full, ("here", &ours), ("there", &theirs));
-        assert_eq!(told.map(|advice| advice.message).unwrap_or_default(), message);
+        let reported = divergence(Level::Full, ("here", &ours), ("there", &theirs));
+        assert_eq!(reported.map(|advice| advice.message).unwrap_or_default(), message);
     }
 }

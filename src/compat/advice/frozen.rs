@@ -33,7 +33,7 @@ pub fn frozen(level: Level, history: &[Past], profile: &Profile, policy: Policy)
         let (old, new) = (older.schema.as_ref().ok()?, newer.schema.as_ref().ok()?);
         let found = conflict(level, &mut compared, old, new)?;
         let (old, new) = (format!("version {}", older.version), format!("version {}", newer.version));
-        let why = found.words(&old, &new);
+        let why = found.describe(&old, &new);
         let message = format!(
             "no schema can pass {level}, because it would have to be compatible with both {old} and {new}: {why}"
         );

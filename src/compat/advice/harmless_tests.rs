@@ -8,8 +8,8 @@ use crate::api::{Level, SchemaType};
 fn is_silent(mut case: Case) {
     for level in Level::ALL {
         case.level = level;
-        let given = case.given();
-        assert_eq!(places(&given), "", "{level}: {given:#?}");
+        let collected = case.collected();
+        assert_eq!(places(&collected), "", "{level}: {collected:#?}");
     }
 }
 
@@ -63,8 +63,8 @@ fn protobuf(body: &str) -> String {
 #[case::a_full_name("Line l = 1; message Line {}", ".shop.Order.Line l = 1; message Line {}")]
 fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
     let case = Case::of(SchemaType::Protobuf, &protobuf(old), &protobuf(new));
-    let given = case.given();
-    assert_eq!(places(&given), "", "{given:#?}");
+    let collected = case.collected();
+    assert_eq!(places(&collected), "", "{collected:#?}");
 }
 
 #[rstest]
@@ -103,8 +103,8 @@ fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
     r#"{"type":"object","additionalProperties":false,"patternProperties":{"^x-":{"type":"string"}}}"#
 )]
 fn json_changes(#[case] old: &str, #[case] new: &str) {
-    let mut given = Case::of(SchemaType::Json, old, new).given();
+    let mut collected = Case::of(SchemaType::Json, old, new).collected();
     // Every change that is compatible in only one direction gets this.
-    given.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);
-    assert_eq!(places(&given), "", "{given:#?}");
+    collected.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);
+    assert_eq!(places(&collected), "", "{collected:#?}");
 }

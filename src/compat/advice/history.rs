@@ -7,7 +7,7 @@ use super::pairs::Pairs;
 use crate::api::Level;
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::impact::Taken;
+use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
@@ -24,14 +24,14 @@ pub fn of_history(level: Level, history: &[Past], profile: &Profile, policy: Pol
     versions.truncate(MAX_VERSIONS);
     let steps: Vec<Option<Breach>> =
         versions.windows(2).map(|pair| breach(level, &mut pairs, pair[0], pair[1])).collect();
-    let mut given: Vec<Advice> = unchecked(level, &steps).into_iter().collect();
+    let mut collected: Vec<Advice> = unchecked(level, &steps).into_iter().collect();
     let checked = steps.iter().position(Option::is_some).unwrap_or(steps.len());
     if let Some((latest, older)) = versions.split_first().filter(|_| level != Level::None && !level.is_transitive()) {
         let passed = older.iter().take(checked).skip(1);
         let broken: Vec<Breach> = passed.filter_map(|past| breach(level, &mut pairs, latest, past)).collect();
-        given.extend(not_transitive(level, &broken));
+        collected.extend(not_transitive(level, &broken));
     }
-    given
+    collected
 }
 
 /// A violation between two versions.
@@ -51,10 +51,10 @@ fn breach(level: Level, pairs: &mut Pairs<'_>, newer: &Past, older: &Past) -> Op
             Direction::Backward => (new, old),
             Direction::Forward => (old, new),
         };
-        pairs.broken(reader, writer).next().map(|found| (*direction, found.knowing(Taken::Unknown)))
+        pairs.broken(reader, writer).next().map(|found| (*direction, found.with_coverage(Coverage::Unknown)))
     })?;
     let why = match std::mem::discriminant(new) == std::mem::discriminant(old) {
-        true => formats::sentence(&difference, direction, older.version),
+        true => formats::render(&difference, direction, older.version),
         false => "they have different schema types".to_owned(),
     };
     Some(Breach { newer: newer.version, older: older.version, path: difference.path, why })
@@ -63,13 +63,13 @@ fn breach(level: Level, pairs: &mut Pairs<'_>, newer: &Past, older: &Past) -> Op
 fn unchecked(level: Level, steps: &[Option<Breach>]) -> Option<Advice> {
     let broken: Vec<&Breach> = steps.iter().flatten().collect();
     let first = broken.first()?;
-    let told: Vec<String> = broken.iter().map(|step| step.newer.to_string()).collect();
-    let (steps, they) = match told.len() {
-        1 => (format!("version {}", listed(&told)), "it was"),
-        _ => (format!("versions {}", listed(&told)), "they were"),
+    let reported: Vec<String> = broken.iter().map(|step| step.newer.to_string()).collect();
+    let (steps, they) = match reported.len() {
+        1 => (format!("version {}", listed(&reported)), "it was"),
+        _ => (format!("versions {}", listed(&reported)), "they were"),
     };
     let has_gap = broken.iter().any(|step| step.newer.number() - step.older.number() > 1);
-    let verb = if told.len() == 1 { "breaks" } else { "break" };
+    let verb = if reported.len() == 1 { "breaks" } else { "break" };
     let message = match level {
         Level::None => format!("the level is NONE, and {steps} {verb} {}: {}", Level::Backward, first.why),
         _ => {
@@ -89,11 +89,11 @@ fn unchecked(level: Level, steps: &[Option<Breach>]) -> Option<Advice> {
 
 fn not_transitive(level: Level, broken: &[Breach]) -> Option<Advice> {
     let first = broken.first()?;
-    let told: Vec<String> = broken.iter().map(|one| one.older.to_string()).collect();
+    let reported: Vec<String> = broken.iter().map(|one| one.older.to_string()).collect();
     let message = format!(
         "each version passed {level} against its predecessor, but version {} violates it against version {}: {}",
         first.newer,
-        listed(&told),
+        listed(&reported),
         first.why
     );
     let remedy = format!(

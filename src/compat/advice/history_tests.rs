@@ -46,19 +46,19 @@ const OTHER: &str = r#"{"type":"record","name":"S","fields":[]}"#;
 #[case::under_none_in_order(Level::None, &[A, A], &[])]
 fn histories(#[case] level: Level, #[case] versions: &[&str], #[case] expected: &[Code]) {
     let past = history(SchemaType::Avro, versions);
-    let given = of_history(level, &past, &CONFLUENT_8_3, Policy::Strict);
-    assert_eq!(given.iter().map(|advice| advice.code).collect::<Vec<_>>(), expected, "{given:#?}");
+    let collected = of_history(level, &past, &CONFLUENT_8_3, Policy::Strict);
+    assert_eq!(collected.iter().map(|advice| advice.code).collect::<Vec<_>>(), expected, "{collected:#?}");
 }
 
 #[test]
 fn a_history_of_two_types_was_not_checked() {
     let mut past = history(SchemaType::Avro, &[A]);
     past.push(Past { version: Version::new(2).unwrap(), schema: Ok(read(SchemaType::Json, "{}")) });
-    let given = of_history(Backward, &past, &CONFLUENT_8_3, Policy::Strict);
-    assert_eq!(given[0].code, Code::UncheckedHistory);
-    assert!(given[0].message.ends_with("they have different schema types"), "{}", given[0].message);
-    let told = frozen(BackwardTransitive, &past, &CONFLUENT_8_3, Policy::Strict).unwrap().message;
-    assert!(told.ends_with("the schema type is AVRO in version 1 and JSON in version 2"), "{told}");
+    let collected = of_history(Backward, &past, &CONFLUENT_8_3, Policy::Strict);
+    assert_eq!(collected[0].code, Code::UncheckedHistory);
+    assert!(collected[0].message.ends_with("they have different schema types"), "{}", collected[0].message);
+    let reported = frozen(BackwardTransitive, &past, &CONFLUENT_8_3, Policy::Strict).unwrap().message;
+    assert!(reported.ends_with("the schema type is AVRO in version 1 and JSON in version 2"), "{reported}");
 }
 
 const P: &str = "syntax = \"proto3\"; package p; message M {}";
@@ -67,9 +67,9 @@ const P_N: &str = "syntax = \"proto3\"; package p; message M {} message N {}";
 
 #[rstest]
 #[case::avro_needs_two_types_of_one_field(SchemaType::Avro, &[A, A_TEXT], FullTransitive,
-    "field a is int in version 1 and string in version 2")]
+    r#"field "a" is int in version 1 and string in version 2"#)]
 #[case::avro_for_old_readers(SchemaType::Avro, &[A, A_TEXT], ForwardTransitive,
-    "field a is int in version 1 and string in version 2")]
+    r#"field "a" is int in version 1 and string in version 2"#)]
 #[case::avro_for_new_readers_a_union_reads_both(SchemaType::Avro, &[A, A_TEXT], BackwardTransitive, "")]
 #[case::avro_a_field_with_a_default_may_be_left_out(SchemaType::Avro, &[A, A_TEXT_DEFAULT], FullTransitive, "")]
 #[case::avro_names(SchemaType::Avro, &[NOTHING, OTHER], FullTransitive,
@@ -77,11 +77,11 @@ const P_N: &str = "syntax = \"proto3\"; package p; message M {} message N {}";
 #[case::avro_a_union_as_a_whole(SchemaType::Avro, &[r#"["null","int"]"#, r#"["string","boolean"]"#], FullTransitive,
     "the schema is null or int in version 1 and string or boolean in version 2")]
 #[case::avro_a_field_within_a_union(SchemaType::Avro, &[UNION_A, UNION_A_TEXT], FullTransitive,
-    "field a is int in version 1 and string in version 2")]
+    r#"field "a" is int in version 1 and string in version 2"#)]
 #[case::avro_int_and_long_share_int(SchemaType::Avro, &[r#""int""#, r#""long""#], ForwardTransitive, "")]
 #[case::protobuf_packages(SchemaType::Protobuf, &[P, Q], BackwardTransitive, "the package is p in version 1 and q in version 2")]
-#[case::protobuf_messages(SchemaType::Protobuf, &[P, P_N], FullTransitive, "only version 2 has message N")]
-#[case::protobuf_messages_that_went(SchemaType::Protobuf, &[P_N, P], FullTransitive, "only version 1 has message N")]
+#[case::protobuf_messages(SchemaType::Protobuf, &[P, P_N], FullTransitive, r#"only version 2 has message "N""#)]
+#[case::protobuf_messages_that_went(SchemaType::Protobuf, &[P_N, P], FullTransitive, r#"only version 1 has message "N""#)]
 #[case::protobuf_messages_for_new_readers(SchemaType::Protobuf, &[P, P_N], BackwardTransitive, "")]
 #[case::json_types(SchemaType::Json, &[r#"{"type":"string"}"#, r#"{"type":"object"}"#], FullTransitive,
     "the schema is string in version 1 and object in version 2")]
@@ -94,8 +94,8 @@ fn subjects_freeze(
     #[case] level: Level,
     #[case] why: &str,
 ) {
-    let told = frozen(level, &history(schema_type, versions), &CONFLUENT_8_3, Policy::Strict);
-    let message = told.map(|advice| advice.message).unwrap_or_default();
+    let reported = frozen(level, &history(schema_type, versions), &CONFLUENT_8_3, Policy::Strict);
+    let message = reported.map(|advice| advice.message).unwrap_or_default();
     assert_eq!(message.split_once(": ").map(|(_, why)| why).unwrap_or_default(), why, "{message}");
 }
 
@@ -111,14 +111,14 @@ fn what_is_frozen_takes_none_of_its_own_versions() {
         assert!(frozen(FullTransitive, &past, &CONFLUENT_8_3, Policy::Strict).is_some(), "{texts:?}");
         for text in texts {
             let candidate = Ok(read(schema_type, text));
-            let judgement = crate::compat::verdicts::judge_candidate(
+            let evaluation = crate::compat::verdicts::evaluate_candidate(
                 &candidate,
                 &past,
                 FullTransitive,
                 &CONFLUENT_8_3,
                 Policy::Strict,
             );
-            assert!(matches!(judgement.verdict, crate::compat::model::levels::Verdict::Incompatible(_)), "{text}");
+            assert!(matches!(evaluation.verdict, crate::compat::model::levels::Verdict::Incompatible(_)), "{text}");
         }
     }
 }
@@ -134,10 +134,10 @@ fn clients_of_the_latest_version_matter_where_one_side_goes_first(
     #[case] old: &str,
     #[case] new: &str,
     #[case] level: Level,
-    #[case] is_told: bool,
+    #[case] is_reported: bool,
 ) {
-    let given = Case::of(SchemaType::Avro, old, new).at(level).given();
-    assert_eq!(given.iter().any(|advice| advice.code == Code::LatestClients), is_told);
+    let collected = Case::of(SchemaType::Avro, old, new).at(level).collected();
+    assert_eq!(collected.iter().any(|advice| advice.code == Code::LatestClients), is_reported);
 }
 
 #[rstest]
@@ -152,11 +152,11 @@ fn subjects_of_keys_are_known_by_their_names(#[case] subject: &str, #[case] is_k
 #[test]
 fn any_change_of_a_key_s_schema_makes_other_keys() {
     let case = Case { is_key: true, ..Case::of(SchemaType::Avro, A, &A.replacen('{', r#"{"doc":"d","#, 1)) };
-    assert_eq!(case.given().iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::KeySchemaChanged]);
+    assert_eq!(case.collected().iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::KeySchemaChanged]);
 }
 
 #[test]
 fn another_schema_type_is_nothing_to_compare() {
     let case = Case { new: read(SchemaType::Json, "{}"), ..Case::of(SchemaType::Avro, A, A) };
-    assert_eq!(case.at(Level::None).given(), []);
+    assert_eq!(case.at(Level::None).collected(), []);
 }

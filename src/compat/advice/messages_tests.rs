@@ -57,7 +57,7 @@ fn example(code: Code) -> Vec<Advice> {
     let typed = |kind: &str| format!(r#"{{"name":"placed","type":{kind}}}"#);
     match code {
         Code::RenameWithoutAlias => {
-            avro(r#"{"name":"currency","type":"string"}"#, r#"{"name":"curr","type":"string","default":"EUR"}"#).given()
+            avro(r#"{"name":"currency","type":"string"}"#, r#"{"name":"curr","type":"string","default":"EUR"}"#).collected()
         }
         Code::NeedsAlias => {
             let new = r#"{"name":"curr","type":"string","aliases":["currency"]}"#;
@@ -65,68 +65,68 @@ fn example(code: Code) -> Vec<Advice> {
         }
         Code::FullNameChanged => {
             let of = |space: &str| format!(r#"{{"type":"record","namespace":"{space}","name":"Order","fields":[]}}"#);
-            Case::of(SchemaType::Avro, &of("shop"), &of("store")).given()
+            Case::of(SchemaType::Avro, &of("shop"), &of("store")).collected()
         }
-        Code::EnumGrew => avro(&symbols(r#""NEW""#, ""), &symbols(r#""NEW","PAID""#, "")).given(),
-        Code::EnumDefaultHides => avro(&symbols(r#""NEW","PAID""#, ""), &symbols(r#""NEW""#, "NEW")).given(),
+        Code::EnumGrew => avro(&symbols(r#""NEW""#, ""), &symbols(r#""NEW","PAID""#, "")).collected(),
+        Code::EnumDefaultHides => avro(&symbols(r#""NEW","PAID""#, ""), &symbols(r#""NEW""#, "NEW")).collected(),
         Code::DefaultChanged => {
             let of = |default: &str| format!(r#"{{"name":"total","type":"int","default":{default}}}"#);
-            avro(&of("0"), &of("1")).given()
+            avro(&of("0"), &of("1")).collected()
         }
         Code::DefaultRemoved => {
-            avro(r#"{"name":"total","type":"int","default":0}"#, r#"{"name":"total","type":"int"}"#).given()
+            avro(r#"{"name":"total","type":"int","default":0}"#, r#"{"name":"total","type":"int"}"#).collected()
         }
         Code::LogicalTypeChanged => avro(
             &typed(r#"{"type":"long","logicalType":"timestamp-millis"}"#),
             &typed(r#"{"type":"long","logicalType":"timestamp-micros"}"#),
         )
-        .given(),
+        .collected(),
         Code::AmbiguousUnion => avro(
             &typed(r#"[{"type":"record","name":"Place","fields":[]}]"#),
             &typed(
                 r#"[{"type":"record","name":"a.Place","fields":[]},{"type":"record","name":"b.Place","fields":[]}]"#,
             ),
         )
-        .given(),
+        .collected(),
         Code::AcceptedThoughUnreadable => {
-            protobuf("oneof how { int32 a = 1; string b = 2; }", "oneof way { int32 a = 1; int32 b = 2; }").given()
+            protobuf("oneof how { int32 a = 1; string b = 2; }", "oneof way { int32 a = 1; int32 b = 2; }").collected()
         }
         Code::PrecisionLost => avro(&typed(r#""long""#), &typed(r#""double""#)).standing(),
-        Code::NumberNotReserved => protobuf("int32 id = 1; string note = 2;", "int32 id = 1;").given(),
-        Code::NumberReused => protobuf("int32 id = 1;", "int64 total = 1;").given(),
-        Code::NumberChanged => protobuf("int32 a = 1;", "int32 b = 1; int32 a = 3;").given(),
-        Code::ReservedReused => protobuf("reserved 2;", "string note = 2;").given(),
-        Code::ReservationDropped => protobuf("reserved 2, 5 to 7; reserved \"old\";", "").given(),
-        Code::CardinalityChanged => protobuf("int32 id = 1;", "repeated int32 id = 1;").given(),
-        Code::RequiredChanged => proto2("optional string id = 1;", "required string id = 1;").given(),
-        Code::PresenceDropped => protobuf("optional int32 id = 1;", "int32 id = 1;").given(),
-        Code::ValuesMayNotFit => protobuf("int64 id = 1;", "int32 id = 1;").given(),
+        Code::NumberNotReserved => protobuf("int32 id = 1; string note = 2;", "int32 id = 1;").collected(),
+        Code::NumberReused => protobuf("int32 id = 1;", "int64 total = 1;").collected(),
+        Code::NumberChanged => protobuf("int32 a = 1;", "int32 b = 1; int32 a = 3;").collected(),
+        Code::ReservedReused => protobuf("reserved 2;", "string note = 2;").collected(),
+        Code::ReservationDropped => protobuf("reserved 2, 5 to 7; reserved \"old\";", "").collected(),
+        Code::CardinalityChanged => protobuf("int32 id = 1;", "repeated int32 id = 1;").collected(),
+        Code::RequiredChanged => proto2("optional string id = 1;", "required string id = 1;").collected(),
+        Code::PresenceDropped => protobuf("optional int32 id = 1;", "int32 id = 1;").collected(),
+        Code::ValuesMayNotFit => protobuf("int64 id = 1;", "int32 id = 1;").collected(),
         Code::WireTypeChanged => protobuf("int32 id = 1;", "int64 id = 1;").standing(),
-        Code::Renamed => protobuf("string user_name = 1;", "string username = 1;").given(),
+        Code::Renamed => protobuf("string user_name = 1;", "string username = 1;").collected(),
         Code::NotCompared => {
             let group = |kind: &str| format!("optional group Line = 1 {{ optional {kind} price = 1; }}");
-            proto2(&group("int32"), &group("string")).given()
+            proto2(&group("int32"), &group("string")).collected()
         }
         Code::LevelRefusesAdditions => {
-            protobuf("int32 id = 1;", "int32 id = 1; message Line {}").at(Level::Full).given()
+            protobuf("int32 id = 1;", "int32 id = 1; message Line {}").at(Level::Full).collected()
         }
         Code::OpenModel => json(
             r#"{"type":"object","properties":{"id":{}}}"#,
             r#"{"type":"object","properties":{"id":{},"note":{"type":"string"}}}"#,
         )
-        .given(),
+        .collected(),
         Code::IgnoredKeyword => json(
             r#"{"properties":{"mail":{"type":"string"}}}"#,
             r#"{"properties":{"mail":{"type":"string","format":"email"}}}"#,
         )
-        .given(),
+        .collected(),
         Code::RequiredWithDefault => {
             let of = |rest: &str| format!(r#"{{"properties":{{"total":{{"type":"integer","default":0}}}}{rest}}}"#);
-            json(&of(""), &of(r#","required":["total"]"#)).given()
+            json(&of(""), &of(r#","required":["total"]"#)).collected()
         }
         Code::BranchesOverlap => {
             json(r#"{"oneOf":[{"type":"string"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"string","maxLength":3}]}"#)
-                .given()
+                .collected()
         }
         Code::StreamsState | Code::UpgradeOrder => of_level(Level::Forward),
         Code::NotTransitive => {
@@ -141,15 +141,15 @@ fn example(code: Code) -> Vec<Advice> {
             divergence(Level::Backward, here, there).into_iter().collect()
         }
         Code::RegistryFails => {
-            json(r#"{"type":"number","exclusiveMaximum":10}"#, r#"{"type":"number","exclusiveMaximum":5}"#).given()
+            json(r#"{"type":"number","exclusiveMaximum":10}"#, r#"{"type":"number","exclusiveMaximum":5}"#).collected()
         }
         Code::RegistrySlow => {
             let text = crate::compat::advice::json::tests::mutual(4);
-            json(&text, &text).given()
+            json(&text, &text).collected()
         }
-        Code::InvalidElsewhere => avro("", r#"{"name":"total","type":["null","int"],"default":0}"#).given(),
-        Code::KeySchemaChanged => Case { is_key: true, ..avro(A, A_B_DEFAULT) }.given(),
-        Code::LatestClients => avro(A_B, A).given(),
+        Code::InvalidElsewhere => avro("", r#"{"name":"total","type":["null","int"],"default":0}"#).collected(),
+        Code::KeySchemaChanged => Case { is_key: true, ..avro(A, A_B_DEFAULT) }.collected(),
+        Code::LatestClients => avro(A_B, A).collected(),
         Code::SubjectFrozen => {
             frozen(Level::FullTransitive, &history(&[A, TEXT]), &CONFLUENT_8_3, Policy::Strict).into_iter().collect()
         }
@@ -181,36 +181,35 @@ fn the_page_of_advice_lists_every_code() {
         std::fs::write(&path, &page).unwrap();
     }
     let written = std::fs::read_to_string(&path).unwrap();
-    assert!(written == page, "docs/advice.md is not what advice says; UPDATE_README=1 writes it anew");
+    assert!(written == page, "docs/advice.md is outdated; regenerate it with UPDATE_README=1");
 }
 
 const PAGE_END: &str = "
-On resources there is also what the registry makes of a change:
+These codes appear only on resources:
 
-| code | what is the case | what to do |
+| code | meaning | what to do |
 |---|---|---|
-| `RegistryIgnoredChange` | the registry takes its latest version for this schema, though the text differs: in doc, aliases or the default of an enum, for example | what has to be stored goes with another change, such as a new field |
-| `VerdictsDiffer` | registry and operator disagree on the change, and the registry decided | read what the operator's own check says; `verdict` on the SchemaRegistry says who has to accept a change |
+| `RegistryIgnoredChange` | the registry treats this schema as identical to the latest version although the text differs, for example in doc, aliases or an enum default | combine the edit with another change, such as a new field |
+| `VerdictsDiffer` | the registry and the operator disagree, and the registry's verdict was used | review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass |
 | `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
 | `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](clients.md) |
 | `NormalizeIgnored` | the registry's config overrides `normalize: false` | remove one of the two |
 | `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
 | `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
 | `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](levels.md#inherited-settings-on-confluent) |
-| `UnknownCode` | `spec.acknowledge` names a code that there is none of | correct or remove it |
+| `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
 ";
 
 const PAGE_HEAD: &str = "\
 # Advice
 
-What no verdict says and somebody has to know: `status.advice` of a Schema and `compare` tell it, each with one of these codes. It never
-keeps a change from being registered. Once it is read and accepted, `spec.acknowledge` with its code and a reason keeps it from being told
-again.
+Advice describes risks that the compatibility verdict does not cover. It appears in a Schema's `status.advice` and in the output of
+`compare`, and never blocks registration. To silence advice that you have reviewed, add its code and a reason to `spec.acknowledge`.
 
-It takes a registry's rules to know what they leave out. Known are those of Confluent, and for Avro those of Karapace 6 and Apicurio
-Registry 3. On the resources of another registry or format, advice on Protobuf is what follows from the two schemas alone, and advice
-on Avro and JSON Schema is limited; `compare` gives all of it by the rules of Confluent.
+Advice depends on the registry's rules. The operator implements Confluent's rules, and the Avro rules of Karapace 6 and Apicurio
+Registry 3. For other registries and formats, Protobuf advice on resources is based on the two schemas alone, and Avro and JSON Schema
+advice is limited. `compare` reports all advice, using Confluent's rules.
 
 | code | for example | what to do |
 |---|---|---|
@@ -222,11 +221,11 @@ fn what_old_readers_have_to_find_keeps_its_name() {
     let remedy = |level| {
         let of = |name: &str| format!(r#"{{"name":"{name}","type":"int","default":0}}"#);
         let case = avro(&of("order_id"), &of("orderId"));
-        case.at(level).given().into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
+        case.at(level).collected().into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
     };
-    let but = "or acknowledge this if they are two things";
-    assert_eq!(remedy(Level::Backward), Some(format!("give orderId the alias order_id, {but}")));
-    assert_eq!(remedy(Level::Full), Some(format!("keep the name order_id, {but}")));
+    let but = "or acknowledge this advice if the fields are unrelated";
+    assert_eq!(remedy(Level::Backward), Some(format!("add alias \"order_id\" to field \"orderId\", {but}")));
+    assert_eq!(remedy(Level::Full), Some(format!("keep the name \"order_id\", {but}")));
 }
 
 /// Aliases of fields count only where the record has its old name, or an alias for it.
@@ -237,12 +236,12 @@ fn a_renamed_field_of_a_renamed_record_needs_two_aliases() {
             r#"{{"type":"record","namespace":"{space}","name":"P","fields":[{{"name":"{field}","type":"int","default":0}}]}}"#
         )
     };
-    let given = Case::of(SchemaType::Avro, &of("a", "order_id"), &of("b", "orderId")).given();
-    let remedy = given.into_iter().find(|one| one.code == Code::RenameWithoutAlias).and_then(|one| one.remedy);
+    let collected = Case::of(SchemaType::Avro, &of("a", "order_id"), &of("b", "orderId")).collected();
+    let remedy = collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias).and_then(|one| one.remedy);
     assert_eq!(
         remedy.as_deref(),
         Some(
-            "give orderId the alias order_id and record b.P the alias a.P, or acknowledge this if they are two things"
+            r#"add alias "order_id" to field "orderId" and alias "a.P" to record "b.P", or acknowledge this advice if the fields are unrelated"#
         )
     );
 }
@@ -252,12 +251,12 @@ fn a_renamed_field_of_a_renamed_record_needs_two_aliases() {
 fn what_was_renamed_with_another_type_needs_that_too() {
     let remedy = |level| {
         let old = r#"{"name":"amountCents","type":"long","default":0}"#;
-        let given = avro(old, r#"{"name":"amount_cents","type":"int","default":0}"#).at(level).given();
-        given.into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
+        let collected = avro(old, r#"{"name":"amount_cents","type":"int","default":0}"#).at(level).collected();
+        collected.into_iter().find(|one| one.code == Code::RenameWithoutAlias)?.remedy
     };
-    let but = "and the type that it had, or acknowledge this if they are two things";
-    assert_eq!(remedy(Level::Backward), Some(format!("give amount_cents the alias amountCents {but}")));
-    assert_eq!(remedy(Level::Full), Some(format!("keep the name amountCents {but}")));
+    let but = "and restore the field's type, or acknowledge this advice if the fields are unrelated";
+    assert_eq!(remedy(Level::Backward), Some(format!("add alias \"amountCents\" to field \"amount_cents\" {but}")));
+    assert_eq!(remedy(Level::Full), Some(format!("keep the name \"amountCents\" {but}")));
 }
 
 /// Effects on old readers are reported only if the level guarantees forward compatibility.
@@ -265,82 +264,82 @@ fn what_was_renamed_with_another_type_needs_that_too() {
 #[case::whole_numbers(
     r#"{"name":"a","type":"double"}"#,
     r#"{"name":"a","type":"long"}"#,
-    "field a is long, and double in version 3: readers with version 3 lose digits of large whole numbers"
+    "field \"a\" changed from double to long; readers using version 3 lose precision on large integers"
 )]
 #[case::a_default_that_does_not_fit(
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"a"}"#,
     "",
-    "field a is gone and has the default \"a\" in version 3, which does not fit its type: readers with version 3 may fail on data without the field"
+    "field \"a\" was removed and its default \"a\" is invalid for its type; readers using version 3 may fail on new data"
 )]
 fn so_is_told_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case] message: &str) {
-    let is_told = |level| {
+    let is_reported = |level| {
         let case = avro(old, new).at(level);
-        case.given().iter().chain(&case.standing()).any(|advice| advice.message == message)
+        case.collected().iter().chain(&case.standing()).any(|advice| advice.message == message)
     };
-    assert_eq!([Level::Backward, Level::Forward].map(is_told), [false, true]);
+    assert_eq!([Level::Backward, Level::Forward].map(is_reported), [false, true]);
 }
 
 /// The violation's hint already names the alias or the old name.
 #[test]
 fn a_rename_that_is_refused_is_told_once() {
     let of = |name: &str| format!(r#"{{"name":"{name}","type":"int"}}"#);
-    let is_told = |old: &str, new: &str, level| {
-        let given = avro(&of(old), &of(new)).at(level).given();
-        given.iter().any(|advice| advice.code == Code::RenameWithoutAlias)
+    let is_reported = |old: &str, new: &str, level| {
+        let collected = avro(&of(old), &of(new)).at(level).collected();
+        collected.iter().any(|advice| advice.code == Code::RenameWithoutAlias)
     };
-    let refused = [Level::Backward, Level::Forward, Level::Full].map(|level| is_told("order_id", "orderId", level));
-    assert_eq!(refused, [false; 3]);
-    assert!(is_told("order_id", "orderId", Level::None), "nothing is refused");
-    assert!(is_told("charge", "chargeback", Level::Backward), "nobody can be sure");
+    let rejected = [Level::Backward, Level::Forward, Level::Full].map(|level| is_reported("order_id", "orderId", level));
+    assert_eq!(rejected, [false; 3]);
+    assert!(is_reported("order_id", "orderId", Level::None), "nothing is refused");
+    assert!(is_reported("charge", "chargeback", Level::Backward), "nobody can be sure");
 }
 
 #[test]
 fn a_transitive_level_has_looked_at_the_versions_before() {
     let case = avro(r#"{"name":"a","type":"int","default":0}"#, r#"{"name":"a","type":"int"}"#);
-    assert_eq!(case.at(Level::BackwardTransitive).given(), []);
+    assert_eq!(case.at(Level::BackwardTransitive).collected(), []);
 }
 
 #[rstest]
 #[case::text_as_a_number(
     r#""string""#,
     DECIMAL,
-    "field a is bytes decimal(10, 2), and string in version 3: the registry compares only the bytes, and readers of this schema give those of version 3 another meaning",
-    "keep string of field a, and give what is bytes decimal(10, 2) a field of its own"
+    r#"field "a" changed from string to bytes decimal(10, 2); the registry ignores logical types, but values written with version 3 change meaning"#,
+    r#"keep type string for field "a" and add a new field for bytes decimal(10, 2)"#
 )]
 #[case::longer_numbers(
     DECIMAL,
     r#"{"type":"bytes","logicalType":"decimal","precision":12,"scale":2}"#,
-    "field a is bytes decimal(12, 2), and bytes decimal(10, 2) in version 3: readers with version 3 may meet numbers with more digits than they expect",
-    "upgrade every reader before longer numbers are written"
+    r#"field "a" changed from bytes decimal(10, 2) to bytes decimal(12, 2); readers using version 3 may receive more digits than they expect"#,
+    "upgrade all readers before writing values with more digits"
 )]
 #[case::shorter_numbers(
     DECIMAL,
     r#"{"type":"bytes","logicalType":"decimal","precision":8,"scale":2}"#,
-    "field a is bytes decimal(8, 2), and bytes decimal(10, 2) in version 3: readers of this schema may meet numbers with more digits than they expect",
-    "keep bytes decimal(10, 2), unless version 3 wrote no longer numbers"
+    r#"field "a" changed from bytes decimal(10, 2) to bytes decimal(8, 2); readers using this schema may receive more digits than they expect"#,
+    "keep bytes decimal(10, 2), unless all values written with version 3 fit"
 )]
 #[case::told_for_the_first_time(
     r#""string""#,
     r#"{"type":"string","logicalType":"uuid"}"#,
-    "field a is string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a string uuid",
-    "check that each of them is a string uuid"
+    r#"field "a" changed from string to string uuid; all values written with version 3 are now read as string uuid"#,
+    "check that all existing values are valid as string uuid"
 )]
 #[case::no_longer_told(
     r#"{"type":"long","logicalType":"timestamp-millis"}"#,
     r#""long""#,
-    "field a is long, and long timestamp-millis in version 3: the values are the same, and this schema no longer says what they stand for",
-    "keep long timestamp-millis, unless every reader knows"
+    r#"field "a" changed from long timestamp-millis to long; the values are unchanged, but the schema no longer states their meaning"#,
+    "keep long timestamp-millis, unless all readers know how to interpret the values"
 )]
 #[case::of_items(
     r#"{"type":"array","items":"string"}"#,
     r#"{"type":"array","items":{"type":"string","logicalType":"uuid"}}"#,
-    "items of field a are string uuid, and string in version 3: readers of this schema take every value that version 3 wrote for a string uuid",
-    "check that each of them is a string uuid"
+    r#"items of field "a" changed from string to string uuid; all values written with version 3 are now read as string uuid"#,
+    "check that all existing values are valid as string uuid"
 )]
 fn so_is_a_logical_type_told(#[case] old: &str, #[case] new: &str, #[case] message: &str, #[case] remedy: &str) {
     let of = |kind: &str| format!(r#"{{"name":"a","type":{kind}}}"#);
-    let given = avro(&of(old), &of(new)).given();
-    let said: Vec<_> = given.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
+    let collected = avro(&of(old), &of(new)).collected();
+    let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
     assert_eq!(said, [(message, Some(remedy))]);
 }
 
@@ -349,21 +348,21 @@ const DECIMAL: &str = r#"{"type":"bytes","logicalType":"decimal","precision":10,
 #[rstest]
 #[case::a_text_in_place_of_null(
     r#"{"name":"a","type":["null","string"],"default":"null"}"#,
-    "field a has the text \"null\" as its default, and not null: data without the field reads as that text, or not at all",
+    r#"the default of field "a" is the string "null" instead of null; reading data without the field returns that string or fails"#,
     "write null without quotes"
 )]
 #[case::an_empty_array_in_a_union(
     r#"{"name":"a","type":[{"type":"array","items":"int"},"null"],"default":[ ]},{"name":"b","type":{"type":"array","items":"int"},"default":[]}"#,
-    "field a is a union with the default [], over which Java's Avro 1.12.1 fails when it reads data without the field",
-    "let a be null by default, or an array without a union"
+    r#"field "a" is a union with the default []; Java Avro 1.12.1 fails on data without the field"#,
+    r#"make field "a" default to null, or use an array without a union"#
 )]
 #[case::written_out_again(
     r#"{"name":"a","type":{"type":"fixed","name":"x.F","size":1}},{"name":"b","type":{"type":"fixed","name":"x.F","size":1}}"#,
-    "fixed F is written out more than once, which clients and registries before Avro 1.12 refuse",
-    "write it out once, and \"x.F\" in the other places")]
+    r#"fixed "F" is defined more than once, which clients and registries before Avro 1.12 reject"#,
+    r#"define it once and refer to it as "x.F" elsewhere"#)]
 fn so_is_told_what_others_refuse(#[case] fields: &str, #[case] message: &str, #[case] remedy: &str) {
-    let given = of_schema(&read(SchemaType::Avro, &record(fields)));
-    let said: Vec<_> = given.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
+    let collected = of_schema(&read(SchemaType::Avro, &record(fields)));
+    let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
     assert_eq!(said, [(message, Some(remedy))]);
 }
 
@@ -381,90 +380,90 @@ fn what_is_said_fits_its_place() {
 #[case(
     proto2("enum E { A = 0; B = 1; C = 2; }", "enum E { A = 0; }"),
     Code::EnumDefaultHides,
-    "enum Order.E no longer has B and C: where version 3 wrote that, readers of this schema see no value, without an error",
-    "keep B and C in enum Order.E for as long as there is such data"
+    r#"enum "Order.E" no longer has "B" and "C"; such values written with version 3 are silently read as unset"#,
+    r#"keep "B" and "C" in enum "Order.E" while such data exists"#
 )]
 #[case(
     proto2("enum E { A = 0; }", "enum E { A = 0; B = 1; }").at(Level::Full),
     Code::EnumGrew,
-    "enum Order.E has the new B: where that is written, readers with version 3 see no value, without an error",
-    "upgrade every reader before B is written"
+    r#"enum "Order.E" gained "B", which readers using version 3 silently read as unset"#,
+    r#"upgrade all readers before writing "B""#
 )]
 #[case(
     protobuf("string id = 1;", "repeated string id = 1;"),
     Code::CardinalityChanged,
-    "field id of Order is repeated, and single in version 3: readers with version 3 see only the last of its values",
-    "upgrade every reader before more than one value is written"
+    r#"field "Order.id" changed from singular to repeated; readers using version 3 see only the last of its values"#,
+    "upgrade all readers before writing more than one value"
 )]
 #[case(
     protobuf("repeated Order id = 1;", "Order id = 1;"),
     Code::CardinalityChanged,
-    "field id of Order is single, and repeated in version 3: readers of this schema see the values that version 3 wrote merged into one",
-    "keep it repeated, and give the single value a number of its own"
+    r#"field "Order.id" changed from repeated to singular; new readers see the values written with version 3 merged into one"#,
+    "keep it repeated and add a new field for the single value"
 )]
 #[case(
     protobuf("int32 a = 1; int32 b = 2; int32 c = 3;", "int32 a = 1; int32 x = 2; int32 b = 3; int32 c = 4;"),
     Code::NumberChanged,
-    "b and c of Order have other numbers than in version 3: readers of this schema take what version 3 wrote there for something else, or do not find it",
-    "keep the numbers of version 3, and give what is new numbers that were never used"
+    r#""b" and "c" of message "Order" were renumbered; their values written with version 3 are misread or lost"#,
+    "keep the numbers from version 3 and give additions unused numbers"
 )]
 #[case(
     protobuf("enum E { X = 0; ACTIVE = 1; DELETED = 2; }", "enum E { X = 0; DELETED = 1; }"),
     Code::NumberChanged,
-    "constant DELETED of enum Order.E has number 1, and 2 in version 3: readers of this schema do not find what version 3 wrote as DELETED, and take what it wrote as ACTIVE for DELETED",
-    "keep number 2 for DELETED"
+    r#"value "DELETED" of enum "Order.E" changed from number 2 to 1; its values written with version 3 are lost, and values of "ACTIVE" are read as "DELETED""#,
+    r#"keep number 2 for "DELETED""#
 )]
 #[case(
     protobuf("string a = 1; string b = 2;", "string b = 1;"),
     Code::NumberChanged,
-    "field b of Order has number 1, and 2 in version 3: readers of this schema do not find what version 3 wrote as b, and take what it wrote as a for b",
-    "keep number 2 for b"
+    r#"field "Order.b" changed from number 2 to 1; its values written with version 3 are lost, and values of "a" are read as "b""#,
+    r#"keep number 2 for "b""#
 )]
 #[case(
     protobuf("int32 a = 1; string b = 2;", "string b = 1;"),
     Code::NumberChanged,
-    "field b of Order has number 1, and 2 in version 3: readers of this schema do not find what version 3 wrote as b",
-    "keep number 2 for b"
+    r#"field "Order.b" changed from number 2 to 1; its values written with version 3 are lost"#,
+    r#"keep number 2 for "b""#
 )]
 #[case(
     protobuf("int32 a = 1;", "string a = 2; reserved 1;"),
     Code::NumberChanged,
-    "field a of Order has number 2, and 1 in version 3: readers of this schema do not find what version 3 wrote as a",
-    "give the new field a another name, or acknowledge this"
+    r#"field "Order.a" changed from number 1 to 2; its values written with version 3 are lost"#,
+    r#"rename the new field "a", or acknowledge this advice"#
 )]
 #[case(
     protobuf("int32 a = 1;", "int32 a_old = 1; string a = 2;"),
     Code::NumberChanged,
-    "field a of Order has number 2, and 1 in version 3: readers of this schema take what version 3 wrote as a for a_old",
-    "give the new field a another name, or acknowledge this"
+    r#"field "Order.a" changed from number 1 to 2; its values written with version 3 are read as "a_old""#,
+    r#"rename the new field "a", or acknowledge this advice"#
 )]
 #[case(
     proto2("optional E e = 1; enum E { NEW = 1; PAID = 2; }", "optional E e = 1; enum E { PAID = 2; NEW = 1; }"),
     Code::DefaultChanged,
-    "field e of Order has the default PAID, and the default NEW in version 3: data without the field reads as another value than before",
-    "keep the default NEW, unless data that lacks the field is meant to change"
+    r#"field "Order.e" had the default NEW in version 3 and now has the default PAID; data without the field is read differently"#,
+    "keep the default NEW, unless data without the field should change"
 )]
 #[case(
     proto2("extensions 100 to 199;", "optional string note = 100;"),
     Code::ReservedReused,
-    "field note of Order has number 100, which version 3 left to extensions: data of earlier versions may hold one there",
-    "give note a number that was never used"
+    r#"field "Order.note" uses number 100, which is in an extension range of version 3; older data may be misread"#,
+    r#"give "note" an unused number"#
 )]
 #[case(
     protobuf("string note = 1;", "int64 total = 1;"),
     Code::NumberReused,
-    "number 1 of Order is int64 total now, and string note in version 3: what is written as one cannot be read as the other",
-    "give total a number that was never used, and reserve 1 and \"note\""
+    r#"number 1 of message "Order" changed from string "note" to int64 "total" since version 3; the wire formats differ"#,
+    r#"give "total" an unused number, and reserve 1 and "note""#
 )]
 #[case(
     protobuf("string user = 1;", "string name = 1 [json_name = \"user\"];"),
     Code::Renamed,
-    "field name of Order is named user in version 3: the bytes are the same, but field masks and generated code follow the name",
-    "keep the name user, or change code together with this schema"
+    r#"field "Order.name" was renamed from "user" since version 3; the wire format is unchanged, but field masks and generated code depend on the name"#,
+    r#"keep the name "user", or update the code with this schema"#
 )]
 fn so_says_protobuf(#[case] case: Case, #[case] code: Code, #[case] message: &str, #[case] remedy: &str) {
-    let given = case.given();
-    let said = given.iter().find(|advice| advice.code == code).expect("it is told");
+    let collected = case.collected();
+    let said = collected.iter().find(|advice| advice.code == code).expect("it is told");
     assert_eq!((&*said.message, said.remedy.as_deref()), (message, Some(remedy)));
 }
 
@@ -473,205 +472,176 @@ const SAID: [(Code, &str, &str, &str); 41] = [
     (
         Code::RenameWithoutAlias,
         "/fields/0",
-        "field curr is new and field currency of version 3 is gone: if that is a rename, readers of this schema do not \
-         find what version 3 wrote as currency",
-        "if it was renamed, give curr the alias currency; if they are two things, acknowledge this",
+        r#"field "curr" was added and field "currency" was removed; if this is a rename, values of "currency" written with version 3 are lost"#,
+        r#"if it was renamed, add alias "currency" to field "curr"; otherwise acknowledge this advice"#,
     ),
     (
         Code::NeedsAlias,
         "/fields/0",
-        "field curr is found in data of version 3 as currency by its alias alone, which readers in C++, Rust and some \
-         in Go do not know",
-        "keep the name currency, or try the library of every reader first",
+        r#"field "curr" matches "currency" in version 3 only by alias; C++, Rust and some Go libraries ignore aliases"#,
+        r#"keep the name "currency", or test every reader's library first"#,
     ),
     (
         Code::FullNameChanged,
         "/",
-        "record shop.Order of version 3 is called store.Order now: generated classes and subjects named after records \
-         follow the full name",
-        "keep the name shop.Order, or move those classes and subjects together with this schema",
+        r#"record "shop.Order" of version 3 was renamed to "store.Order"; generated classes and record-named subjects depend on the full name"#,
+        r#"keep the name "shop.Order", or migrate those classes and subjects with this schema"#,
     ),
     (
         Code::EnumGrew,
         "/fields/0/type",
-        "enum Status has the new PAID, which readers with version 3 cannot read: they have no default for it",
-        "upgrade every reader before PAID is written: a default of enum Status helps from the next new symbol on",
+        r#"enum "Status" gained "PAID", which readers using version 3 cannot read because their enum has no default"#,
+        r#"upgrade all readers before "PAID" is written; a default on enum "Status" only covers later additions"#,
     ),
     (
         Code::EnumDefaultHides,
         "/fields/0/type",
-        "enum Status no longer has PAID: where version 3 wrote it, readers of this schema see the default NEW, \
-         without an error",
-        "keep PAID in enum Status for as long as there is data with it",
+        r#"enum "Status" no longer has "PAID"; such values written with version 3 are silently read as the default "NEW""#,
+        r#"keep "PAID" in enum "Status" while such data exists"#,
     ),
     (
         Code::DefaultChanged,
         "/fields/0",
-        "field total has the default 1, and 0 in version 3: data without the field reads as another value than \
-         before",
-        "keep the default 0, unless data that lacks total is meant to change",
+        r#"the default of field "total" changed from 0 to 1 since version 3; data without the field is now read differently"#,
+        r#"keep the default 0, unless data without field "total" should change"#,
     ),
     (
         Code::DefaultRemoved,
         "/fields/0",
-        "field total has lost the default 0 of version 3: data of versions before the field came cannot be read any \
-         more, and level BACKWARD does not look at that",
-        "give total a default again",
+        r#"the default 0 of field "total" was removed since version 3; data that predates the field cannot be read, which BACKWARD does not check"#,
+        r#"add a default to field "total""#,
     ),
     (
         Code::LogicalTypeChanged,
         "/fields/0/type",
-        "field placed is long timestamp-micros, and long timestamp-millis in version 3: the registry compares only \
-         the bytes, and readers of this schema give those of version 3 another meaning",
-        "keep long timestamp-millis of field placed, and give what is long timestamp-micros a field of its own",
+        r#"field "placed" changed from long timestamp-millis to long timestamp-micros; the registry ignores logical types, but values written with version 3 change meaning"#,
+        r#"keep type long timestamp-millis for field "placed" and add a new field for long timestamp-micros"#,
     ),
     (
         Code::AmbiguousUnion,
         "/fields/0/type",
-        "record Place of version 3 is meant by more than one branch of field placed, and decoders choose by what fits: \
-         data may land in the other one",
-        "keep one branch with the name of record Place",
+        r#"record "Place" of version 3 matches several branches of field "placed"; decoders may select the wrong one"#,
+        r#"keep only one branch that matches record "Place""#,
     ),
     (
         Code::AcceptedThoughUnreadable,
         "#/Order/way/2",
-        "the registry takes this schema, because its checker does not look here, but field b of Order is int32 in \
-         this schema and string in version 3, which have other bytes, so data written with version 3 cannot be read",
-        "keep field b of Order as it is in version 3",
+        r#"the registry accepts this schema because its check misses this case, but field "Order.b" changed from string to int32; the wire formats differ, so data written with version 3 cannot be read"#,
+        r#"keep field "Order.b" as it is in version 3"#,
     ),
     (
         Code::PrecisionLost,
         "/fields/0/type",
-        "field placed is double, and long in version 3: large whole numbers of old data lose digits",
-        "keep long, where placed holds such numbers",
+        r#"field "placed" changed from long to double; large integers written with version 3 lose precision"#,
+        r#"keep type long if field "placed" contains large integers"#,
     ),
     (
         Code::NumberNotReserved,
         "#/Order/2",
-        "field note of Order is gone since version 3, and number 2 is not reserved: whoever gives it to something \
-         else misreads data that still has note",
-        "add reserved 2; and reserved \"note\"; to Order",
+        r#"field "Order.note" was removed since version 3 without reserving number 2; reusing the number would misread old data"#,
+        r#"add reserved 2; and reserved "note"; to message "Order""#,
     ),
     (
         Code::NumberReused,
         "#/Order/1",
-        "number 1 of Order is int64 total now, and int32 id in version 3: if they are two things, what is written as one \
-         is read as the other, whoever is upgraded first",
-        "if they are two things, give total a number that was never used and reserve 1 and \"id\"; if they are one, \
-         keep the name id or change code together with this schema",
+        r#"number 1 of message "Order" changed from int32 "id" to int64 "total" since version 3; if they are unrelated, data is misread in either upgrade order"#,
+        r#"if they are unrelated, give "total" an unused number and reserve 1 and "id"; otherwise keep the name "id" or update the code with this schema"#,
     ),
     (
         Code::NumberChanged,
         "#/Order/3",
-        "field a of Order has number 3, and 1 in version 3: readers of this schema take what version 3 wrote as a for \
-         b",
-        "if a is that of version 3, keep number 1 for it and give b a number that was never used; if it is new, give it \
-         another name",
+        r#"field "Order.a" changed from number 1 to 3; its values written with version 3 are read as "b""#,
+        r#"if "a" means the same as in version 3, keep number 1 for it and give "b" an unused number; otherwise rename it"#,
     ),
     (
         Code::ReservedReused,
         "#/Order/2",
-        "field note of Order has number 2, which version 3 reserved: data of earlier versions may hold something else \
-         there",
-        "reserve number 2 again and give note one that was never used",
+        r#"field "Order.note" uses number 2, which version 3 reserved; older data may be misread"#,
+        r#"reserve number 2 again and give "note" an unused number"#,
     ),
     (
         Code::ReservationDropped,
         "#/Order",
-        "version 3 reserves number 2, 5 to 7 and \"old\" of Order, and this schema does not: whoever uses that for \
-         something else misreads data of earlier versions",
-        "keep that reserved, as in version 3",
+        r#"version 3 reserves number 2, 5 to 7 and "old" in message "Order", but this schema does not; reuse would misread older data"#,
+        "keep the reservations from version 3",
     ),
     (
         Code::CardinalityChanged,
         "#/Order/1",
-        "field id of Order is repeated, and single in version 3: readers with version 3 see none of its values, not even \
-         a single one, since they are packed",
-        "upgrade every reader before any value is written",
+        r#"field "Order.id" changed from singular to repeated; readers using version 3 see none of its values, because they are packed"#,
+        "upgrade all readers before writing any value",
     ),
     (
         Code::RequiredChanged,
         "#/Order/1",
-        "field id of Order is required, and not in version 3: readers of this schema refuse data of version 3 that \
-         lacks it",
-        "do not make it required: that can never be taken back",
+        r#"field "Order.id" became required; new readers reject data written with version 3 that omits it"#,
+        "do not make it required; that cannot be undone safely",
     ),
     (
         Code::PresenceDropped,
         "#/Order/1",
-        "field id of Order no longer tells unset from 0, false or empty, as it does in version 3",
-        "write optional before it, if its absence means something",
+        r#"field "Order.id" no longer distinguishes unset from 0, false or empty, as it did in version 3"#,
+        "mark it optional if its absence is meaningful",
     ),
     (
         Code::ValuesMayNotFit,
         "#/Order/1",
-        "field id of Order is int32, and int64 in version 3: when this schema reads data of version 3, numbers beyond \
-         32 bits are cut off",
-        "keep int64, and give int32 a number of its own",
+        r#"field "Order.id" changed from int64 to int32; when reading data written with version 3, values wider than 32 bits are truncated"#,
+        "keep type int64 and add a new field for int32",
     ),
     (
         Code::WireTypeChanged,
         "#/Order/1",
-        "field id of Order is int64, and int32 in version 3: the bytes are the same, but generated code is not, and \
-         JSON may not be",
-        "change code together with this schema",
+        r#"field "Order.id" changed from int32 to int64 since version 3; the wire format is the same, but generated code and possibly JSON differ"#,
+        "update the code with this schema",
     ),
     (
         Code::Renamed,
         "#/Order/1",
-        "field username of Order is named user_name in version 3: the bytes are the same, but JSON, field masks and \
-         generated code follow the name",
-        "keep the name user_name, or set json_name = \"userName\" and change code together with this schema",
+        r#"field "Order.username" was renamed from "user_name" since version 3; the wire format is unchanged, but JSON, field masks and generated code depend on the name"#,
+        r#"keep the name "user_name", or set json_name = "userName" and update the code with this schema"#,
     ),
     (
         Code::NotCompared,
         "#/Order/1/1",
-        "field price of group Line of Order is string, and int32 in version 3, which the registry does not compare: \
-         what version 3 wrote there is misread",
-        "keep int32, and give what is new a number that was never used",
+        r#"field "price" of group "Order.Line" changed from int32 to string, which the registry does not check; data written with version 3 is misread"#,
+        "keep type int32 and add a field with an unused number for the new type",
     ),
     (
         Code::LevelRefusesAdditions,
         "#/Order/Line",
-        "level FULL refuses every new message and every new member of a oneof, here message Order.Line: readers with \
-         version 3 do not know them",
+        r#"FULL rejects all new messages and oneof fields, here message "Order.Line", because readers using version 3 do not know them"#,
         "set BACKWARD_TRANSITIVE for Protobuf",
     ),
     (
         Code::OpenModel,
         "#/properties/note",
-        "BACKWARD refuses every property that is added with a type, such as property note, since version 3 leaves \
-         undeclared properties free (an open content model)",
-        "set the policy LENIENT for the subject, or keep such properties under patternProperties with a prefix that \
-         no data has yet; in a new subject, close the model from the start (additionalProperties: false)",
+        r#"BACKWARD rejects every new typed property, such as property "note", because version 3 allows undeclared properties (an open content model)"#,
+        "set the policy LENIENT for the subject, or declare such properties under patternProperties with an unused prefix; in a new subject, set additionalProperties: false from the start",
     ),
     (
         Code::IgnoredKeyword,
         "#/properties/mail/format",
-        "property mail has format email, and none in version 3: the registry does not look at format, and readers of \
-         this schema may refuse data of version 3",
-        "leave format out of property mail, unless all data of version 3 fits",
+        r#"property "mail" has format email, but had none in version 3; the registry ignores format, but readers of this schema may reject data written with version 3"#,
+        r#"remove format from property "mail", unless all data written with version 3 is still valid"#,
     ),
     (
         Code::RequiredWithDefault,
         "#/required/total",
-        "property total is required and has a default, which the registry takes for an answer, but validators fill no \
-         default in: readers of this schema refuse data of version 3 that lacks it",
-        "leave it optional, and let readers take the default",
+        r#"the registry accepts required property "total" because it has a default, but validators do not fill defaults in: readers of this schema reject data written with version 3 that lacks it"#,
+        "keep it optional, and let readers apply the default",
     ),
     (
         Code::BranchesOverlap,
         "#/oneOf/1",
-        "data of version 3 that fits branch 1 of the oneOf of the schema may now fit branch 2 as well, and a oneOf \
-         refuses what fits two",
-        "use anyOf; in a new subject, tell the branches apart by a required property with a const for each",
+        "data written with version 3 that matches branch 1 of the oneOf in the schema may now also match branch 2, which makes it invalid",
+        "use anyOf; in a new subject, distinguish the branches by a required property with a const",
     ),
     (
         Code::StreamsState,
         "",
-        "level FORWARD does not see to it that new code reads old records, and Kafka Streams and ksqlDB keep those in \
-         state stores and changelogs",
-        "set BACKWARD or FULL, or their transitive forms, where such an application reads the topic",
+        "level FORWARD does not guarantee that new code reads old records, which Kafka Streams and ksqlDB keep in state stores and changelogs",
+        "set BACKWARD or FULL, or their transitive forms, if such an application reads the topic",
     ),
     (
         Code::UpgradeOrder,
@@ -682,78 +652,67 @@ const SAID: [(Code, &str, &str, &str); 41] = [
     (
         Code::NotTransitive,
         "/fields/1",
-        "every step passed BACKWARD, which compares with one version only, but version 3 breaks it against version 1: \
-         field total is new and has no default, so data written with version 1 cannot be read",
-        "mend that and set BACKWARD_TRANSITIVE, where old data stays: long retention, compacted topics, replays",
+        r#"each version passed BACKWARD against its predecessor, but version 3 violates it against version 1: field "total" was added without a default, so data written with version 1 cannot be read"#,
+        "fix that and set BACKWARD_TRANSITIVE if old data is still read (long retention, compacted topics, replays)",
     ),
     (
         Code::UncheckedHistory,
         "/fields/0/type",
-        "the step to version 2 breaks BACKWARD, so it was taken under another level or none: field id is now string, \
-         which cannot be read from int, so data written with version 1 cannot be read",
-        "set no transitive level before the versions that nobody needs are deleted: it compares with all of them",
+        r#"version 2 breaks BACKWARD, so it was accepted under another level or none: field "id" changed from int to string, so data written with version 1 cannot be read"#,
+        "delete versions that are no longer used before you set a transitive level",
     ),
     (
         Code::ReferenceBump,
         "",
-        "the text did not change, but what it refers to as common.proto did: that makes a new version with an id of its \
-         own, and what is compared is what it refers to",
-        "see that a new version is meant",
+        "the text is unchanged, but its reference common.proto changed, which creates a new version with a new id",
+        "check that a new version is intended",
     ),
     (
         Code::RegistriesDiffer,
         "#/Order/c",
-        "confluent-8.3 takes this change under BACKWARD, and confluent-next would refuse it \
-         (FIELD_MOVED_TO_EXISTING_ONEOF)",
-        "keep to what both take, if this schema is to go to confluent-next as well",
+        "confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)",
+        "make only changes that both accept if this schema is registered in confluent-next too",
     ),
     (
         Code::RegistryFails,
         "",
-        "the registry fails (HTTP 500) when it compares this schema with version 3: exclusiveMaximum was changed \
-         without a maximum, which its checker then looks for",
-        "undo that change, write that part in another way, or upgrade the registry if a newer release compares it",
+        "the registry fails (HTTP 500) when it compares this schema with version 3: its checker fails if exclusiveMaximum changes and there is no maximum",
+        "undo that change, express it differently, or upgrade the registry if a newer release handles it",
     ),
     (
         Code::RegistrySlow,
         "",
-        "the registry compares parts of this schema that refer to each other again and again against version 3, for \
-         seconds or without an end",
-        "refer to parts from fewer branches, or raise the registry's request timeout and expect a retry",
+        "the registry may need seconds, or never finish, to compare this schema's mutually recursive subschemas with version 3",
+        "reference them from fewer branches, or raise the registry's request timeout",
     ),
     (
         Code::InvalidElsewhere,
         "/fields/0",
-        "field total has the default 0, which is not of the first branch of its union: clients before Avro 1.12 \
-         refuse the schema or misread old data",
-        "put the branch of 0 first",
+        r#"the default 0 of field "total" does not match the first union branch; clients before Avro 1.12 reject the schema or misread old data"#,
+        "put the branch that matches 0 first",
     ),
     (
         Code::KeySchemaChanged,
         "",
-        "this is the schema of keys, and its id is part of their bytes: a key written with it is another one than the \
-         same key written with version 3, goes to another partition and does not replace it in a compacted topic",
-        "keep the schema of keys, or move to a new topic",
+        "the schema id is part of each key's bytes, so a key written with this schema differs from the same key written with version 3; it may go to another partition, and compaction does not replace the old record",
+        "keep the key schema, or move to a new topic",
     ),
     (
         Code::LatestClients,
         "",
-        "producers with use.latest.version write with this schema as soon as it is registered, and readers with \
-         version 3 cannot read all of that",
-        "see that every consumer has this schema, where producers use the latest version",
+        "producers with use.latest.version switch to this schema as soon as it is registered, and readers with version 3 cannot read all of their data",
+        "upgrade all consumers first if producers use the latest version",
     ),
     (
         Code::SubjectFrozen,
         "",
-        "no schema passes FULL_TRANSITIVE any more, since it would have to suit version 1 and version 2: field id is \
-         int in version 1 and string in version 2",
-        "set FULL, delete the version that nobody needs, or move to a new subject",
+        r#"no schema can pass FULL_TRANSITIVE, because it would have to be compatible with both version 1 and version 2: field "id" is int in version 1 and string in version 2"#,
+        "set FULL, delete a version that is no longer used, or move to a new subject",
     ),
     (
         Code::PinnedReferenceNotPortable,
         "",
-        "reference common.proto is pinned to version 2 of subject common-value, a number that another registry or \
-         context may give to another schema",
-        "refer to a Schema resource by schemaRef, or to the latest version, before this is applied elsewhere",
+        r#"reference "common.proto" is pinned to version 2 of subject "common-value", which may be a different schema in another registry or context"#,
+        "use schemaRef or version: latest before you apply this elsewhere",
     ),
 ];

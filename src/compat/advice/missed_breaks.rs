@@ -9,55 +9,55 @@ use super::messages::advice;
 use super::model::{Advice, Change};
 use crate::compat::explain::{json, protobuf};
 use crate::compat::formats::{self, Parsed};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 
 /// The number of reports per direction.
-const MAX_TOLD: usize = 5;
+const MAX_REPORTED: usize = 5;
 
 /// Advice for guaranteed directions that the registry accepts although they break.
 pub(super) fn accepted(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
-    let mut given = Vec::new();
+    let mut collected = Vec::new();
     for direction in BOTH {
         if compared.reads(direction) != Some(true) || !compared.took_shortcut(direction) || compared.is_exhausted {
             continue;
         }
-        let is_told = change.promises(direction) && compared.holds(direction) == Some(true);
+        let is_reported = change.promises(direction) && compared.holds(direction) == Some(true);
         let found = unreadable(change, direction);
         if !found.is_empty() {
             compared.deny(direction.into());
         }
-        given.extend(found.into_iter().filter(|_| is_told));
+        collected.extend(found.into_iter().filter(|_| is_reported));
     }
-    given
+    collected
 }
 
 fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
     let broken = match change.sides(direction) {
         (Parsed::Avro(reader), Parsed::Avro(writer)) => {
-            return avro::unreadable(change, direction, (reader, writer), MAX_TOLD);
+            return avro::find_missed_breaks(change, direction, (reader, writer), MAX_REPORTED);
         }
         (Parsed::Json(reader), Parsed::Json(writer)) => {
             let Some(rules) = change.profile.json else { return Vec::new() };
             json::without_shortcuts(reader, writer, &rules, change.policy)
         }
         (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => {
-            protobuf::differences(reader, writer, &PLAIN_PROTOBUF, &mut Effort::default())
+            protobuf::differences(reader, writer, &PLAIN_PROTOBUF, &mut Budget::default())
         }
         _ => return Vec::new(),
     };
     let mut broken: Vec<Finding> = broken.unwrap_or_default();
-    broken.retain(|difference| difference.breaks && difference.harm != Harm::None);
+    broken.retain(|difference| difference.breaks && difference.harm != Impact::None);
     // A recursive type repeats the finding; keep the outermost.
     broken.sort_by_key(|difference| difference.path.len());
-    let mut told = HashSet::new();
-    broken.retain(|difference| told.insert(what_differs(difference)));
-    broken.truncate(MAX_TOLD);
+    let mut reported = HashSet::new();
+    broken.retain(|difference| reported.insert(what_differs(difference)));
+    broken.truncate(MAX_REPORTED);
     broken.into_iter().map(|difference| of_difference(change, direction, difference)).collect()
 }
 
@@ -71,8 +71,8 @@ fn what_differs(difference: &Finding) -> (crate::compat::model::rule::Rule, Stri
 const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
 
 fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding) -> Advice {
-    let told = formats::sentence_about(&difference, direction, change.old_name);
-    let message = format!("the registry accepts this schema because its check misses this case, but {told}");
+    let reported = formats::render_against(&difference, direction, change.old_name);
+    let message = format!("the registry accepts this schema because its check misses this case, but {reported}");
     // Only a revert is known to work here.
     let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),

@@ -41,26 +41,26 @@ pub use references::{pinned_reference, reference_bump};
 /// Returns the advice and the upgrade order for a change.
 pub fn of_change(change: &Change<'_>) -> Advised {
     let mut compared = Compared::of(change);
-    let mut given: Vec<Advice> = comparison::registry_fails(change, &compared).into_iter().collect();
-    given.extend(comparison::registry_is_slow(change, &compared));
-    given.extend(missed_breaks::accepted(change, &mut compared));
-    given.extend(of_format(change, &mut compared, &given));
-    given.extend(comparison::latest_clients(change, &compared));
-    given.extend(comparison::key_schema_changed(change));
-    given.retain(|advice| !advice.code.is_standing());
-    Advised { advice: given, order: compared.upgrade_order() }
+    let mut collected: Vec<Advice> = comparison::registry_fails(change, &compared).into_iter().collect();
+    collected.extend(comparison::registry_is_slow(change, &compared));
+    collected.extend(missed_breaks::accepted(change, &mut compared));
+    collected.extend(of_format(change, &mut compared, &collected));
+    collected.extend(comparison::latest_clients(change, &compared));
+    collected.extend(comparison::key_schema_changed(change));
+    collected.retain(|advice| !advice.code.is_standing());
+    Advised { advice: collected, order: compared.upgrade_order() }
 }
 
 /// Returns informational advice about two schemas and their level.
 pub fn standing(change: &Change<'_>) -> Vec<Advice> {
-    let mut given = match (change.new, change.old) {
+    let mut collected = match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => avro::of_change(change, new, old).0,
         (Parsed::Protobuf(new), Parsed::Protobuf(old)) => protobuf::standing(change, new, old),
         _ => Vec::new(),
     };
-    given.retain(|advice| advice.code.is_standing());
-    given.extend(of_level(change.level));
-    given
+    collected.retain(|advice| advice.code.is_standing());
+    collected.extend(of_level(change.level));
+    collected
 }
 
 /// Lints a first version. [`of_change`] reports the problems that a later version adds.
@@ -73,15 +73,15 @@ pub fn of_schema(schema: &Parsed) -> Vec<Advice> {
 }
 
 /// Runs the format-specific rules. The last argument is the advice given so far.
-fn of_format(change: &Change<'_>, compared: &mut Compared, told: &[Advice]) -> Vec<Advice> {
+fn of_format(change: &Change<'_>, compared: &mut Compared, reported: &[Advice]) -> Vec<Advice> {
     match (change.new, change.old) {
         (Parsed::Avro(new), Parsed::Avro(old)) => {
-            let (given, breaks) = avro::of_change(change, new, old);
+            let (collected, breaks) = avro::of_change(change, new, old);
             compared.deny(breaks);
-            given
+            collected
         }
         (Parsed::Protobuf(new), Parsed::Protobuf(old)) => protobuf::of_change(change, compared, new, old),
-        (Parsed::Json(new), Parsed::Json(old)) => json::of_change(change, compared, new, old, told),
+        (Parsed::Json(new), Parsed::Json(old)) => json::of_change(change, compared, new, old, reported),
         _ => Vec::new(),
     }
 }

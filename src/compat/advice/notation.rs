@@ -46,7 +46,7 @@ impl Case {
         }
     }
 
-    pub(super) fn given(&self) -> Vec<Advice> {
+    pub(super) fn collected(&self) -> Vec<Advice> {
         of_change(&self.change()).advice
     }
 
@@ -64,7 +64,7 @@ impl Case {
 }
 
 /// Codes and paths: `Renamed #/M/1, …`.
-pub(super) fn places(given: &[Advice]) -> String {
-    let lines: Vec<String> = given.iter().map(|advice| format!("{} {}", advice.code, advice.path)).collect();
+pub(super) fn places(collected: &[Advice]) -> String {
+    let lines: Vec<String> = collected.iter().map(|advice| format!("{} {}", advice.code, advice.path)).collect();
     lines.join(", ")
 }

@@ -5,23 +5,23 @@ use serde_json::{Map, Value};
 use super::{Content, JAVA_STRING};
 
 /// Adds the elements of a schema to `content`.
-pub(crate) fn take_apart(mut schema: Value, content: &mut Content) {
+pub(crate) fn collect_elements(mut schema: Value, content: &mut Content) {
     let text = |key| schema.get(key).and_then(Value::as_str).map(str::to_owned);
-    let (root, home) = (text("name"), text("namespace").unwrap_or_default());
-    let mut parts = Parts { content, root, home: &home };
-    parts.definitions(&mut schema, &home);
-    parts.content.add("the type of the schema".to_owned(), schema.to_string());
+    let (root, root_namespace) = (text("name"), text("namespace").unwrap_or_default());
+    let mut collector = ElementCollector { content, root, root_namespace: &root_namespace };
+    collector.definitions(&mut schema, &root_namespace);
+    collector.content.add("the type of the schema".to_owned(), schema.to_string());
 }
 
-struct Parts<'c> {
+struct ElementCollector<'c> {
     content: &'c mut Content,
     /// The name of the root record, if any. Its fields are not qualified.
     root: Option<String>,
     /// The root namespace. Types in other namespaces use full names to avoid collisions.
-    home: &'c str,
+    root_namespace: &'c str,
 }
 
-impl Parts<'_> {
+impl ElementCollector<'_> {
     /// Extracts each nested definition and replaces it with its name. Recursion is bounded by the JSON depth.
     fn definitions(&mut self, schema: &mut Value, enclosing: &str) {
         match schema {
@@ -42,7 +42,7 @@ impl Parts<'_> {
                     }
                 }
                 if let Some(name) = object.get("name").and_then(Value::as_str) {
-                    let name = if namespace == self.home { name.to_owned() } else { format!("{namespace}.{name}") };
+                    let name = if namespace == self.root_namespace { name.to_owned() } else { format!("{namespace}.{name}") };
                     self.definition(&name, std::mem::take(object), namespace);
                     *schema = Value::String(name);
                 }

@@ -8,45 +8,45 @@ use super::Content;
 const NAMED: [&str; 5] = ["properties", "patternProperties", "$defs", "definitions", "dependentSchemas"];
 
 /// Subschemas with a longer path, in bytes, are not split further, because paths grow with depth.
-const MAX_PLACE: usize = 500;
+const MAX_PATH_BYTES: usize = 500;
 
 /// Adds the elements of a schema to `content`.
-pub(crate) fn take_apart(schema: Value, content: &mut Content) {
-    schema_at("", schema, content);
+pub(crate) fn collect_elements(schema: Value, content: &mut Content) {
+    add_subschema("", schema, content);
 }
 
 /// Adds a subschema and its children. `path` is empty for the root. Recursion is bounded by the JSON depth.
-fn schema_at(place: &str, schema: Value, content: &mut Content) {
-    let says = match schema {
-        Value::Object(mut object) if place.len() <= MAX_PLACE => {
+fn add_subschema(path: &str, schema: Value, content: &mut Content) {
+    let definition = match schema {
+        Value::Object(mut object) if path.len() <= MAX_PATH_BYTES => {
             for keyword in NAMED {
                 if let Some(Value::Object(named)) = object.remove(keyword) {
-                    named_at(place, keyword, named, content);
+                    add_named(path, keyword, named, content);
                 }
             }
-            words_at(place, &mut object, content);
-            inner_at(place, &mut object, content);
+            add_list_entries(path, &mut object, content);
+            add_unnamed(path, &mut object, content);
             Value::Object(object)
         }
         other => other,
     };
-    let part = if place.is_empty() { "the root schema".to_owned() } else { place.to_owned() };
-    content.add(part, says.to_string());
+    let part = if path.is_empty() { "the root schema".to_owned() } else { path.to_owned() };
+    content.add(part, definition.to_string());
 }
 
-fn named_at(place: &str, keyword: &str, named: Map<String, Value>, content: &mut Content) {
+fn add_named(path: &str, keyword: &str, named: Map<String, Value>, content: &mut Content) {
     let word = match keyword {
         "properties" => "property",
         "patternProperties" => "pattern",
         _ => "definition",
     };
     for (name, schema) in named {
-        schema_at(&format!("{word} \"{name}\"{}", of(place)), schema, content);
+        add_subschema(&format!("{word} \"{name}\"{}", parent_suffix(path)), schema, content);
     }
 }
 
 /// Adds each entry of `required` and `enum` separately, because their order is irrelevant.
-fn words_at(place: &str, object: &mut Map<String, Value>, content: &mut Content) {
+fn add_list_entries(path: &str, object: &mut Map<String, Value>, content: &mut Content) {
     for (keyword, word) in [("required", "the requirement for property"), ("enum", "value")] {
         if !object.get(keyword).is_some_and(Value::is_array) {
             continue;
@@ -54,30 +54,30 @@ fn words_at(place: &str, object: &mut Map<String, Value>, content: &mut Content)
         if let Some(Value::Array(all)) = object.remove(keyword) {
             for one in all {
                 let one = one.as_str().map_or_else(|| one.to_string(), str::to_owned);
-                content.add(format_args!("{word} \"{one}\"{}", of(place)), String::new());
+                content.add(format_args!("{word} \"{one}\"{}", parent_suffix(path)), String::new());
             }
         }
     }
 }
 
 /// Adds unnamed subschemas, such as `items` and combinator branches.
-fn inner_at(place: &str, object: &mut Map<String, Value>, content: &mut Content) {
+fn add_unnamed(path: &str, object: &mut Map<String, Value>, content: &mut Content) {
     for keyword in ["items", "additionalProperties", "not", "contains"] {
         if object.get(keyword).is_some_and(Value::is_object)
             && let Some(inner) = object.remove(keyword)
         {
-            schema_at(&format!("{keyword}{}", of(place)), inner, content);
+            add_subschema(&format!("{keyword}{}", parent_suffix(path)), inner, content);
         }
     }
     for keyword in ["allOf", "anyOf", "oneOf"] {
         if let Some(Value::Array(branches)) = object.get_mut(keyword) {
             for (at, branch) in branches.iter_mut().enumerate() {
-                schema_at(&format!("{keyword} branch {}{}", at + 1, of(place)), branch.take(), content);
+                add_subschema(&format!("{keyword} branch {}{}", at + 1, parent_suffix(path)), branch.take(), content);
             }
         }
     }
 }
 
-fn of(place: &str) -> String {
-    if place.is_empty() { String::new() } else { format!(" of {place}") }
+fn parent_suffix(path: &str) -> String {
+    if path.is_empty() { String::new() } else { format!(" of {path}") }
 }

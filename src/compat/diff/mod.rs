@@ -9,22 +9,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use crate::api::SchemaType;
-use crate::schema::Form;
+use crate::schema::CanonicalForm;
 
 /// Schemas with this many elements are not diffed.
-const MAX_PARTS: usize = 50_000;
+const MAX_ELEMENTS: usize = 50_000;
 /// Limit on the total size of the elements. A long name is repeated in each of its children.
 const MAX_BYTES: usize = 8 << 20;
 /// Java's generated classes add this property to every string. It does not affect the data.
 const JAVA_STRING: &str = "property avro.java.string";
 
 /// Maximum number of names listed for each kind of change.
-const LISTED: usize = 3;
+const MAX_LISTED: usize = 3;
 
 /// The elements of a schema, such as `field "currency"`, each with its definition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Content {
-    parts: BTreeMap<String, String>,
+    elements: BTreeMap<String, String>,
     bytes: usize,
 }
 
@@ -41,26 +41,26 @@ pub struct Changes {
 
 impl Content {
     /// Splits a schema into elements. Returns `None` if it does not parse or exceeds the size limits.
-    pub fn of(form: &Form) -> Option<Content> {
+    pub fn of(form: &CanonicalForm) -> Option<Content> {
         let mut content = Content::default();
         match form.schema_type() {
-            SchemaType::Avro => avro::take_apart(form.json()?, &mut content),
-            SchemaType::Json => json::take_apart(form.json()?, &mut content),
-            SchemaType::Protobuf => protobuf::take_apart(form.canonical(), &mut content)?,
+            SchemaType::Avro => avro::collect_elements(form.json()?, &mut content),
+            SchemaType::Json => json::collect_elements(form.json()?, &mut content),
+            SchemaType::Protobuf => protobuf::collect_elements(form.canonical(), &mut content)?,
         }
         (!content.is_full()).then_some(content)
     }
 
-    fn add(&mut self, part: impl Display, says: impl Display) {
+    fn add(&mut self, element: impl Display, definition: impl Display) {
         if !self.is_full() {
-            let (part, says) = (part.to_string(), says.to_string());
-            self.bytes += part.len() + says.len();
-            self.parts.insert(part, says);
+            let (element, definition) = (element.to_string(), definition.to_string());
+            self.bytes += element.len() + definition.len();
+            self.elements.insert(element, definition);
         }
     }
 
     fn is_full(&self) -> bool {
-        self.parts.len() >= MAX_PARTS || self.bytes >= MAX_BYTES
+        self.elements.len() >= MAX_ELEMENTS || self.bytes >= MAX_BYTES
     }
 
     /// Returns the changes from this schema to `later`.
@@ -71,25 +71,25 @@ impl Content {
     /// Returns the changes from `base` to this schema that `third` lacks. Returns `None` if the diff detects no change
     /// from `base`, so the answer is unknown.
     pub fn changes_that_are_not_in(&self, base: &Content, third: &Content) -> Option<Changes> {
-        let differs = |part: &str| third.parts.get(part) != self.parts.get(part);
-        (base.parts != self.parts)
-            .then(|| base.changes_where(self, |part| differs(part) && !part.starts_with(JAVA_STRING)))
+        let differs = |element: &str| third.elements.get(element) != self.elements.get(element);
+        (base.elements != self.elements)
+            .then(|| base.changes_where(self, |element| differs(element) && !element.starts_with(JAVA_STRING)))
     }
 
     fn changes_where(&self, later: &Content, counts: impl Fn(&str) -> bool) -> Changes {
         let mut changes = Changes::default();
-        let all: BTreeSet<&String> = self.parts.keys().chain(later.parts.keys()).collect();
-        for part in all.into_iter().filter(|part| counts(part)) {
-            let found = match (self.parts.get(part), later.parts.get(part)) {
+        let all: BTreeSet<&String> = self.elements.keys().chain(later.elements.keys()).collect();
+        for element in all.into_iter().filter(|element| counts(element)) {
+            let found = match (self.elements.get(element), later.elements.get(element)) {
                 (None, Some(_)) => &mut changes.added,
                 (Some(_), None) => &mut changes.removed,
                 (Some(one), Some(other)) if one != other => {
-                    changes.changed.push(format!("{}{part}", changed_attributes(one, other).unwrap_or_default()));
+                    changes.changed.push(format!("{}{element}", changed_attributes(one, other).unwrap_or_default()));
                     continue;
                 }
                 _ => continue,
             };
-            found.push(part.clone());
+            found.push(element.clone());
         }
         changes
     }
@@ -112,9 +112,9 @@ impl Changes {
 }
 
 /// Lists the first few names and counts the rest: `a, b, c and 2 more`.
-pub fn listed(parts: &[String]) -> String {
-    let shown = parts.iter().take(LISTED).cloned().collect::<Vec<_>>().join(", ");
-    match parts.len().saturating_sub(LISTED) {
+pub fn listed(elements: &[String]) -> String {
+    let shown = elements.iter().take(MAX_LISTED).cloned().collect::<Vec<_>>().join(", ");
+    match elements.len().saturating_sub(MAX_LISTED) {
         0 => shown,
         more => format!("{shown} and {more} more"),
     }

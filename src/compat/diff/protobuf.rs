@@ -4,7 +4,7 @@ use super::Content;
 use crate::schema::protobuf::{Body, Field, Message, Schema, outline};
 
 /// Adds the elements of a schema to `content`. Returns `None` if it does not parse.
-pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
+pub(crate) fn collect_elements(text: &str, content: &mut Content) -> Option<()> {
     let schema = outline(text).ok()?;
     let file = schema.main();
     content.add("the package".to_owned(), file.package.to_string());
@@ -12,18 +12,18 @@ pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
     for id in &file.types {
         let definition = schema.get(*id);
         // Types are handled below. Overwrite them with spaces so that spans stay valid.
-        if let Some(told) = text.get(definition.span.clone()) {
-            around.replace_range(definition.span.clone(), &" ".repeat(told.len()));
+        if let Some(covered) = text.get(definition.span.clone()) {
+            around.replace_range(definition.span.clone(), &" ".repeat(covered.len()));
         }
     }
-    content.add("the text outside messages and enums".to_owned(), words(&around));
+    content.add("the text outside messages and enums".to_owned(), normalize_text(&around));
     let mut next = file.types.clone();
     while let Some(id) = next.pop() {
         let definition = schema.get(id);
         match &definition.body {
             Body::Message(message) => {
                 next.extend(&message.nested);
-                message_parts(&definition.local_name, message, text, content);
+                add_fields(&definition.local_name, message, text, content);
                 content.add(
                     format_args!("message \"{}\"", definition.local_name),
                     rest(&schema, text, definition.span.clone(), message),
@@ -36,18 +36,18 @@ pub(crate) fn take_apart(text: &str, content: &mut Content) -> Option<()> {
                         value.number.to_string(),
                     );
                 }
-                let said = format!("{:?}", values.reserved);
-                content.add(format_args!("enum \"{}\"", definition.local_name), said);
+                let reserved = format!("{:?}", values.reserved);
+                content.add(format_args!("enum \"{}\"", definition.local_name), reserved);
             }
         }
     }
     Some(())
 }
 
-fn message_parts(name: &str, message: &Message, text: &str, content: &mut Content) {
+fn add_fields(name: &str, message: &Message, text: &str, content: &mut Content) {
     let mut field = |field: &Field, oneof: &str| {
-        let says = text.get(field.span.clone()).map(words).unwrap_or_default();
-        content.add(format_args!("field \"{name}.{}\" = {}", field.name, field.number), format_args!("{oneof} {says}"));
+        let definition = text.get(field.span.clone()).map(normalize_text).unwrap_or_default();
+        content.add(format_args!("field \"{name}.{}\" = {}", field.name, field.number), format_args!("{oneof} {definition}"));
     };
     message.fields.iter().for_each(|one| field(one, ""));
     for oneof in &message.oneofs {
@@ -58,19 +58,19 @@ fn message_parts(name: &str, message: &Message, text: &str, content: &mut Conten
 /// Returns a message's text without its fields and nested types: reservations, options and groups.
 fn rest(schema: &Schema, text: &str, span: std::ops::Range<usize>, message: &Message) -> String {
     let fields = message.fields.iter().chain(message.oneofs.iter().flat_map(|oneof| &oneof.fields));
-    let mut told: Vec<_> = fields.map(|field| field.span.clone()).collect();
-    told.extend(message.nested.iter().map(|id| schema.get(*id).span.clone()));
-    told.sort_by_key(|span| span.start);
+    let mut covered: Vec<_> = fields.map(|field| field.span.clone()).collect();
+    covered.extend(message.nested.iter().map(|id| schema.get(*id).span.clone()));
+    covered.sort_by_key(|span| span.start);
     let (mut rest, mut at) = (String::new(), span.start);
-    for inner in told {
+    for inner in covered {
         rest.push_str(text.get(at..inner.start).unwrap_or_default());
         at = at.max(inner.end);
     }
     rest.push_str(text.get(at..span.end).unwrap_or_default());
-    words(&rest)
+    normalize_text(&rest)
 }
 
 /// Collapses whitespace and drops semicolons, which a field's span may or may not include.
-fn words(text: &str) -> String {
+fn normalize_text(text: &str) -> String {
     text.replace(';', " ").split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -5,11 +5,11 @@ use rstest::rstest;
 use super::*;
 
 fn content(schema_type: SchemaType, text: &str) -> Content {
-    Content::of(&Form::read(schema_type, text).unwrap()).unwrap()
+    Content::of(&CanonicalForm::read(schema_type, text).unwrap()).unwrap()
 }
 
 /// Formats changes as `+added, -removed, ~changed`.
-fn told(changes: &Changes) -> String {
+fn render(changes: &Changes) -> String {
     let mark = |mark: &str, parts: &[String]| parts.iter().map(|part| format!("{mark}{part}")).collect::<Vec<_>>();
     [mark("+", &changes.added), mark("-", &changes.removed), mark("~", &changes.changed)].concat().join(", ")
 }
@@ -51,7 +51,7 @@ fn names_changed_elements(
     #[case] after: &str,
     #[case] expected: &str,
 ) {
-    assert_eq!(told(&content(schema_type, before).changes_to(&content(schema_type, after))), expected);
+    assert_eq!(render(&content(schema_type, before).changes_to(&content(schema_type, after))), expected);
 }
 
 #[test]
@@ -62,11 +62,11 @@ fn detects_overwritten_external_changes() {
     const B: &str = r#"{"name":"b","type":"int","default":0}"#;
     const C: &str = r#"{"name":"c","type":"int","default":0}"#;
     let (base, theirs) = (with(A), with(&format!("{A},{B}")));
-    let lost = |ours: &str| theirs.changes_that_are_not_in(&base, &with(ours)).map(|lost| told(&lost));
+    let lost = |ours: &str| theirs.changes_that_are_not_in(&base, &with(ours)).map(|lost| render(&lost));
     assert_eq!(lost(&format!("{A},{B},{C}")).as_deref(), Some(""), "built on theirs");
     assert_eq!(lost(&format!("{A},{C}")).as_deref(), Some(r#"+field "b""#));
     assert_eq!(base.changes_that_are_not_in(&base, &theirs), None, "they made no detectable change");
-    let removed = with(B).changes_that_are_not_in(&theirs, &theirs).map(|lost| told(&lost));
+    let removed = with(B).changes_that_are_not_in(&theirs, &theirs).map(|lost| render(&lost));
     assert_eq!(removed.as_deref(), Some(r#"-field "a""#), "they removed it, and it would come back");
 }
 
@@ -86,6 +86,6 @@ fn oversized_schema_is_not_diffed() {
     let fields: String = (1..1_000).map(|at| format!("int32 f{at} = {at}; ")).collect();
     let protobuf = format!("syntax = \"proto3\"; message {name} {{ {fields} }}");
     for (schema_type, text) in [(SchemaType::Avro, avro), (SchemaType::Protobuf, protobuf)] {
-        assert_eq!(Content::of(&Form::read(schema_type, &text).unwrap()), None, "{schema_type}");
+        assert_eq!(Content::of(&CanonicalForm::read(schema_type, &text).unwrap()), None, "{schema_type}");
     }
 }

@@ -51,8 +51,8 @@ fn found(
 
 fn check(schema_type: SchemaType, old: &str, new: &str, direction: Direction, rule: &str) {
     let rule = rule.split_once(' ').unwrap_or((rule, ""));
-    let told = found(schema_type, (&unmarked(old), ""), (&unmarked(new), ""), direction, rule);
-    assert_eq!(told, (old.to_owned(), new.to_owned()));
+    let reported = found(schema_type, (&unmarked(old), ""), (&unmarked(new), ""), direction, rule);
+    assert_eq!(reported, (old.to_owned(), new.to_owned()));
 }
 
 #[rstest]
@@ -211,8 +211,8 @@ fn what_stands_in_a_reference_is_in_neither_text(
     #[case] text: &str,
     #[case] rule: &str,
 ) {
-    let told = found(schema_type, (text, old_reference), (text, new_reference), Backward, (rule, ""));
-    assert_eq!(told, (text.to_owned(), text.to_owned()));
+    let reported = found(schema_type, (text, old_reference), (text, new_reference), Backward, (rule, ""));
+    assert_eq!(reported, (text.to_owned(), text.to_owned()));
 }
 
 #[test]
@@ -221,8 +221,8 @@ fn a_message_that_only_one_text_declares_is_found_there() {
     let old = "syntax = \"proto3\"; import \"other\"; message Order { Money price = 1; }";
     let new = format!("{old} message Money {{ int64 amount = 1; }}");
     let other = format!("syntax = \"proto3\"; {money}");
-    let told = found(Protobuf, (old, &other), (&new, ""), Backward, ("FIELD_SCALAR_KIND_CHANGED", "#/Money/1"));
-    assert_eq!(told, (old.to_owned(), new.replace("int64", "«int64»")));
+    let reported = found(Protobuf, (old, &other), (&new, ""), Backward, ("FIELD_SCALAR_KIND_CHANGED", "#/Money/1"));
+    assert_eq!(reported, (old.to_owned(), new.replace("int64", "«int64»")));
 }
 
 #[rstest]

@@ -7,7 +7,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 
 /// Returns the minimal fixes for a finding, best first. `text` is the new schema, possibly already edited.
-pub(super) fn asked_for(
+pub(super) fn minimal_fixes(
     schema_type: SchemaType,
     text: &str,
     older: &Older<'_>,
@@ -16,10 +16,10 @@ pub(super) fn asked_for(
     terms: &Terms<'_>,
 ) -> Vec<Mended> {
     match schema_type {
-        SchemaType::Avro => avro::fix::mended(text, older.text, difference, direction),
-        SchemaType::Protobuf => protobuf::fix::mended(text, difference, direction),
+        SchemaType::Avro => avro::fix::fixes(text, older.text, difference, direction),
+        SchemaType::Protobuf => protobuf::fix::fixes(text, difference, direction),
         SchemaType::Json => {
-            json::fix::mended(text, difference, direction, terms.policy_in_force()).into_iter().collect()
+            json::fix::fix(text, difference, direction, terms.effective_policy()).into_iter().collect()
         }
     }
 }
@@ -34,11 +34,11 @@ pub(super) fn is_allowed_by_lenient(
     let has_lenient = terms.profile.json.is_some_and(|rules| rules.has_lenient);
     schema_type == SchemaType::Json
         && has_lenient
-        && json::fix::is_accepted_by_lenient(difference, direction, terms.policy_in_force())
+        && json::fix::is_accepted_by_lenient(difference, direction, terms.effective_policy())
 }
 
 /// Returns edits that revert the affected element, smallest first.
-pub(super) fn restored(
+pub(super) fn reverts(
     candidate: &Candidate<'_>,
     older: &Older<'_>,
     difference: &Finding,
@@ -46,9 +46,9 @@ pub(super) fn restored(
 ) -> Vec<Mended> {
     let (new, old, old_name) = (candidate.text, older.text, older.name);
     match (candidate.schema_type, older.schema.schema_type()) {
-        (SchemaType::Avro, SchemaType::Avro) => avro::revert::restored(new, old, old_name, difference),
-        (SchemaType::Protobuf, SchemaType::Protobuf) => protobuf::revert::restored(new, old, old_name, difference),
-        (SchemaType::Json, SchemaType::Json) => json::revert::restored(new, old, old_name, difference, direction),
+        (SchemaType::Avro, SchemaType::Avro) => avro::revert::reverts(new, old, old_name, difference),
+        (SchemaType::Protobuf, SchemaType::Protobuf) => protobuf::revert::reverts(new, old, old_name, difference),
+        (SchemaType::Json, SchemaType::Json) => json::revert::reverts(new, old, old_name, difference, direction),
         _ => Vec::new(),
     }
 }

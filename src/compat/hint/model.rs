@@ -51,7 +51,7 @@ pub struct Terms<'a> {
 
 impl Terms<'_> {
     /// Returns the effective policy. Some registry releases support only STRICT.
-    pub(crate) fn policy_in_force(&self) -> Policy {
+    pub(crate) fn effective_policy(&self) -> Policy {
         self.profile.json.map_or(Policy::Strict, |rules| rules.policy(self.policy))
     }
 }

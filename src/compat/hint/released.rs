@@ -1,7 +1,7 @@
 //! Hints, as released in 0.1.0.
 
 use super::model::{Candidate, Older, Terms};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::levels;
 use crate::compat::model::released::Violation;
 
@@ -12,7 +12,7 @@ pub fn hints(
     violations: &[Violation],
     most: usize,
     terms: &Terms<'_>,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Vec<Option<String>> {
     let typed = |it: &Violation| levels::Violation {
         version: it.version,
@@ -25,6 +25,6 @@ pub fn hints(
         &violations.iter().map(typed).collect::<Vec<_>>(),
         most,
         terms,
-        effort,
+        budget,
     )
 }

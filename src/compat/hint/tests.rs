@@ -9,7 +9,7 @@ use crate::compat::formats;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::Verdict;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
-use crate::compat::verdicts::{Past, judge_candidate};
+use crate::compat::verdicts::{Past, evaluate_candidate};
 use crate::schema::{Reading, Version};
 
 /// Returns the hint for each violation in one direction, in order, with `-` for none.
@@ -26,8 +26,8 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     };
     let history: Vec<Past> = versions.iter().enumerate().map(past).collect();
     let candidate = formats::read(schema_type, new, &[], Reading::New, &CONFLUENT_8_3);
-    let judgement = judge_candidate(&candidate, &history, level, &CONFLUENT_8_3, Policy::Strict);
-    let Verdict::Incompatible(violations) = judgement.verdict else { panic!("{judgement:?}") };
+    let evaluation = evaluate_candidate(&candidate, &history, level, &CONFLUENT_8_3, Policy::Strict);
+    let Verdict::Incompatible(violations) = evaluation.verdict else { panic!("{evaluation:?}") };
     let names: Vec<String> = history.iter().map(|past| format!("version {}", past.version)).collect();
     let mut older = Vec::new();
     for ((Past { version, schema }, text), name) in history.iter().zip(versions).zip(&names) {
@@ -35,7 +35,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     }
     let candidate = Candidate { schema_type, text: new, references: &[] };
     let terms = Terms { level, profile: &CONFLUENT_8_3, policy: Policy::Strict };
-    let hints = suggest(&candidate, &older, &violations, 20, &terms, &mut Effort::default());
+    let hints = suggest(&candidate, &older, &violations, 20, &terms, &mut Budget::default());
     hints.into_iter().map(|hint| hint.unwrap_or_else(|| "-".to_owned())).collect::<Vec<_>>().join("; ")
 }
 

@@ -3,136 +3,136 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::candidates::{asked_for, is_allowed_by_lenient, restored};
+use super::candidates::{minimal_fixes, is_allowed_by_lenient, reverts};
 use super::model::{Candidate, Mended, Older, Terms};
-use super::violation_set::Broken;
+use super::violation_set::ViolationSet;
 use crate::compat::formats::{self, Parsed};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::levels::{Violation, directions};
 use crate::schema::{Reading, Version};
 
 /// A fix that introduces no new violation of the level.
-pub(super) struct Tried {
+pub(super) struct VerifiedFix {
     /// The description of the fix.
     pub(super) hint: String,
-    outcome: Rc<Outcome>,
+    outcome: Rc<FixOutcome>,
 }
 
 /// The effect of a fix on the violations.
-struct Outcome {
+struct FixOutcome {
     /// For each reported violation, whether the fix resolves it.
-    mends: Vec<bool>,
+    resolved: Vec<bool>,
     /// The number of violations resolved in each checked direction, or `None` if the fix adds one.
-    less: Vec<Option<usize>>,
+    resolved_count: Vec<Option<usize>>,
 }
 
-impl Tried {
+impl VerifiedFix {
     /// Whether both fixes produce the same schema text.
-    pub(super) fn is_the_same(&self, other: &Tried) -> bool {
+    pub(super) fn has_same_text(&self, other: &VerifiedFix) -> bool {
         Rc::ptr_eq(&self.outcome, &other.outcome)
     }
 }
 
 /// Verifies fixes and caches the results.
-pub(super) struct Trials<'a, 'e> {
+pub(super) struct FixVerifier<'a, 'e> {
     candidate: &'a Candidate<'a>,
     older: &'a [Older<'a>],
-    told: &'a [Violation],
+    reported: &'a [Violation],
     /// The violations of the unedited schema.
-    before: HashMap<(Version, Direction), Broken<'a>>,
+    before: HashMap<(Version, Direction), ViolationSet<'a>>,
     /// The directions of the level and of the reported violations.
     directions: Vec<Direction>,
     terms: &'a Terms<'a>,
-    effort: &'e mut Effort,
+    budget: &'e mut Budget,
     /// Results by edited text. `None` if the text does not parse or adds a violation of the level.
-    known: HashMap<String, Option<Rc<Outcome>>>,
+    cache: HashMap<String, Option<Rc<FixOutcome>>>,
 }
 
 /// Budget cost per byte of editing and parsing a schema.
-const WORK_OF_BYTE: usize = 3;
+const COST_PER_BYTE: usize = 3;
 
 /// Maximum number of causes within one branch that a single hint fixes.
-const MAX_REASONS: usize = 5;
+const MAX_CAUSES: usize = 5;
 
-impl<'a, 'e> Trials<'a, 'e> {
+impl<'a, 'e> FixVerifier<'a, 'e> {
     pub(super) fn new(
         candidate: &'a Candidate<'a>,
         older: &'a [Older<'a>],
         violations: &'a [Violation],
-        told: &'a [Violation],
+        reported: &'a [Violation],
         terms: &'a Terms<'a>,
-        effort: &'e mut Effort,
-    ) -> Trials<'a, 'e> {
-        let mut before: HashMap<_, Broken<'a>> = HashMap::new();
+        budget: &'e mut Budget,
+    ) -> FixVerifier<'a, 'e> {
+        let mut before: HashMap<_, ViolationSet<'a>> = HashMap::new();
         for Violation { version, direction, difference } in violations {
             before.entry((*version, *direction)).or_default().add(difference);
         }
         let is_asked = |direction: &Direction| {
-            directions(terms.level).contains(direction) || told.iter().any(|one| one.direction == *direction)
+            directions(terms.level).contains(direction) || reported.iter().any(|one| one.direction == *direction)
         };
         let directions = [Direction::Backward, Direction::Forward].into_iter().filter(is_asked).collect();
-        Trials { candidate, older, told, before, directions, terms, effort, known: HashMap::new() }
+        FixVerifier { candidate, older, reported, before, directions, terms, budget, cache: HashMap::new() }
     }
 
     /// Returns the verified minimal fixes for a violation, best first.
-    pub(super) fn asked_for(&mut self, violation: &Violation) -> Vec<Tried> {
+    pub(super) fn verified_fixes(&mut self, violation: &Violation) -> Vec<VerifiedFix> {
         let Some(older) = self.older_of(violation) else { return Vec::new() };
-        let changes = self.made(self.candidate.text, older, &violation.difference, violation.direction);
-        let mut tried = Vec::new();
+        let changes = self.generate_fixes(self.candidate.text, older, &violation.difference, violation.direction);
+        let mut verified = Vec::new();
         for change in changes {
-            let mut change = self.with_further_reasons(change, violation);
+            let mut change = self.fix_remaining_causes(change, violation);
             if is_allowed_by_lenient(self.candidate.schema_type, &violation.difference, violation.direction, self.terms)
             {
                 // Suggest LENIENT first, because a property that is declared without a type cannot get one later.
                 change.hint.insert_str(0, "set the policy to LENIENT, which accepts new optional properties, or ");
             }
-            tried.extend(self.tried(change));
+            verified.extend(self.verified(change));
         }
-        tried
+        verified
     }
 
     /// Returns a hint to revert the affected element, if that resolves the violation at index `at`.
-    pub(super) fn restored(&mut self, at: usize) -> Option<String> {
-        let violation = &self.told[at];
+    pub(super) fn verified_revert(&mut self, at: usize) -> Option<String> {
+        let violation = &self.reported[at];
         let older = self.older_of(violation)?;
-        self.effort.spend((self.candidate.text.len() + older.text.len()) * WORK_OF_BYTE);
-        if self.effort.is_spent() {
+        self.budget.spend((self.candidate.text.len() + older.text.len()) * COST_PER_BYTE);
+        if self.budget.is_spent() {
             return None;
         }
-        let mut changes = restored(self.candidate, older, &violation.difference, violation.direction).into_iter();
-        changes.find_map(|change| self.tried(change).filter(|tried| self.worth(tried, at).is_some())).map(|it| it.hint)
+        let mut changes = reverts(self.candidate, older, &violation.difference, violation.direction).into_iter();
+        changes.find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some())).map(|it| it.hint)
     }
 
     /// Counts the violations that a fix resolves. Returns `None` if it leaves the one at index `at`, or adds one in
     /// that violation's direction or the level's.
-    pub(super) fn worth(&self, tried: &Tried, at: usize) -> Option<usize> {
+    pub(super) fn score(&self, verified: &VerifiedFix, at: usize) -> Option<usize> {
         let counts =
-            |direction| direction == self.told[at].direction || directions(self.terms.level).contains(&direction);
-        let less = self.directions.iter().zip(&tried.outcome.less).filter(|(direction, _)| counts(**direction));
-        if tried.outcome.mends[at] { less.map(|(_, less)| *less).sum() } else { None }
+            |direction| direction == self.reported[at].direction || directions(self.terms.level).contains(&direction);
+        let resolved_count = self.directions.iter().zip(&verified.outcome.resolved_count).filter(|(direction, _)| counts(**direction));
+        if verified.outcome.resolved[at] { resolved_count.map(|(_, resolved_count)| *resolved_count).sum() } else { None }
     }
 
-    fn made(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Mended> {
-        match self.effort.is_spent() {
+    fn generate_fixes(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Mended> {
+        match self.budget.is_spent() {
             true => Vec::new(),
-            false => asked_for(self.candidate.schema_type, text, older, difference, direction, self.terms),
+            false => minimal_fixes(self.candidate.schema_type, text, older, difference, direction, self.terms),
         }
     }
 
     /// Extends a fix to the remaining causes of a branch mismatch. The checker reports one cause at a time, so this
     /// alternates between fixing and checking.
-    fn with_further_reasons(&mut self, mut change: Mended, violation: &Violation) -> Mended {
+    fn fix_remaining_causes(&mut self, mut change: Mended, violation: &Violation) -> Mended {
         let Violation { difference, direction, .. } = violation;
         let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else { return change };
         let is_it = |next: &Finding| next.rule == difference.rule && next.path == difference.path;
-        for _ in 1..MAX_REASONS {
-            let found = self.read(&change.text).and_then(|new| self.broken(&new, older, *direction));
+        for _ in 1..MAX_CAUSES {
+            let found = self.read(&change.text).and_then(|new| self.breaking_findings(&new, older, *direction));
             let Some(next) = found.into_iter().flatten().find(|next| is_it(next) && next.because.is_some()) else {
                 break;
             };
-            let Some(further) = self.made(&change.text, older, &next, *direction).into_iter().next() else { break };
+            let Some(further) = self.generate_fixes(&change.text, older, &next, *direction).into_iter().next() else { break };
             let and = if change.hint.contains(", ") { ";" } else { " and" };
             change = Mended { hint: format!("{}{and} {}", change.hint, further.hint), text: further.text };
         }
@@ -143,56 +143,56 @@ impl<'a, 'e> Trials<'a, 'e> {
         self.older.iter().find(|older| older.version == violation.version)
     }
 
-    fn tried(&mut self, Mended { hint, text }: Mended) -> Option<Tried> {
-        let outcome = match self.known.get(&text) {
-            Some(known) => known.clone(),
+    fn verified(&mut self, Mended { hint, text }: Mended) -> Option<VerifiedFix> {
+        let outcome = match self.cache.get(&text) {
+            Some(cache) => cache.clone(),
             None => {
                 let outcome = self.read(&text).and_then(|new| self.outcome(&new)).map(Rc::new);
-                self.known.insert(text, outcome.clone());
+                self.cache.insert(text, outcome.clone());
                 outcome
             }
         };
-        outcome.map(|outcome| Tried { hint, outcome })
+        outcome.map(|outcome| VerifiedFix { hint, outcome })
     }
 
-    fn outcome(&mut self, new: &Parsed) -> Option<Outcome> {
-        let (mut mends, mut less) = (vec![false; self.told.len()], Vec::new());
+    fn outcome(&mut self, new: &Parsed) -> Option<FixOutcome> {
+        let (mut resolved, mut resolved_count) = (vec![false; self.reported.len()], Vec::new());
         for direction in self.directions.clone() {
-            less.push(self.less(new, direction, &mut mends));
-            if less.ends_with(&[None]) && directions(self.terms.level).contains(&direction) {
+            resolved_count.push(self.resolved_count(new, direction, &mut resolved));
+            if resolved_count.ends_with(&[None]) && directions(self.terms.level).contains(&direction) {
                 return None;
             }
         }
-        Some(Outcome { mends, less })
+        Some(FixOutcome { resolved, resolved_count })
     }
 
     /// Counts the violations resolved in one direction and marks them in `resolved`. Returns `None` if there is a new
     /// violation or the comparison fails.
-    fn less(&mut self, new: &Parsed, direction: Direction, mends: &mut [bool]) -> Option<usize> {
-        let mut less = 0;
+    fn resolved_count(&mut self, new: &Parsed, direction: Direction, resolved: &mut [bool]) -> Option<usize> {
+        let mut resolved_count = 0;
         for older in self.older {
-            let found = self.broken(new, older, direction)?;
+            let found = self.breaking_findings(new, older, direction)?;
             let Some(before) = self.before.get(&(older.version, direction)) else {
                 found.is_empty().then_some(())?;
                 continue;
             };
-            if !found.iter().all(|difference| before.has(difference)) {
+            if !found.iter().all(|difference| before.contains(difference)) {
                 return None;
             }
-            let after = Broken::of(&found);
-            less += before.len().saturating_sub(after.len());
-            for (mends, violation) in mends.iter_mut().zip(self.told) {
+            let after = ViolationSet::of(&found);
+            resolved_count += before.len().saturating_sub(after.len());
+            for (resolved, violation) in resolved.iter_mut().zip(self.reported) {
                 if (violation.version, violation.direction) == (older.version, direction) {
-                    *mends = before.has_lost(&violation.difference, &after);
+                    *resolved = before.is_resolved_in(&violation.difference, &after);
                 }
             }
         }
-        Some(less)
+        Some(resolved_count)
     }
 
     fn read(&mut self, text: &str) -> Option<Parsed> {
-        self.effort.spend(text.len() * WORK_OF_BYTE);
-        if self.effort.is_spent() {
+        self.budget.spend(text.len() * COST_PER_BYTE);
+        if self.budget.is_spent() {
             return None;
         }
         let Candidate { schema_type, references, .. } = *self.candidate;
@@ -200,8 +200,8 @@ impl<'a, 'e> Trials<'a, 'e> {
     }
 
     /// Returns the breaking findings between an edited schema and an earlier version.
-    fn broken(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Finding>> {
-        if self.effort.is_spent() {
+    fn breaking_findings(&mut self, new: &Parsed, older: &Older<'_>, direction: Direction) -> Option<Vec<Finding>> {
+        if self.budget.is_spent() {
             return None;
         }
         let (reader, writer) = match direction {
@@ -209,9 +209,9 @@ impl<'a, 'e> Trials<'a, 'e> {
             Direction::Forward => (older.schema, new),
         };
         let Terms { profile, policy, .. } = *self.terms;
-        let mut found = formats::differences_within(reader, writer, profile, policy, self.effort).ok()?;
+        let mut found = formats::differences_within(reader, writer, profile, policy, self.budget).ok()?;
         // With long paths, building the findings costs more than the comparison.
-        self.effort.spend(found.iter().map(Finding::bytes).sum());
+        self.budget.spend(found.iter().map(Finding::bytes).sum());
         found.retain(|difference| difference.breaks);
         Some(found)
     }

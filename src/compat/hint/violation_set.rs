@@ -10,30 +10,30 @@ use crate::compat::model::rule::{self, Rule};
 
 /// The violations between two schemas in one direction.
 #[derive(Default)]
-pub(super) struct Broken<'d> {
-    by_path: HashSet<Key<'d, str>>,
+pub(super) struct ViolationSet<'d> {
+    by_path: HashSet<FindingKey<'d, str>>,
     /// The number of paths at which each violation occurs, keyed by element.
-    by_subject: HashMap<Key<'d, Element>, usize>,
+    by_element: HashMap<FindingKey<'d, Element>, usize>,
     /// The violations as the registry lists them. Unlike the user-facing form, this does not depend on other findings.
-    listed: HashSet<Key<'d, str>>,
+    listed: HashSet<FindingKey<'d, str>>,
     /// Unreadable branches of writer unions. A branch that fails for a different cause is not a new violation.
     branches: HashSet<(&'d str, &'d Operand)>,
 }
 
-impl<'d> Broken<'d> {
-    pub(super) fn of(differences: &'d [Finding]) -> Broken<'d> {
-        let mut broken = Broken::default();
-        differences.iter().for_each(|difference| broken.add(difference));
-        broken
+impl<'d> ViolationSet<'d> {
+    pub(super) fn of(differences: &'d [Finding]) -> ViolationSet<'d> {
+        let mut set = ViolationSet::default();
+        differences.iter().for_each(|difference| set.add(difference));
+        set
     }
 
     pub(super) fn add(&mut self, difference: &'d Finding) {
-        self.listed.insert(words(difference, path));
+        self.listed.insert(key(difference, path));
         self.branches.extend(branch(difference));
-        let difference = difference.as_told();
+        let difference = difference.reported();
         // Registries report duplicates.
-        if self.by_path.insert(words(difference, path)) {
-            *self.by_subject.entry(words(difference, subject)).or_default() += 1;
+        if self.by_path.insert(key(difference, path)) {
+            *self.by_element.entry(key(difference, element)).or_default() += 1;
         }
     }
 
@@ -43,42 +43,42 @@ impl<'d> Broken<'d> {
     }
 
     /// Whether the set contains a finding, possibly at another path.
-    pub(super) fn has(&self, difference: &Finding) -> bool {
-        let told = difference.as_told();
-        self.listed.contains(&words(difference, path))
-            || self.by_path.contains(&words(told, path))
-            || self.places(told) > 0
+    pub(super) fn contains(&self, difference: &Finding) -> bool {
+        let reported = difference.reported();
+        self.listed.contains(&key(difference, path))
+            || self.by_path.contains(&key(reported, path))
+            || self.occurrences(reported) > 0
             || branch(difference).is_some_and(|branch| self.branches.contains(&branch))
     }
 
     /// Whether a finding from this set is absent from `later`.
-    pub(super) fn has_lost(&self, difference: &Finding, later: &Broken<'_>) -> bool {
-        let told = difference.as_told();
-        !later.listed.contains(&words(difference, path))
-            && !later.by_path.contains(&words(told, path))
-            && later.places(told) < self.places(told)
+    pub(super) fn is_resolved_in(&self, difference: &Finding, later: &ViolationSet<'_>) -> bool {
+        let reported = difference.reported();
+        !later.listed.contains(&key(difference, path))
+            && !later.by_path.contains(&key(reported, path))
+            && later.occurrences(reported) < self.occurrences(reported)
     }
 
-    fn places(&self, difference: &Finding) -> usize {
-        self.by_subject.get(&words(difference, subject)).copied().unwrap_or_default()
+    fn occurrences(&self, difference: &Finding) -> usize {
+        self.by_element.get(&key(difference, element)).copied().unwrap_or_default()
     }
 }
 
 /// Identifies a finding and its causes: rule, location and both operands.
-type Key<'d, L> = Vec<(&'static str, &'d L, &'d Operand, &'d Operand)>;
+type FindingKey<'d, L> = Vec<(&'static str, &'d L, &'d Operand, &'d Operand)>;
 
-fn words<L: ?Sized>(difference: &Finding, place: fn(&Finding) -> &L) -> Key<'_, L> {
-    let facts = &difference.facts;
+fn key<L: ?Sized>(difference: &Finding, location: fn(&Finding) -> &L) -> FindingKey<'_, L> {
+    let operands = &difference.facts;
     let (reader, writer) = match difference.rule {
         // Ignore the reader: adding one branch to a union leaves the others missing.
-        Rule::Avro(rule::avro::Rule::MissingBranch) => (&Operand::None, &facts.writer),
+        Rule::Avro(rule::avro::Rule::MissingBranch) => (&Operand::None, &operands.writer),
         // Ignore the field's former name, which is only a guess.
-        _ if avro::lacks_field(difference) => (&facts.reader, &Operand::None),
-        _ => (&facts.reader, &facts.writer),
+        _ if avro::lacks_field(difference) => (&operands.reader, &Operand::None),
+        _ => (&operands.reader, &operands.writer),
     };
-    let mut words = vec![(difference.rule.name(), place(difference), reader, writer)];
-    words.extend(difference.because.iter().flat_map(|reason| self::words(reason, place)));
-    words
+    let mut key = vec![(difference.rule.name(), location(difference), reader, writer)];
+    key.extend(difference.because.iter().flat_map(|reason| self::key(reason, location)));
+    key
 }
 
 /// Returns the path and type of the branch in a `MissingBranch` finding.
@@ -91,6 +91,6 @@ fn path(difference: &Finding) -> &str {
     &difference.path
 }
 
-fn subject(difference: &Finding) -> &Element {
+fn element(difference: &Finding) -> &Element {
     &difference.facts.subject
 }

@@ -1,6 +1,6 @@
 //! One difference between two schemas, as a registry's checker sees it.
 
-use super::impact::{Harm, Taken};
+use super::impact::{Impact, Coverage};
 use super::json_path::is_in_branch;
 use super::operands::Operands;
 use super::rule::{Rule, json};
@@ -21,7 +21,7 @@ pub struct Finding {
     /// The replacement of unrelated types that this belongs to, which is reported instead.
     pub whole: Option<Box<Finding>>,
     /// The effect on data, if it is breaking.
-    pub harm: Harm,
+    pub harm: Impact,
     /// The reader's and the writer's name for a field that may have been renamed.
     pub names: Option<Box<(String, String)>>,
     /// The JSON pointer in the reader's text, if it differs from `path`.
@@ -66,19 +66,19 @@ pub enum Others {
 }
 
 /// The approximate size limit for the findings of one comparison, whose number can be exponential.
-pub(crate) const MAX_TOLD: usize = 8 << 20;
+pub(crate) const MAX_REPORTED: usize = 8 << 20;
 
 impl Finding {
     /// A finding without a cause. If it is breaking, it certainly affects data.
-    pub(crate) fn new(rule: impl Into<Rule>, path: String, breaks: bool, facts: Operands) -> Finding {
+    pub(crate) fn new(rule: impl Into<Rule>, path: String, breaks: bool, operands: Operands) -> Finding {
         Finding {
             rule: rule.into(),
             path,
             breaks,
-            facts,
+            facts: operands,
             because: None,
             whole: None,
-            harm: Harm::Certain,
+            harm: Impact::Certain,
             names: None,
             reader_path: None,
             writer_path: None,
@@ -90,18 +90,18 @@ impl Finding {
     }
 
     /// Whether another finding with the same cause is reported instead.
-    pub fn is_told_elsewhere(&self) -> bool {
+    pub fn is_duplicate(&self) -> bool {
         self.places == 0
     }
 
     /// The finding to report in place of this one.
-    pub(crate) fn as_told(&self) -> &Finding {
+    pub(crate) fn reported(&self) -> &Finding {
         self.whole.as_deref().unwrap_or(self)
     }
 
     /// The root cause to report. A harmless mismatch cannot have a harmful cause.
     pub(crate) fn reason(&self) -> Option<&Finding> {
-        self.because.as_deref().filter(|reason| self.harm != Harm::None || reason.harm == Harm::None)
+        self.because.as_deref().filter(|reason| self.harm != Impact::None || reason.harm == Impact::None)
     }
 
     pub(crate) fn path_in_reader(&self) -> &str {
@@ -109,27 +109,27 @@ impl Finding {
     }
 
     /// Adjusts the data impact to what is known about the whole schema.
-    pub fn knowing(self, taken: Taken) -> Finding {
+    pub fn with_coverage(self, taken: Coverage) -> Finding {
         match (taken, self.rule) {
-            (Taken::All, _) => self.without_harm(),
-            (Taken::Unknown, Rule::Json(_)) => in_doubt(self),
-            (Taken::NotAll | Taken::Unknown, _) => self,
+            (Coverage::All, _) => self.without_impact(),
+            (Coverage::Unknown, Rule::Json(_)) => with_uncertain_impact(self),
+            (Coverage::NotAll | Coverage::Unknown, _) => self,
         }
     }
 
     /// Marks a breaking finding as harmless to data.
-    pub(crate) fn without_harm(self) -> Finding {
+    pub(crate) fn without_impact(self) -> Finding {
         if !self.breaks {
             return self;
         }
-        let because = self.because.map(|reason| Box::new(reason.within_harmless()));
-        Finding { harm: Harm::None, because, ..self }
+        let cause = self.because.map(|reason| Box::new(reason.within_harmless()));
+        Finding { harm: Impact::None, because: cause, ..self }
     }
 
     /// Adjusts a cause whose enclosing mismatch is harmless.
     pub(crate) fn within_harmless(self) -> Finding {
-        let harm = if self.holds_without_harm { Harm::None } else { self.harm };
-        Finding { harm, ..self }
+        let impact = if self.holds_without_harm { Impact::None } else { self.harm };
+        Finding { harm: impact, ..self }
     }
 
     pub(crate) fn path_in_writer(&self) -> &str {
@@ -155,10 +155,10 @@ pub enum Failure {
 }
 
 /// Downgrades the impact to "possible" if a sibling keyword of the writer may already exclude the data.
-pub fn in_doubt(difference: Finding) -> Finding {
+pub fn with_uncertain_impact(difference: Finding) -> Finding {
     let is_in_branch = is_in_branch(difference.path_in_reader()) || is_in_branch(difference.path_in_writer());
     let is_in_doubt = is_in_branch || difference.rule.of_json().is_some_and(json::Rule::hangs_on_neighbours);
-    let harm = if is_in_doubt { difference.harm.max(Harm::Possible) } else { difference.harm };
-    let because = difference.because.map(|reason| Box::new(in_doubt(*reason)));
-    Finding { harm, because, ..difference }
+    let impact = if is_in_doubt { difference.harm.max(Impact::Possible) } else { difference.harm };
+    let cause = difference.because.map(|reason| Box::new(with_uncertain_impact(*reason)));
+    Finding { harm: impact, because: cause, ..difference }
 }

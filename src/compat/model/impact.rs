@@ -4,7 +4,7 @@ use super::direction::{Direction, UpgradeOrder};
 
 /// The effect of a rejected difference on data, worst first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Harm {
+pub enum Impact {
     /// Some data cannot be read.
     #[default]
     Certain,
@@ -16,7 +16,7 @@ pub enum Harm {
 
 /// Whether the reader accepts all of the writer's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Taken {
+pub enum Coverage {
     /// All data is accepted.
     All,
     /// Some data may be rejected.
@@ -25,13 +25,13 @@ pub enum Taken {
     Unknown,
 }
 
-impl Taken {
+impl Coverage {
     /// Derives the result for a direction from the upgrade order.
-    pub fn by(order: Option<UpgradeOrder>, direction: Direction) -> Taken {
+    pub fn by(order: Option<UpgradeOrder>, direction: Direction) -> Coverage {
         match order.map(|order| order.reads(direction)) {
-            Some(true) => Taken::All,
-            Some(false) => Taken::NotAll,
-            None => Taken::Unknown,
+            Some(true) => Coverage::All,
+            Some(false) => Coverage::NotAll,
+            None => Coverage::Unknown,
         }
     }
 }

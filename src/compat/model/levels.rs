@@ -52,7 +52,7 @@ pub fn directions(level: Level) -> &'static [Direction] {
 }
 
 /// Computes the verdict for one level. `differences` compares the candidate with one version.
-pub fn judge<F: AsRef<[Finding]>>(
+pub fn evaluate<F: AsRef<[Finding]>>(
     level: Level,
     live: &[Version],
     mut differences: impl FnMut(Direction, Version) -> Result<F, Failure>,
@@ -103,7 +103,7 @@ mod tests {
     /// The verdict for three versions, given the breaking (direction, version) pairs.
     fn verdict(level: Level, broken: &[(Direction, i64)]) -> Verdict {
         let found = breaks();
-        judge::<&[Finding]>(level, &[v(1), v(2), v(3)], |direction, version| {
+        evaluate::<&[Finding]>(level, &[v(1), v(2), v(3)], |direction, version| {
             Ok(if broken.contains(&(direction, version.number())) { &found } else { &[] })
         })
     }
@@ -134,17 +134,17 @@ mod tests {
     fn a_level_names_versions_and_directions(
         #[case] level: Level,
         #[case] broken: &[(Direction, i64)],
-        #[case] told: &[(Direction, i64)],
+        #[case] reported: &[(Direction, i64)],
     ) {
         let verdict = verdict(level, broken);
-        assert_eq!(versions_told(&verdict), told);
-        assert_eq!(verdict == Verdict::Compatible, told.is_empty());
+        assert_eq!(versions_told(&verdict), reported);
+        assert_eq!(verdict == Verdict::Compatible, reported.is_empty());
     }
 
     #[test]
     fn a_subject_without_live_versions_takes_anything() {
         assert_eq!(
-            judge::<&[Finding]>(Level::FullTransitive, &[], |_, _| panic!("nothing to compare with")),
+            evaluate::<&[Finding]>(Level::FullTransitive, &[], |_, _| panic!("nothing to compare with")),
             Verdict::Compatible
         );
     }
@@ -153,7 +153,7 @@ mod tests {
     fn a_registry_that_fails_on_an_older_version_never_came_there_if_a_newer_one_breaks() {
         let found = breaks();
         let with = |failing: i64| {
-            judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
+            evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
                 number if number == failing => Err(Failure::RegistryError("500".into())),
                 _ => Ok(&found),
             })
@@ -166,7 +166,7 @@ mod tests {
     fn a_registry_that_fails_one_way_fails_under_full_though_the_other_way_breaks() {
         let found = breaks();
         let failing = |which: Direction| {
-            judge::<&[Finding]>(Level::Full, &[v(1)], |direction, _| {
+            evaluate::<&[Finding]>(Level::Full, &[v(1)], |direction, _| {
                 if direction == which { Err(Failure::RegistryError("500".into())) } else { Ok(&found) }
             })
         };
@@ -177,7 +177,7 @@ mod tests {
     #[test]
     fn nobody_can_tell_whether_a_registry_comes_to_fail_behind_a_version_that_may_break() {
         let verdict =
-            judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
+            evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
                 2 => Err(Failure::Unsupported("editions".into())),
                 _ => Err(Failure::RegistryError("500".into())),
             });
@@ -188,11 +188,11 @@ mod tests {
     fn what_cannot_be_told_of_one_version_is_certain_if_another_breaks() {
         let found = breaks();
         let unsupported = || Failure::Unsupported("editions".into());
-        let one_breaks = judge::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {
+        let one_breaks = evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {
             if version == v(2) { Err(unsupported()) } else { Ok(&found) }
         });
         assert!(matches!(one_breaks, Verdict::Incompatible(_)));
-        let none_breaks = judge::<&[Finding]>(Level::Backward, &[v(1)], |_, _| Err(unsupported()));
+        let none_breaks = evaluate::<&[Finding]>(Level::Backward, &[v(1)], |_, _| Err(unsupported()));
         assert_eq!(none_breaks, Verdict::Unsupported("editions".into()));
     }
 

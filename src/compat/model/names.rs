@@ -12,28 +12,28 @@ pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
     if one.len() == other.len() && one.iter().zip(other).all(is_cut) {
         return one.len();
     }
-    let (words, others): (HashSet<&String>, HashSet<&String>) = (one.iter().collect(), other.iter().collect());
+    let (describe, others): (HashSet<&String>, HashSet<&String>) = (one.iter().collect(), other.iter().collect());
     let is_the_same_thing =
-        one.last().is_some_and(|last| others.contains(last)) || other.last().is_some_and(|last| words.contains(last));
-    if is_the_same_thing { words.intersection(&others).count() } else { 0 }
+        one.last().is_some_and(|last| others.contains(last)) || other.last().is_some_and(|last| describe.contains(last));
+    if is_the_same_thing { describe.intersection(&others).count() } else { 0 }
 }
 
 /// The shortest abbreviation.
 const SHORTEST: usize = 3;
 
 /// `order` and `id` of `order_id`, `orderId` and `OrderID`.
-pub(crate) fn words(name: &str) -> Vec<String> {
-    let (mut words, mut before) = (Vec::<String>::new(), '_');
+pub(crate) fn describe(name: &str) -> Vec<String> {
+    let (mut describe, mut before) = (Vec::<String>::new(), '_');
     for letter in name.chars() {
         if letter.is_alphanumeric() {
             if !before.is_alphanumeric() || letter.is_uppercase() && before.is_lowercase() {
-                words.push(String::new());
+                describe.push(String::new());
             }
-            if let Some(word) = words.last_mut() {
+            if let Some(word) = describe.last_mut() {
                 word.extend(letter.to_lowercase());
             }
         }
         before = letter;
     }
-    words
+    describe
 }

@@ -3,7 +3,7 @@
 use crate::compat::explain::avro;
 use crate::compat::hint::avro::{fix, revert};
 use crate::compat::hint::model::Mended;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::AvroRules;
@@ -15,24 +15,24 @@ pub fn differences(
     reader: &Schema,
     writer: &Schema,
     rules: &AvroRules,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Difference>, Failure> {
-    avro::differences(reader, writer, rules, effort).map(Difference::of_all)
+    avro::differences(reader, writer, rules, budget).map(Difference::of_all)
 }
 
 /// Renders the message for a difference.
 pub fn sentence(difference: &Difference, direction: Direction, old: &str) -> String {
-    avro::sentence(&difference.finding(), direction, old)
+    avro::render(&difference.finding(), direction, old)
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.
 pub fn mended(text: &str, old: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
-    fix::mended(text, old, &difference.finding(), direction)
+    fix::fixes(text, old, &difference.finding(), direction)
 }
 
 /// Suggests unverified edits that revert an element to the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
-    revert::restored(new, old, old_name, &difference.finding())
+    revert::reverts(new, old, old_name, &difference.finding())
 }
 
 /// Whether the difference is a field that the writer lacks.

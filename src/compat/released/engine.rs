@@ -1,7 +1,7 @@
 //! Parsing and comparison for any format, as released in 0.1.0.
 
 use crate::compat::formats;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{Policy, Profile};
@@ -26,17 +26,17 @@ pub fn differences_within(
     writer: &Parsed,
     profile: &Profile,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Difference>, Failure> {
-    formats::differences_within(reader, writer, profile, policy, effort).map(Difference::of_all)
+    formats::differences_within(reader, writer, profile, policy, budget).map(Difference::of_all)
 }
 
 /// Renders the message for a difference.
 pub fn sentence(difference: &Difference, direction: Direction, version: Version) -> String {
-    formats::sentence(&difference.finding(), direction, version)
+    formats::render(&difference.finding(), direction, version)
 }
 
 /// Like [`sentence`], with a name for the old schema.
 pub fn sentence_about(difference: &Difference, direction: Direction, old: &str) -> String {
-    formats::sentence_about(&difference.finding(), direction, old)
+    formats::render_against(&difference.finding(), direction, old)
 }

@@ -4,7 +4,7 @@ use std::borrow::Borrow;
 
 use crate::api::Level;
 use crate::compat::formats::{Parsed, Unreadable};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::model::released::Verdict;
 use crate::compat::verdicts;
@@ -20,12 +20,12 @@ pub struct Judgement {
     /// Under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// The remaining work budget, for hints.
-    pub effort: Effort,
+    pub effort: Budget,
 }
 
 impl Judgement {
-    fn of(it: verdicts::Judgement) -> Judgement {
-        Judgement { verdict: Verdict::of(it.verdict), levels: it.levels, effort: it.effort }
+    fn of(it: verdicts::Evaluation) -> Judgement {
+        Judgement { verdict: Verdict::of(it.verdict), levels: it.levels, effort: it.budget }
     }
 }
 
@@ -48,7 +48,7 @@ pub fn judge_candidate(
     profile: &Profile,
     policy: Policy,
 ) -> Judgement {
-    Judgement::of(verdicts::judge_candidate(candidate, history, level, profile, policy))
+    Judgement::of(verdicts::evaluate_candidate(candidate, history, level, profile, policy))
 }
 
 /// Like [`judge_candidate`], with the versions parsed on demand, newest first.
@@ -60,12 +60,12 @@ pub fn judge_one_by_one<P: Borrow<Past>>(
     profile: &Profile,
     policy: Policy,
 ) -> Judgement {
-    Judgement::of(verdicts::judge_one_by_one(candidate, live, past, level, profile, policy))
+    Judgement::of(verdicts::evaluate_lazily(candidate, live, past, level, profile, policy))
 }
 
 /// Lists the versions that violate a level against their predecessors. `history` is in ascending order.
 pub fn judge_history(history: &[Past], level: Level, profile: &Profile, policy: Policy) -> Vec<(Version, Verdict)> {
-    verdicts::judge_history(history, level, profile, policy)
+    verdicts::evaluate_history(history, level, profile, policy)
         .into_iter()
         .map(|(version, verdict)| (version, Verdict::of(verdict)))
         .collect()

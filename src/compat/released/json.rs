@@ -4,7 +4,7 @@ use crate::compat::explain::json;
 use crate::compat::explain::sides::Sides;
 use crate::compat::hint::json::{fix, revert};
 use crate::compat::hint::model::Mended;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{JsonRules, Policy};
@@ -30,11 +30,11 @@ pub fn compare(
     writer: &Schema,
     rules: &JsonRules,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Compared, Failure> {
-    json::compare(reader, writer, rules, policy, effort).map(|it| Compared {
+    json::compare(reader, writer, rules, policy, budget).map(|it| Compared {
         differences: Difference::of_all(it.differences),
-        is_unsettled: it.is_unsettled,
+        is_unsettled: it.is_nondeterministic,
         is_slow: it.is_slow,
         took_shortcut: it.took_shortcut,
     })
@@ -52,17 +52,17 @@ pub fn without_shortcuts(
 
 /// Renders the message for a difference.
 pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
-    json::sentence(&difference.finding(), Sides::named(reader, writer))
+    json::render(&difference.finding(), Sides::named(reader, writer))
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.
 pub fn mended(text: &str, difference: &Difference, direction: Direction, policy: Policy) -> Option<Mended> {
-    fix::mended(text, &difference.finding(), direction, policy)
+    fix::fix(text, &difference.finding(), direction, policy)
 }
 
 /// Suggests unverified edits that revert an element to the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
-    revert::restored(new, old, old_name, &difference.finding(), direction)
+    revert::reverts(new, old, old_name, &difference.finding(), direction)
 }
 
 /// A suffix for the hint if the policy LENIENT would accept the difference. Otherwise empty.

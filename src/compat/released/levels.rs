@@ -16,7 +16,7 @@ pub fn judge<'a>(
     live: &[Version],
     mut differences: impl FnMut(Direction, Version) -> Result<&'a [Difference], Failure>,
 ) -> Verdict {
-    Verdict::of(levels::judge(level, live, |direction, version| {
+    Verdict::of(levels::evaluate(level, live, |direction, version| {
         Ok(differences(direction, version)?.iter().map(Difference::finding).collect::<Vec<_>>())
     }))
 }

@@ -4,7 +4,7 @@ use crate::compat::explain::protobuf;
 use crate::compat::explain::sides::Sides;
 use crate::compat::hint::model::Mended;
 use crate::compat::hint::protobuf::{fix, revert};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::ProtobufRules;
@@ -16,19 +16,19 @@ pub fn differences(
     reader: &Schema,
     writer: &Schema,
     rules: &ProtobufRules,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Difference>, Failure> {
-    protobuf::differences(reader, writer, rules, effort).map(Difference::of_all)
+    protobuf::differences(reader, writer, rules, budget).map(Difference::of_all)
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.
 pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
-    fix::mended(text, &difference.finding(), direction)
+    fix::fixes(text, &difference.finding(), direction)
 }
 
 /// Suggests unverified edits that revert an element to the old schema.
 pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
-    revert::restored(new, old, old_name, &difference.finding())
+    revert::reverts(new, old, old_name, &difference.finding())
 }
 
 /// Messages.
@@ -37,6 +37,6 @@ pub mod words {
 
     /// Renders the message for a difference.
     pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
-        protobuf::sentence(&difference.finding(), Sides::named(reader, writer))
+        protobuf::render(&difference.finding(), Sides::named(reader, writer))
     }
 }

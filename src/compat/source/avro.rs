@@ -41,8 +41,8 @@ impl<'t> Source<'t> {
     }
 
     /// The node of a finding, by name: a field, an enum's symbols, a branch or a type.
-    pub(crate) fn part(&self, Finding { rule, facts, path, .. }: &Finding) -> Option<&Json<'t>> {
-        let subject = &facts.subject;
+    pub(crate) fn part(&self, Finding { rule, facts: operands, path, .. }: &Finding) -> Option<&Json<'t>> {
+        let subject = &operands.subject;
         match rule.of_avro()? {
             Rule::MissingDefault => self.field(subject),
             Rule::MissingSymbols => self.type_of(subject)?.get("symbols"),

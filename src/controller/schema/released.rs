@@ -1,6 +1,6 @@
 //! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
 
-pub use crate::reconcile::schema::state::SchemaMemory;
+pub use crate::reconcile::schema::state::SchemaState as SchemaMemory;
 pub use crate::reconcile::schema::status::is_converged;
 
 /// The planner's output.
@@ -20,15 +20,15 @@ pub mod observed {
     pub use crate::compat::verdicts::Answer as EngineAnswer;
     pub use crate::reconcile::schema::observed::Answer;
     pub use crate::reconcile::schema::observed::Applied;
-    pub use crate::reconcile::schema::observed::ConfigSeen;
+    pub use crate::reconcile::schema::observed::ConfigView as ConfigSeen;
     pub use crate::reconcile::schema::observed::Explained;
     pub use crate::reconcile::schema::observed::Inputs;
-    pub use crate::reconcile::schema::observed::Judged;
+    pub use crate::reconcile::schema::observed::Evaluation as Judged;
     pub use crate::reconcile::schema::observed::Latest;
     pub use crate::reconcile::schema::observed::Observed;
     pub use crate::reconcile::schema::observed::Provenance;
-    pub use crate::reconcile::schema::observed::Reading;
-    pub use crate::reconcile::schema::observed::RegistrySeen;
+    pub use crate::reconcile::schema::observed::SubjectSnapshot as Reading;
+    pub use crate::reconcile::schema::observed::RegistryView as RegistrySeen;
     pub use crate::reconcile::schema::observed::Sameness;
     pub use crate::reconcile::schema::observed::SettingsState;
     pub use crate::reconcile::schema::observed::Spec;
@@ -39,10 +39,10 @@ pub mod observed {
 pub mod plan {
     pub use crate::reconcile::schema::plan::REVERTS_AN_HOUR;
     pub use crate::reconcile::schema::plan::plan;
-    pub use crate::reconcile::timeouts::MISSING_PATIENCE;
-    pub use crate::reconcile::timeouts::MISSING_UNTOLD;
-    pub use crate::reconcile::timeouts::READBACK_PATIENCE;
-    pub use crate::reconcile::timeouts::until_more_is_said;
+    pub use crate::reconcile::timeouts::MISSING_TIMEOUT as MISSING_PATIENCE;
+    pub use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE as MISSING_UNTOLD;
+    pub use crate::reconcile::timeouts::READBACK_TIMEOUT as READBACK_PATIENCE;
+    pub use crate::reconcile::timeouts::until_next_report as until_more_is_said;
 }
 
 /// The status for a plan.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use super::status::{Seen, status, verdict};
+use super::status::{Observed, status, verdict};
 use crate::api::{SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
@@ -18,33 +18,33 @@ use crate::reconcile::state::Memory;
 pub async fn report(
     registry: &SchemaRegistry,
     before: &SchemaRegistryStatus,
-    seen: &Seen,
+    observed: &Observed,
     context: &Arc<Context>,
-    memory: &mut Memory<RegistryMemory>,
+    state: &mut Memory<RegistryMemory>,
 ) -> Action {
-    let next = status(registry, seen, before, &context.env.now());
+    let next = status(registry, observed, before, &context.env.now());
     if next != *before {
         let api: Api<SchemaRegistry> =
             Api::namespaced(context.cluster.client.clone(), &registry.namespace().unwrap_or_default());
-        match status_write::write(&api, &registry.metadata, memory.own.written.as_ref(), next, Importance::Current)
+        match status_write::write(&api, &registry.metadata, state.own.written.as_ref(), next, Importance::Current)
             .await
         {
             Ok(Some(written)) => {
                 context.metrics.status_written("SchemaRegistry");
-                memory.own.written = Some(written);
-                if let Some(transition) = transition(before, verdict(registry, seen)) {
-                    context.events.tell(&transition, &registry.object_ref(&())).await;
+                state.own.written = Some(written);
+                if let Some(transition) = transition(before, verdict(registry, observed)) {
+                    context.events.publish(&transition, &registry.object_ref(&())).await;
                 }
             }
             Ok(None) => {}
             Err(error) => {
                 tracing::warn!(%error, "failed to write the status; retrying");
-                memory.waits += 1;
-                return Action::requeue(backoff(memory.waits - 1, fastrand::f64()));
+                state.waits += 1;
+                return Action::requeue(backoff(state.waits - 1, fastrand::f64()));
             }
         }
     }
-    memory.waits = 0;
+    state.waits = 0;
     Action::await_change()
 }
 

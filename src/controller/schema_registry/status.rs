@@ -8,23 +8,23 @@ use crate::api::{
     ImplementationStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
 };
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::profile;
-use crate::registry::Facts;
+use crate::registry::ServerInfo;
 
 /// The CRD's limit. A longer release from the registry would make the status invalid.
 const MAX_VERSION: usize = 128;
 
 pub fn status(
     registry: &SchemaRegistry,
-    seen: &Seen,
+    observed: &Observed,
     before: &SchemaRegistryStatus,
     now: &Time,
 ) -> SchemaRegistryStatus {
     let generation = registry.metadata.generation.unwrap_or_default();
-    let verdict = verdict(registry, seen);
-    let mut conditions = match seen {
-        Seen::Paused => frozen(&verdict, &before.conditions, before.observed_generation, now),
+    let verdict = verdict(registry, observed);
+    let mut conditions = match observed {
+        Observed::Paused => frozen(&verdict, &before.conditions, before.observed_generation, now),
         _ => conditions(&verdict, &before.conditions, generation, now),
     };
     if registry.spec.tls.as_ref().is_some_and(|tls| tls.insecure_skip_verify) {
@@ -38,30 +38,30 @@ pub fn status(
             last_transition_time: since.unwrap_or(now).clone(),
         });
     }
-    match seen {
-        Seen::Paused => SchemaRegistryStatus { conditions, ..before.clone() },
-        Seen::Trouble(_) => {
+    match observed {
+        Observed::Paused => SchemaRegistryStatus { conditions, ..before.clone() },
+        Observed::Failed(_) => {
             SchemaRegistryStatus { observed_generation: Some(generation), conditions, ..before.clone() }
         }
-        Seen::Connected { facts, identity } => SchemaRegistryStatus {
+        Observed::Connected { server, identity } => SchemaRegistryStatus {
             observed_generation: Some(generation),
             implementation: Some(ImplementationStatus {
-                profile: Some(profile::choose(facts.implementation, facts.version.as_deref()).profile.name.to_owned()),
-                name: facts.implementation.to_string(),
-                version: facts.version.as_deref().map(|version| one_line(version, MAX_VERSION)),
+                profile: Some(profile::choose(server.implementation, server.version.as_deref()).profile.name.to_owned()),
+                name: server.implementation.to_string(),
+                version: server.version.as_deref().map(|version| one_line(version, MAX_VERSION)),
             }),
             identity: Some(identity.clone()),
-            compatibility: facts.global.level,
-            mode: Some(facts.global.mode),
+            compatibility: server.global.level,
+            mode: Some(server.global.mode),
             conditions,
         },
     }
 }
 
 /// The content of the conditions.
-pub fn verdict(registry: &SchemaRegistry, seen: &Seen) -> Verdict {
-    let (ready, progress, reason, message) = match seen {
-        Seen::Paused => (
+pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
+    let (ready, progress, reason, message) = match observed {
+        Observed::Paused => (
             Truth::Unknown,
             Progress::Settled,
             Reason::Paused,
@@ -69,21 +69,21 @@ pub fn verdict(registry: &SchemaRegistry, seen: &Seen) -> Verdict {
              removed"
                 .to_owned(),
         ),
-        Seen::Connected { facts, .. } => {
-            (Truth::True, Progress::Settled, Reason::Connected, connected(registry, facts))
+        Observed::Connected { server, .. } => {
+            (Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
         }
-        Seen::Trouble(trouble) if trouble.passes => {
-            (Truth::False, Progress::Reconciling, trouble.reason, format!("{}; retrying", trouble.message))
+        Observed::Failed(failure) if failure.passes => {
+            (Truth::False, Progress::Reconciling, failure.reason, format!("{}; retrying", failure.message))
         }
-        Seen::Trouble(trouble) => (Truth::False, Progress::Stalled, trouble.reason, trouble.message.clone()),
+        Observed::Failed(failure) => (Truth::False, Progress::Stalled, failure.reason, failure.message.clone()),
     };
     Verdict { ready, progress, reason, message, compatible: None, drifted: false }
 }
 
-fn connected(registry: &SchemaRegistry, facts: &Facts) -> String {
-    let who = match &facts.version {
-        Some(version) => format!("{} {version}", facts.implementation),
-        None => facts.implementation.to_string(),
+fn connected(registry: &SchemaRegistry, server: &ServerInfo) -> String {
+    let who = match &server.version {
+        Some(version) => format!("{} {version}", server.implementation),
+        None => server.implementation.to_string(),
     };
     match registry.spec.management {
         Management::Full => format!("connected to {who}"),
@@ -92,10 +92,10 @@ fn connected(registry: &SchemaRegistry, facts: &Facts) -> String {
 }
 
 /// The observed state of a connection.
-pub(crate) enum Seen {
+pub(crate) enum Observed {
     Paused,
-    Connected { facts: Arc<Facts>, identity: String },
-    Trouble(Trouble),
+    Connected { server: Arc<ServerInfo>, identity: String },
+    Failed(RegistryFailure),
 }
 
 #[cfg(test)]
@@ -110,16 +110,16 @@ mod tests {
     #[test]
     fn a_registry_that_names_an_endless_release_is_reported_all_the_same() {
         let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
-        let facts = Facts {
+        let server = ServerInfo {
             implementation: Implementation::Confluent,
             version: Some("8".repeat(300)),
             cluster_id: None,
             capabilities: Capabilities::of(Implementation::Confluent, None),
             global: GlobalSettings { level: None, mode: crate::api::Mode::Readwrite },
         };
-        let seen = Seen::Connected { facts: Arc::new(facts), identity: "http://registry:8081".into() };
+        let observed = Observed::Connected { server: Arc::new(server), identity: "http://registry:8081".into() };
         let (registry, now) = (SchemaRegistry::new("default", spec), Time(Timestamp::UNIX_EPOCH));
-        let status = status(&registry, &seen, &SchemaRegistryStatus::default(), &now);
+        let status = status(&registry, &observed, &SchemaRegistryStatus::default(), &now);
         assert!(status.implementation.and_then(|shown| shown.version).is_some_and(|version| version.len() <= 128));
     }
 }

@@ -16,9 +16,9 @@ pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action
         return Action::await_change();
     }
     let key = key_of(config);
-    let mut memory = context.states.configs.take(&key, &config.metadata);
-    let Outcome { before, seen, plan, set } = drive(config, &context.env, &mut memory).await;
-    let action = report::report(config, &before, &seen, &plan, set, context, &mut memory).await;
-    context.states.configs.put(key, memory, |key| context.cluster.configs.get(key).is_some());
+    let mut state = context.states.configs.take(&key, &config.metadata);
+    let Outcome { before, observed, plan, set } = drive(config, &context.env, &mut state).await;
+    let action = report::report(config, &before, &observed, &plan, set, context, &mut state).await;
+    context.states.configs.put(key, state, |key| context.cluster.configs.get(key).is_some());
     action
 }

@@ -1,9 +1,9 @@
 //! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
 
 pub use crate::reconcile::subject_config::readiness::{
-    demanded_level, is_converged, is_unsettled, sets_its_level, tells_what_to_do, waits_for_history, waits_for_schema,
+    declared_level as demanded_level, is_converged, is_unsettled, sets_its_level, has_history_findings as tells_what_to_do, waits_for_history, waits_for_schema,
 };
-pub use crate::reconcile::subject_config::state::ConfigMemory;
+pub use crate::reconcile::subject_config::state::ConfigState as ConfigMemory;
 
 /// The planner.
 pub mod plan {
@@ -12,7 +12,7 @@ pub mod plan {
     pub use crate::reconcile::subject_config::plan::Observed;
     pub use crate::reconcile::subject_config::plan::PUT_BACKS_AN_HOUR;
     pub use crate::reconcile::subject_config::plan::Plan;
-    pub use crate::reconcile::subject_config::plan::RegistrySeen;
+    pub use crate::reconcile::subject_config::plan::RegistryView as RegistrySeen;
     pub use crate::reconcile::subject_config::plan::Wait;
     pub use crate::reconcile::subject_config::plan::plan;
 }

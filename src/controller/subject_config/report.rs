@@ -12,38 +12,38 @@ use crate::controller::status_write::{self, Importance, StatusError};
 use crate::reconcile::conditions::{Progress, Truth};
 use crate::reconcile::retry::backoff;
 use crate::reconcile::state::Memory;
-use crate::reconcile::subject_config::plan::{Blocked, Observed, Plan, RegistrySeen, Wait};
+use crate::reconcile::subject_config::plan::{Blocked, Observed, Plan, RegistryView, Wait};
 use crate::reconcile::subject_config::readiness::is_missing_subject;
-use crate::reconcile::subject_config::state::{ConfigMemory, Set};
+use crate::reconcile::subject_config::state::{ConfigState, Set};
 use crate::reconcile::subject_config::status;
-use crate::reconcile::timeouts::until_more_is_said;
+use crate::reconcile::timeouts::until_next_report;
 
 /// `set` is the level that was written, if any.
 pub async fn report(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
-    seen: &Observed,
+    observed: &Observed,
     plan: &Plan,
     set: Option<Set>,
     context: &Arc<Context>,
-    memory: &mut Memory<ConfigMemory>,
+    state: &mut Memory<ConfigState>,
 ) -> Action {
-    let next = status::status(seen, plan, before).filter(|next| next != before);
+    let next = status::status(observed, plan, before).filter(|next| next != before);
     let told = match next {
-        Some(next) => match write(config, next, set, context, memory).await {
+        Some(next) => match write(config, next, set, context, state).await {
             Ok(written) => written,
             Err(error) => {
                 tracing::warn!(%error, "failed to write the status; retrying");
-                return again_soon(memory);
+                return requeue_with_backoff(state);
             }
         },
         // The status is unchanged, so only the event reports the restored level.
-        None => set.is_some() && seen.is_put_back(),
+        None => set.is_some() && observed.is_put_back(),
     };
-    if told && let Some(transition) = transition(before, seen, plan, set) {
-        context.events.tell(&transition, &config.object_ref(&())).await;
+    if told && let Some(transition) = transition(before, observed, plan, set) {
+        context.events.publish(&transition, &config.object_ref(&())).await;
     }
-    look_again(before, seen, plan, memory)
+    next_action(before, observed, plan, state)
 }
 
 /// Returns false if the object changed or was deleted meanwhile.
@@ -52,54 +52,54 @@ async fn write(
     status: SubjectConfigStatus,
     set: Option<Set>,
     context: &Context,
-    memory: &mut Memory<ConfigMemory>,
+    state: &mut Memory<ConfigState>,
 ) -> Result<bool, StatusError> {
     let api: Api<SubjectConfig> =
         Api::namespaced(context.cluster.client.clone(), &config.namespace().unwrap_or_default());
     let importance = if set.is_some() { Importance::ReportsWrite } else { Importance::Current };
-    let written = status_write::write(&api, &config.metadata, memory.own.written.as_ref(), status, importance).await?;
+    let written = status_write::write(&api, &config.metadata, state.own.written.as_ref(), status, importance).await?;
     let Some(written) = written else { return Ok(false) };
     context.metrics.status_written("SubjectConfig");
-    memory.own.written = Some(written);
-    memory.own.put_backs.clear();
+    state.own.written = Some(written);
+    state.own.put_backs.clear();
     Ok(true)
 }
 
-fn again_soon(memory: &mut Memory<ConfigMemory>) -> Action {
-    memory.waits += 1;
-    Action::requeue(backoff(memory.waits - 1, fastrand::f64()))
+fn requeue_with_backoff(state: &mut Memory<ConfigState>) -> Action {
+    state.waits += 1;
+    Action::requeue(backoff(state.waits - 1, fastrand::f64()))
 }
 
-fn look_again(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, memory: &mut Memory<ConfigMemory>) -> Action {
-    match (plan, &seen.registry) {
-        (Plan::Wait(Wait::RegistryNotFound), RegistrySeen::NotFound { missed_for }) => {
-            Action::requeue(until_more_is_said(*missed_for))
+fn next_action(before: &SubjectConfigStatus, observed: &Observed, plan: &Plan, state: &mut Memory<ConfigState>) -> Action {
+    match (plan, &observed.registry) {
+        (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
+            Action::requeue(until_next_report(*missed_for))
         }
         // One retry covers a first version that arrived before this status. After that the Schema's watch triggers.
         (Plan::Wait(Wait::SubjectMissing), _) if is_missing_subject(&before.conditions) => {
-            memory.waits = 0;
+            state.waits = 0;
             Action::await_change()
         }
         (Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }), _) => {
-            seen.failed.as_ref().and_then(|failed| failed.rest).map_or(Action::await_change(), Action::requeue)
+            observed.failed.as_ref().and_then(|failed| failed.rest).map_or(Action::await_change(), Action::requeue)
         }
-        (Plan::Wait(_), _) => again_soon(memory),
+        (Plan::Wait(_), _) => requeue_with_backoff(state),
         _ => {
-            memory.waits = 0;
+            state.waits = 0;
             Action::await_change()
         }
     }
 }
 
 /// The event for a written level, a new error or a recovery.
-fn transition(before: &SubjectConfigStatus, seen: &Observed, plan: &Plan, set: Option<Set>) -> Option<Transition> {
-    let now = status::verdict(seen, plan);
+fn transition(before: &SubjectConfigStatus, observed: &Observed, plan: &Plan, set: Option<Set>) -> Option<Transition> {
+    let now = status::verdict(observed, plan);
     let was = find_condition(&before.conditions, condition::READY);
     let was_stalled = find_condition(&before.conditions, condition::STALLED).is_some();
     let same_reason = was.is_some_and(|was| was.reason == now.reason.as_str());
     match (set, now.progress) {
-        (Some(Set { level, found, own }), Progress::Settled) if seen.is_put_back() => {
-            let subject = status::subject(seen);
+        (Some(Set { level, found, own }), Progress::Settled) if observed.is_put_back() => {
+            let subject = status::subject(observed);
             let what = if own {
                 format!("changed the level of subject {subject} to {found}")
             } else {
@@ -130,7 +130,7 @@ mod tests {
     use crate::registry::{LevelInForce, LevelSource};
     use crate::schema::Subject;
 
-    fn seen() -> Observed {
+    fn observed() -> Observed {
         Observed {
             generation: 1,
             now: Time(Timestamp::UNIX_EPOCH),
@@ -142,7 +142,7 @@ mod tests {
             was_held: false,
             put_backs: Vec::new(),
             registry_name: "default".into(),
-            registry: RegistrySeen::Read {
+            registry: RegistryView::Read {
                 management: Management::Full,
                 level: LevelInForce { level: Level::Full, source: LevelSource::Subject, own: Some(Level::Full) },
                 mode: Mode::Readwrite,
@@ -159,38 +159,38 @@ mod tests {
     #[test]
     fn the_first_version_is_waited_for_without_asking_again_and_again() {
         let key = ObjectKey { namespace: "team".into(), name: "orders".into() };
-        let mut memory = Memories::<ConfigMemory>::default().take(&key, &ObjectMeta::default());
+        let mut state = Memories::<ConfigState>::default().take(&key, &ObjectMeta::default());
         let waits = Plan::Wait(Wait::SubjectMissing);
-        let first = look_again(&SubjectConfigStatus::default(), &seen(), &waits, &mut memory);
+        let first = next_action(&SubjectConfigStatus::default(), &observed(), &waits, &mut state);
         assert_ne!(first, Action::await_change(), "the version may just have come");
-        let told = status::status(&seen(), &waits, &SubjectConfigStatus::default()).unwrap();
-        assert_eq!(look_again(&told, &seen(), &waits, &mut memory), Action::await_change());
+        let written = status::status(&observed(), &waits, &SubjectConfigStatus::default()).unwrap();
+        assert_eq!(next_action(&written, &observed(), &waits, &mut state), Action::await_change());
     }
 
     #[test]
     fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
-        let before = status::status(&seen(), &Plan::InSync, &SubjectConfigStatus::default()).unwrap();
-        let edited = |generation: i64| Observed { paused_by: Some("this resource".into()), generation, ..seen() };
-        let told = status::status(&edited(2), &Plan::Paused, &before).unwrap();
-        assert_eq!(told.conditions[0].observed_generation, before.observed_generation);
-        assert_eq!(status::status(&edited(3), &Plan::Paused, &told), Some(told));
+        let before = status::status(&observed(), &Plan::InSync, &SubjectConfigStatus::default()).unwrap();
+        let edited = |generation: i64| Observed { paused_by: Some("this resource".into()), generation, ..observed() };
+        let written = status::status(&edited(2), &Plan::Paused, &before).unwrap();
+        assert_eq!(written.conditions[0].observed_generation, before.observed_generation);
+        assert_eq!(status::status(&edited(3), &Plan::Paused, &written), Some(written));
     }
 
     #[test]
     fn a_registry_that_has_just_gone_is_not_told_at_once() {
-        let told = |seconds: u64| {
+        let written = |seconds: u64| {
             let missed_for = std::time::Duration::from_secs(seconds);
-            let seen = Observed { registry: RegistrySeen::NotFound { missed_for }, ..seen() };
-            status::status(&seen, &Plan::Wait(Wait::RegistryNotFound), &SubjectConfigStatus::default()).is_some()
+            let observed = Observed { registry: RegistryView::NotFound { missed_for }, ..observed() };
+            status::status(&observed, &Plan::Wait(Wait::RegistryNotFound), &SubjectConfigStatus::default()).is_some()
         };
-        assert_eq!([0, 4, 5, 29].map(told), [false, false, true, true]);
+        assert_eq!([0, 4, 5, 29].map(written), [false, false, true, true]);
     }
 
     #[test]
     fn who_puts_a_level_back_tells_what_it_found() {
         let set = Some(Set { level: Level::Full, found: Level::None, own: true });
-        let told = transition(&SubjectConfigStatus::default(), &seen(), &Plan::InSync, set).unwrap();
-        assert_eq!(told.reason, "LevelPutBack");
-        assert_eq!(told.note, "someone else changed the level of subject orders-value to NONE; FULL was put back");
+        let written = transition(&SubjectConfigStatus::default(), &observed(), &Plan::InSync, set).unwrap();
+        assert_eq!(written.reason, "LevelPutBack");
+        assert_eq!(written.note, r#"another client changed the level of subject "orders-value" to NONE; restored FULL"#);
     }
 }

@@ -1,7 +1,7 @@
 //! Fetches one version, and separates permanent errors from transient ones.
 
 use crate::reconcile::connection::Connection;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
 
@@ -10,15 +10,15 @@ pub(crate) async fn version_of(
     connection: &Connection,
     subject: &Subject,
     version: Version,
-) -> Result<Result<Option<Stored>, String>, Trouble> {
+) -> Result<Result<Option<Stored>, String>, RegistryFailure> {
     let result = connection.client.version(subject, version).await;
     readable(connection.track(result), || format!("version {version} of subject {}", subject.shown()))
 }
 
 /// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
-pub(crate) fn readable<T>(result: Result<T, Trouble>, what: impl Fn() -> String) -> Result<Result<T, String>, Trouble> {
+pub(crate) fn readable<T>(result: Result<T, RegistryFailure>, what: impl Fn() -> String) -> Result<Result<T, String>, RegistryFailure> {
     match result {
-        Err(trouble) if !trouble.passes => Ok(Err(format!("{} cannot be read: {}", what(), trouble.message))),
+        Err(failure) if !failure.passes => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
         other => other.map(Ok),
     }
 }

@@ -6,7 +6,7 @@ pub mod references;
 use std::collections::BTreeMap;
 
 use super::connection::Connection;
-use super::error::Trouble;
+use super::error::RegistryFailure;
 use super::session::Session;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::{Policy, Profile};
@@ -23,7 +23,7 @@ pub const MAX_VERSIONS: usize = 1000;
 /// The limit on text read for one subject, newest versions first.
 const MAX_BYTES: usize = 16 << 20;
 /// The limit on text cached between reconciles.
-const KEPT_BYTES: usize = 256 << 10;
+const CACHED_BYTES: usize = 256 << 10;
 
 /// The limit on text that is parsed at once. The parsed form is many times larger.
 const MAX_PARSED_BYTES: usize = 4 << 20;
@@ -39,12 +39,12 @@ pub struct Texts {
 pub struct History {
     /// The subject's compatibility policy.
     pub policy: Policy,
-    versions: Vec<(Version, Result<Whole, String>)>,
+    versions: Vec<(Version, Result<Resolved, String>)>,
 }
 
 /// A version with all its references.
 #[derive(Debug)]
-struct Whole {
+struct Resolved {
     stored: Stored,
     references: Vec<Named>,
 }
@@ -65,7 +65,7 @@ impl Texts {
 }
 
 /// Reads the live versions of a subject.
-pub async fn read(session: &Session, subject: &Subject, texts: &mut Texts) -> Result<History, Trouble> {
+pub async fn read(session: &Session, subject: &Subject, texts: &mut Texts) -> Result<History, RegistryFailure> {
     let live = session.connection.track(session.connection.client.versions(subject).await)?;
     read_listed(session, subject, &live, texts).await
 }
@@ -76,7 +76,7 @@ pub async fn read_listed(
     subject: &Subject,
     live: &[Version],
     texts: &mut Texts,
-) -> Result<History, Trouble> {
+) -> Result<History, RegistryFailure> {
     let connection = &session.connection;
     let settings = connection.track(connection.client.effective_settings(subject).await)?;
     let comparison = Comparison::of(&settings);
@@ -84,16 +84,16 @@ pub async fn read_listed(
     let mut bytes = 0;
     let mut versions = Vec::with_capacity(live.len());
     for (age, version) in live.iter().rev().enumerate() {
-        let whole = if age < MAX_VERSIONS && bytes < MAX_BYTES {
-            whole(connection, subject, *version, texts).await?
+        let resolved = if age < MAX_VERSIONS && bytes < MAX_BYTES {
+            resolved(connection, subject, *version, texts).await?
         } else {
             Err("the version was not read, because the history exceeds the size limit".to_owned())
         };
-        bytes += whole.as_ref().map_or(0, Whole::bytes);
-        versions.push((*version, whole));
+        bytes += resolved.as_ref().map_or(0, Resolved::bytes);
+        versions.push((*version, resolved));
     }
     versions.reverse();
-    if bytes > KEPT_BYTES {
+    if bytes > CACHED_BYTES {
         texts.forget();
     }
     if let Some(group) = &comparison.group {
@@ -109,23 +109,23 @@ pub async fn stored(
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
-) -> Result<Option<Stored>, Trouble> {
+) -> Result<Option<Stored>, RegistryFailure> {
     if let Some(known) = texts.versions.get(&version) {
         return Ok(Some(known.clone()));
     }
     let stored = version_of(connection, subject, version).await?.ok().flatten();
-    if texts.versions.values().map(|known| known.text.len()).sum::<usize>() < KEPT_BYTES {
+    if texts.versions.values().map(|known| known.text.len()).sum::<usize>() < CACHED_BYTES {
         texts.versions.extend(stored.clone().map(|stored| (version, stored)));
     }
     Ok(stored)
 }
 
-async fn whole(
+async fn resolved(
     connection: &Connection,
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
-) -> Result<Result<Whole, String>, Trouble> {
+) -> Result<Result<Resolved, String>, RegistryFailure> {
     if !texts.versions.contains_key(&version) {
         let stored = match version_of(connection, subject, version).await? {
             Ok(stored) => stored,
@@ -137,17 +137,17 @@ async fn whole(
         return Ok(Err("the version was deleted while it was being read".to_owned()));
     };
     let references = references::resolve(&stored.subject, &stored.references, connection, None).await?;
-    Ok(references.map(|references| Whole { stored, references }).map_err(|error| error.to_string()))
+    Ok(references.map(|references| Resolved { stored, references }).map_err(|error| error.to_string()))
 }
 
 /// Keeps the versions in the next version's compatibility group.
-fn keep_group(versions: &mut Vec<(Version, Result<Whole, String>)>, group: &str, settings: &Settings) {
-    let value = |whole: &Result<Whole, String>| whole.as_ref().ok().and_then(|whole| whole.group(group));
-    let next = next_property(settings, group, versions.last().and_then(|(_, whole)| value(whole)));
-    versions.retain(|(_, whole)| whole.is_err() || value(whole) == next);
+fn keep_group(versions: &mut Vec<(Version, Result<Resolved, String>)>, group: &str, settings: &Settings) {
+    let value = |resolved: &Result<Resolved, String>| resolved.as_ref().ok().and_then(|resolved| resolved.group(group));
+    let next = next_property(settings, group, versions.last().and_then(|(_, resolved)| value(resolved)));
+    versions.retain(|(_, resolved)| resolved.is_err() || value(resolved) == next);
 }
 
-impl Whole {
+impl Resolved {
     fn bytes(&self) -> usize {
         self.stored.text.len() + self.references.iter().map(|named| named.stored.text.len()).sum::<usize>()
     }
@@ -166,8 +166,8 @@ impl History {
     /// A history without references.
     #[cfg(test)]
     pub fn of(versions: impl IntoIterator<Item = Stored>) -> History {
-        let whole = |stored: Stored| (stored.version, Ok(Whole { stored, references: Vec::new() }));
-        History { policy: Policy::default(), versions: versions.into_iter().map(whole).collect() }
+        let resolved = |stored: Stored| (stored.version, Ok(Resolved { stored, references: Vec::new() }));
+        History { policy: Policy::default(), versions: versions.into_iter().map(resolved).collect() }
     }
 
     /// Keeps the versions before `version`.
@@ -178,8 +178,8 @@ impl History {
 
     /// A cache key: the version numbers and ids.
     pub fn key(&self) -> Vec<(Version, Option<SchemaId>)> {
-        let id = |whole: &Result<Whole, String>| whole.as_ref().ok().map(|whole| whole.stored.id);
-        self.versions.iter().map(|(version, whole)| (*version, id(whole))).collect()
+        let id = |resolved: &Result<Resolved, String>| resolved.as_ref().ok().map(|resolved| resolved.stored.id);
+        self.versions.iter().map(|(version, resolved)| (*version, id(resolved))).collect()
     }
 
     pub fn numbers(&self) -> Vec<Version> {
@@ -202,23 +202,23 @@ impl History {
 
     /// A version, if it was read.
     pub fn stored(&self, version: Version) -> Option<&Stored> {
-        let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
-        whole.as_ref().ok().map(|whole| &whole.stored)
+        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
+        resolved.as_ref().ok().map(|resolved| &resolved.stored)
     }
 
     /// Parses one version on demand, which bounds memory.
     pub fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
-        let (_, whole) = self.versions.iter().find(|(number, _)| *number == version)?;
-        let whole = whole.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
-        Some(Past { version, schema: whole.and_then(|whole| whole.read(profile)) })
+        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
+        let resolved = resolved.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
+        Some(Past { version, schema: resolved.and_then(|resolved| resolved.read(profile)) })
     }
 
     /// Parses the newest versions that fit the memory limit, oldest first.
     pub fn parse_all(&self, profile: &Profile) -> Vec<Past> {
         let mut room = MAX_PARSED_BYTES;
         let mut newest_first = Vec::new();
-        for (version, whole) in self.versions.iter().rev() {
-            room = room.saturating_sub(whole.as_ref().map_or(0, |whole| whole.stored.text.len()));
+        for (version, resolved) in self.versions.iter().rev() {
+            room = room.saturating_sub(resolved.as_ref().map_or(0, |resolved| resolved.stored.text.len()));
             let too_large = "the versions are too large to be compared with each other";
             newest_first.push(match room {
                 0 => Some(Past { version: *version, schema: Err(Unreadable::Unsupported(too_large.to_owned())) }),
@@ -261,18 +261,18 @@ mod tests {
 
     #[test]
     fn only_versions_of_the_latest_ones_group_are_compared() {
-        let whole = |version: i64, major: Option<&str>| {
+        let resolved = |version: i64, major: Option<&str>| {
             let properties = major.map(|major| ("major".to_owned(), major.to_owned())).into_iter().collect();
             let stored = Stored { properties, ..stored(version, version) };
-            (stored.version, Ok(Whole { stored, references: Vec::new() }))
+            (stored.version, Ok(Resolved { stored, references: Vec::new() }))
         };
-        let numbers = |mut versions: Vec<(Version, Result<Whole, String>)>| -> Vec<i64> {
+        let numbers = |mut versions: Vec<(Version, Result<Resolved, String>)>| -> Vec<i64> {
             keep_group(&mut versions, "major", &Settings::new());
             versions.iter().map(|(version, _)| version.number()).collect()
         };
-        assert_eq!(numbers(vec![whole(1, Some("1")), whole(2, Some("2")), whole(3, Some("2"))]), [2, 3]);
-        assert_eq!(numbers(vec![whole(1, Some("1")), whole(2, None)]), [2], "none is a group of its own");
+        assert_eq!(numbers(vec![resolved(1, Some("1")), resolved(2, Some("2")), resolved(3, Some("2"))]), [2, 3]);
+        assert_eq!(numbers(vec![resolved(1, Some("1")), resolved(2, None)]), [2], "none is a group of its own");
         let unread = (Version::new(1).unwrap(), Err("not read".to_owned()));
-        assert_eq!(numbers(vec![unread, whole(2, Some("2"))]), [1, 2], "what is not known is not passed over");
+        assert_eq!(numbers(vec![unread, resolved(2, Some("2"))]), [1, 2], "what is not known is not passed over");
     }
 }

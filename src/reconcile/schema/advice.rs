@@ -46,28 +46,28 @@ const MAX_REFERENCE_ADVICE: usize = 4;
 const MAX_UNKNOWN: usize = 8;
 
 /// The advice to report. The last argument is the previous status, if it describes the same version.
-pub fn advice(seen: &Observed, plan: &Plan, told: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
-    let mut all: Vec<AdviceStatus> = ignored_change(seen, plan).into_iter().collect();
-    match (&seen.judged, told) {
-        (Some(judged), _) => {
-            all.extend(verdicts_differ(seen, plan));
-            all.extend(judged.advice.iter().map(advice_status));
+pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    let mut all: Vec<AdviceStatus> = ignored_change(observed, plan).into_iter().collect();
+    match (&observed.judged, previous) {
+        (Some(evaluation), _) => {
+            all.extend(verdicts_differ(observed, plan));
+            all.extend(evaluation.advice.iter().map(advice_status));
         }
         // No new comparison ran, so the previous advice still applies.
-        (None, Some(told)) => all.extend(told.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
+        (None, Some(previous)) => all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
         (None, None) => {}
     }
-    let is_new = |advice: &AdviceStatus| !seen.acknowledged.iter().any(|known| acknowledges(known, advice));
+    let is_new = |advice: &AdviceStatus| !observed.acknowledged.iter().any(|known| acknowledges(known, advice));
     all.retain(is_new);
     let more = all.len().saturating_sub(MAX_ADVICE);
     if more > 0 {
         all.truncate(MAX_ADVICE);
         all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
     }
-    all.extend(seen.settings.advice.iter().cloned().chain(undeclared_none(seen)).filter(is_new));
-    all.extend(reference_advice(seen).filter(is_new).take(MAX_REFERENCE_ADVICE));
-    let mut told = HashSet::new();
-    all.extend(seen.acknowledged.iter().filter(|known| told.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
+    all.extend(observed.settings.advice.iter().cloned().chain(undeclared_none(observed)).filter(is_new));
+    all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
+    let mut previous = HashSet::new();
+    all.extend(observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
     all
 }
 
@@ -79,8 +79,8 @@ fn is_of_change(code: &str) -> bool {
 }
 
 /// References that are behind, then references that are pinned to a number.
-fn reference_advice(seen: &Observed) -> impl Iterator<Item = AdviceStatus> {
-    let pairs = seen.inputs.declared.iter().zip(seen.inputs.resolved.iter().flatten());
+fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
+    let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
     let behind = pairs.clone().filter(|(declared, _)| declared.follow == Follow::OnOwnChange).filter_map(|(declared, used)| {
 let ReferenceStatus { name, subject, version, .. } = used;
 let newer = declared.current().ok().filter(|current| current > version)?;
@@ -105,30 +105,30 @@ fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
 }
 
-fn ignored_change(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+fn ignored_change(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
-    messages::registry_ignored_change(seen).filter(|_| ignored).map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
+    messages::registry_ignored_change(observed).filter(|_| ignored).map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
 }
 
 /// Reports that the registry decided alone, and the engine disagrees.
-fn verdicts_differ(seen: &Observed, plan: &Plan) -> Option<AdviceStatus> {
-    let judged = seen.judged_like_registry()?;
-    match (plan, judged.answer) {
+fn verdicts_differ(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+    let evaluation = observed.judged_like_registry()?;
+    match (plan, evaluation.answer) {
         (Plan::InSync(_), EngineAnswer::Incompatible) => {
-            Some(plain(VERDICTS_DIFFER, messages::only_registry_takes(seen)))
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_accepts(observed)))
         }
         (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => {
-            Some(plain(VERDICTS_DIFFER, messages::only_registry_refuses(seen)))
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_rejects(observed)))
         }
         _ => None,
     }
 }
 
-fn undeclared_none(seen: &Observed) -> Option<AdviceStatus> {
-    let is_undeclared = seen.settings.owner.is_none() && seen.settings.required.is_empty();
+fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
+    let is_undeclared = observed.settings.owner.is_none() && observed.settings.required.is_empty();
     let message =
         "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
-    (is_undeclared && seen.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+    (is_undeclared && observed.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
 }
 
 pub fn plain(code: &str, message: String) -> AdviceStatus {
@@ -171,9 +171,9 @@ mod tests {
 
     #[test]
     fn a_code_that_there_is_none_of_is_told() {
-        let told = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
-        let words = "spec.acknowledge names EnumGrow, which is the code of no advice; correct or remove it";
-        assert_eq!(told.as_deref(), Some(words));
+        let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
+        let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
+        assert_eq!(previous.as_deref(), Some(words));
         for known in Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER]) {
             assert_eq!(unknown(&acknowledgement(known, None)), None);
         }

@@ -3,16 +3,16 @@
 use tokio::time::Instant;
 
 use super::decision::{Change, Plan, Step};
-use super::observed::{Answer, Applied, ConfigSeen, EngineAnswer, Judged, Observed, RegistrySeen, Sameness};
-use super::rejection::Rejection;
-use super::state::{SchemaMemory, UnreadWrite};
+use super::observed::{Answer, Applied, ConfigView, EngineAnswer, Evaluation, Observed, RegistryView, Sameness};
+use super::rejection::CachedRejection;
+use super::state::{SchemaState, UnreadWrite};
 use super::target::Target;
 use super::{evaluate, levels, normalize, observe};
 use crate::api::{Level, SchemaType};
 use crate::reconcile::conditions::one_line;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::state::Memory;
-use crate::registry::{Candidate, Check, Implementation, Placement, Refusal, Register, RegistryError, Stored};
+use crate::registry::{Candidate, Check, Implementation, Placement, Rejection, Register, RegistryError, Stored};
 use crate::schema::{SchemaId, Version};
 
 /// The effect of a step on the registry.
@@ -25,19 +25,19 @@ pub enum Effect {
 }
 
 /// Carries out a plan that needs a request.
-pub async fn apply(plan: &Plan, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
+pub async fn apply(plan: &Plan, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
     match *plan {
-        Plan::Act(step) => return apply_step(step, seen, target, memory).await,
-        Plan::SetLevel(level) => levels::apply(level, seen, target, &mut memory.own).await,
+        Plan::Act(step) => return apply_step(step, observed, target, state).await,
+        Plan::SetLevel(level) => levels::apply(level, observed, target, &mut state.own).await,
         Plan::Normalize => {
-            seen.settings.normalize_due = false;
+            observed.settings.normalize_due = false;
             match normalize::apply(target).await {
                 Ok(true) => {
-                    observe::read(seen, target, memory).await;
+                    observe::read(observed, target, state).await;
                     return Effect::Registered(Change::Next);
                 }
                 Ok(false) => {}
-                Err(error) => seen.registry = RegistrySeen::Away(error),
+                Err(error) => observed.registry = RegistryView::Away(error),
             }
         }
         _ => {}
@@ -46,112 +46,112 @@ pub async fn apply(plan: &Plan, seen: &mut Observed, target: &Target, memory: &m
 }
 
 /// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
-async fn judge_all_levels(
-    seen: &mut Observed,
+async fn evaluate_all_levels(
+    observed: &mut Observed,
     target: &Target,
-    memory: &mut Memory<SchemaMemory>,
-) -> Result<Judged, Trouble> {
-    let (config, enforced) = (seen.config, seen.known_level().unwrap_or(Level::None));
-    for (demanded, declarer) in seen.settings.required.clone().into_iter().filter(|it| !enforced.implies(it.0)) {
-        (seen.config, seen.settings.required_by) = (ConfigSeen::NotHeld { demanded }, Some(declarer));
-        let judged = evaluate::judge(seen, target, memory).await?;
-        if judged.answer != EngineAnswer::Compatible {
-            return Ok(judged);
+    state: &mut Memory<SchemaState>,
+) -> Result<Evaluation, RegistryFailure> {
+    let (config, enforced) = (observed.config, observed.known_level().unwrap_or(Level::None));
+    for (declared, declarer) in observed.settings.required.clone().into_iter().filter(|it| !enforced.implies(it.0)) {
+        (observed.config, observed.settings.required_by) = (ConfigView::NotHeld { demanded: declared }, Some(declarer));
+        let evaluation = evaluate::evaluate(observed, target, state).await?;
+        if evaluation.answer != EngineAnswer::Compatible {
+            return Ok(evaluation);
         }
     }
-    (seen.config, seen.settings.required_by) = (config, None);
-    evaluate::judge(seen, target, memory).await
+    (observed.config, observed.settings.required_by) = (config, None);
+    evaluate::evaluate(observed, target, state).await
 }
 
-async fn apply_step(step: Step, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
+async fn apply_step(step: Step, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
     match step {
         Step::Judge(_) => {
-            match judge_all_levels(seen, target, memory).await {
-                Ok(judged) => seen.judged = Some(judged),
-                Err(trouble) => settle(seen, memory, Answer::Away(trouble)),
+            match evaluate_all_levels(observed, target, state).await {
+                Ok(evaluation) => observed.judged = Some(evaluation),
+                Err(failure) => record_answer(observed, state, Answer::Away(failure)),
             }
             Effect::None
         }
         Step::Check(change) => {
-            let answer = if change == Change::First { Ok(read_text(target).await) } else { check(seen, target).await };
+            let answer = if change == Change::First { Ok(read_text(target).await) } else { check(observed, target).await };
             match answer {
-                Ok(answer) => settle(seen, memory, answer),
-                Err(Failure(message)) => fail(seen, memory, message),
+                Ok(answer) => record_answer(observed, state, answer),
+                Err(Failure(message)) => fail(observed, state, message),
             }
-            doubt_level(seen, target);
+            refresh_level_on_disagreement(observed, target);
             Effect::None
         }
         Step::Register(change) => {
-            let effect = register(change, seen, target, memory).await;
-            doubt_level(seen, target);
+            let effect = register(change, observed, target, state).await;
+            refresh_level_on_disagreement(observed, target);
             effect
         }
     }
 }
 
 /// If the registry and the engine disagree, the cached global level may be stale.
-fn doubt_level(seen: &Observed, target: &Target) {
-    let judged = seen.judged_like_registry().map(|judged| judged.answer);
-    let disagree = match (&seen.answer, judged) {
-        (Some(Answer::Incompatible { .. }), judged) => judged == Some(EngineAnswer::Compatible),
-        (Some(Answer::WouldTake), judged) => judged == Some(EngineAnswer::Incompatible),
+fn refresh_level_on_disagreement(observed: &Observed, target: &Target) {
+    let evaluation = observed.judged_like_registry().map(|evaluation| evaluation.answer);
+    let disagree = match (&observed.answer, evaluation) {
+        (Some(Answer::Incompatible { .. }), evaluation) => evaluation == Some(EngineAnswer::Compatible),
+        (Some(Answer::WouldTake), evaluation) => evaluation == Some(EngineAnswer::Incompatible),
         _ => false,
     };
-    if disagree && seen.reading().is_some_and(|reading| reading.level.own.is_none()) {
+    if disagree && observed.reading().is_some_and(|reading| reading.level.own.is_none()) {
         target.session.connection.doubted.notify_one();
     }
 }
 
-async fn register(change: Change, seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Effect {
+async fn register(change: Change, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
     // The read-back timed out, so the write counts as failed and is retried with backoff.
-    if let Some(write) = memory.own.unread_write.take() {
+    if let Some(write) = state.own.unread_write.take() {
         let message = match write.said {
             Some(said) => format!("{said}; the version was not stored"),
             None => "it accepts the schema but does not return it".to_owned(),
         };
-        fail(seen, memory, message);
+        fail(observed, state, message);
         return Effect::None;
     }
-    if let Some(rejection) = &memory.own.rejection
-        && let Some(answer) = rejection.answer(seen, target).await
+    if let Some(rejection) = &state.own.rejection
+        && let Some(answer) = rejection.answer(observed, target).await
     {
-        settle(seen, memory, answer);
+        record_answer(observed, state, answer);
         return Effect::None;
     }
     if let Err(error) = target.session.check_writable().await {
-        settle(seen, memory, Answer::Away(error));
+        record_answer(observed, state, Answer::Away(error));
         return Effect::None;
     }
     let connection = &target.session.connection;
     let result = connection.client.register_submission(&target.subject, target.submission(), change.placement()).await;
-    connection.note(&result);
+    connection.record(&result);
     let answer = match result {
         Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
             connection.disable_make_latest();
-            observe::read(seen, target, memory).await;
+            observe::read(observed, target, state).await;
             return Effect::None;
         }
         Ok(Register::Accepted { id }) => {
-            accepted(change, id, seen, target, memory).await;
+            accepted(change, id, observed, target, state).await;
             return Effect::Registered(change);
         }
         Err(RegistryError::OutcomeUnknown { why, .. }) => {
-            sent(change, Err(why.to_string()), seen, memory);
-            observe::read(seen, target, memory).await;
+            record_write(change, Err(why.to_string()), observed, state);
+            observe::read(observed, target, state).await;
             return Effect::None;
         }
-        Ok(Register::Incompatible(refusal)) => incompatible(refusal, seen, target).await,
+        Ok(Register::Incompatible(refusal)) => incompatible(refusal, observed, target).await,
         Ok(Register::Invalid { message }) => invalid(message, target).await,
         Ok(Register::ReadOnly { message }) => Answer::ReadOnly { message },
         Ok(Register::Refused { message }) => Answer::Refused { message },
         Ok(Register::CandidateFailed { message }) => {
-            fail(seen, memory, failure(message, target));
+            fail(observed, state, failure(message, target));
             return Effect::None;
         }
-        Err(error) => Answer::Away(connection.words(&error)),
+        Err(error) => Answer::Away(connection.describe(&error)),
     };
-    memory.own.rejection = Rejection::of(&answer, seen, target).await;
-    settle(seen, memory, answer);
+    state.own.rejection = CachedRejection::of(&answer, observed, target).await;
+    record_answer(observed, state, answer);
     Effect::None
 }
 
@@ -159,7 +159,7 @@ async fn register(change: Change, seen: &mut Observed, target: &Target, memory: 
 async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> bool {
     let (Change::Rollback(version) | Change::Revert(version)) = change else { return false };
     let has_id = |stored: Option<Stored>| stored.is_some_and(|stored| stored.id == id);
-    target.session.facts.version.is_none()
+    target.session.server.version.is_none()
         && target.version(version).await.is_ok_and(has_id)
         && target.session.connection.client.latest(&target.subject).await.is_ok_and(|latest| !has_id(latest))
 }
@@ -168,26 +168,26 @@ async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> b
 async fn accepted(
     change: Change,
     id: SchemaId,
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &Target,
-    memory: &mut Memory<SchemaMemory>,
+    state: &mut Memory<SchemaState>,
 ) {
-    sent(change, Ok(id), seen, memory);
-    memory.own.taken_as = seen.spec.fingerprint.as_ref().ok().map(|fingerprint| (fingerprint.clone(), id));
-    observe::read(seen, target, memory).await;
-    if seen.unread_write.is_none() {
-        memory.own.failures.forget();
+    record_write(change, Ok(id), observed, state);
+    state.own.taken_as = observed.spec.fingerprint.as_ref().ok().map(|fingerprint| (fingerprint.clone(), id));
+    observe::read(observed, target, state).await;
+    if observed.unread_write.is_none() {
+        state.own.failures.forget();
     }
-    if let Some(applied) = brought_about(change, id, seen) {
-        memory.own.unreported = Some(applied.clone());
-        seen.last_applied = Some(applied);
+    if let Some(applied) = applied_version(change, id, observed) {
+        state.own.unreported = Some(applied.clone());
+        observed.last_applied = Some(applied);
     }
 }
 
 /// The version that the accepted schema became, if the read-back shows it.
-fn brought_about(change: Change, id: SchemaId, seen: &Observed) -> Option<Applied> {
-    let fingerprint = seen.spec.fingerprint.as_ref().ok()?.clone();
-    let reading = seen.reading()?;
+fn applied_version(change: Change, id: SchemaId, observed: &Observed) -> Option<Applied> {
+    let fingerprint = observed.spec.fingerprint.as_ref().ok()?.clone();
+    let reading = observed.reading()?;
     let latest = reading.latest.as_ref().filter(|latest| latest.sameness != Sameness::Other);
     if let Some(latest) = latest {
         return Some(latest.applied(fingerprint));
@@ -198,31 +198,31 @@ fn brought_about(change: Change, id: SchemaId, seen: &Observed) -> Option<Applie
 }
 
 /// Records a write that was or may have been accepted. Both count towards the revert limit.
-fn sent(change: Change, answer: Result<SchemaId, String>, seen: &mut Observed, memory: &mut Memory<SchemaMemory>) {
+fn record_write(change: Change, answer: Result<SchemaId, String>, observed: &mut Observed, state: &mut Memory<SchemaState>) {
     if matches!(change, Change::Revert(_)) {
-        memory.own.reverts.push(seen.now.clone());
-        seen.reverts.push(seen.now.clone());
+        state.own.reverts.push(observed.now.clone());
+        observed.reverts.push(observed.now.clone());
     }
-    let Ok(fingerprint) = seen.spec.fingerprint.clone() else { return };
+    let Ok(fingerprint) = observed.spec.fingerprint.clone() else { return };
     let (id, said) = (answer.as_ref().ok().copied(), answer.err());
-    memory.own.unread_write = Some(UnreadWrite { fingerprint, id, said, change, absent_since: None });
+    state.own.unread_write = Some(UnreadWrite { fingerprint, id, said, change, absent_since: None });
 }
 
 /// Records an answer. Any verdict on the candidate resets its failure count.
-fn settle(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, answer: Answer) {
+fn record_answer(observed: &mut Observed, state: &mut Memory<SchemaState>, answer: Answer) {
     if !matches!(answer, Answer::Away(_)) {
-        memory.own.failures.forget();
-        seen.failed = None;
+        state.own.failures.forget();
+        observed.failed = None;
     }
-    seen.answer = Some(answer);
+    observed.answer = Some(answer);
 }
 
 /// Records a registry error for the candidate.
-fn fail(seen: &mut Observed, memory: &mut Memory<SchemaMemory>, message: String) {
+fn fail(observed: &mut Observed, state: &mut Memory<SchemaState>, message: String) {
     let now = Instant::now();
-    memory.own.fail(seen, message, now);
-    seen.failed = memory.own.failed(seen, now);
-    seen.unread_write = None;
+    state.own.fail(observed, message, now);
+    observed.failed = state.own.failed(observed, now);
+    observed.unread_write = None;
 }
 
 /// The registry's error message for the candidate.
@@ -237,24 +237,24 @@ async fn read_text(target: &Target) -> Answer {
 }
 
 /// Calls the registry's compatibility endpoint.
-async fn check(seen: &mut Observed, target: &Target) -> Result<Answer, Failure> {
+async fn check(observed: &mut Observed, target: &Target) -> Result<Answer, Failure> {
     let connection = &target.session.connection;
-    let Some(level) = seen.reading().map(|reading| reading.level.level) else { return Ok(Answer::WouldTake) };
+    let Some(level) = observed.reading().map(|reading| reading.level.level) else { return Ok(Answer::WouldTake) };
     // Unlike register, Confluent's check does not inherit metadata, and so compares with the wrong group.
-    if let RegistrySeen::Read(reading) = &mut seen.registry {
+    if let RegistryView::Read(reading) = &mut observed.registry {
         reading.can_check &= !connection.client.comparison(&target.subject).await.is_ok_and(|it| it.group.is_some());
     }
-    if seen.reading().is_some_and(|reading| !reading.can_check) {
-        if !seen.engine_refuses() {
+    if observed.reading().is_some_and(|reading| !reading.can_check) {
+        if !observed.engine_refuses() {
             return Ok(Answer::WouldTake);
         }
-        let refusal = Refusal { message: String::new(), violations: Vec::new() };
-        return Ok(Answer::Incompatible { refusal, compared: compared(seen, target).await });
+        let rejection = Rejection { message: String::new(), violations: Vec::new() };
+        return Ok(Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await });
     }
     Ok(match connection.track(connection.client.check_submission(&target.subject, target.submission(), level).await) {
         // Without that endpoint, the register call decides.
         Ok(Check::Compatible | Check::Unavailable) => Answer::WouldTake,
-        Ok(Check::Incompatible(refusal)) => Answer::Incompatible { refusal, compared: compared(seen, target).await },
+        Ok(Check::Incompatible(rejection)) => Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await },
         Ok(Check::Invalid { message }) => invalid(message, target).await,
         Ok(Check::CandidateFailed { message }) => return Err(Failure(failure(message, target))),
         Err(trouble) => Answer::Away(trouble),
@@ -284,30 +284,30 @@ fn failure(message: String, target: &Target) -> String {
 /// Apicurio detects the format itself and ignores `schemaType`.
 fn is_unrecognised(target: &Target) -> bool {
     let Candidate { schema_type, text, .. } = &target.candidate;
-    let finds_out = target.session.facts.implementation == Implementation::Apicurio;
+    let finds_out = target.session.server.implementation == Implementation::Apicurio;
     finds_out && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
 }
 
 /// If a rejection has no details, gets them from a verbose check.
-async fn incompatible(mut refusal: Refusal, seen: &Observed, target: &Target) -> Answer {
+async fn incompatible(mut rejection: Rejection, observed: &Observed, target: &Target) -> Answer {
     let client = &target.session.connection.client;
-    let level = seen.reading().map(|reading| reading.level.level);
-    if let (true, true, Some(level)) = (refusal.violations.is_empty(), client.capabilities().check_gives_reasons, level)
+    let level = observed.reading().map(|reading| reading.level.level);
+    if let (true, true, Some(level)) = (rejection.violations.is_empty(), client.capabilities().check_gives_reasons, level)
         && let Ok(Check::Incompatible(explained)) =
             client.check_submission(&target.subject, target.submission(), level).await
         && !explained.violations.is_empty()
     {
-        refusal.violations = explained.violations;
+        rejection.violations = explained.violations;
     }
-    Answer::Incompatible { refusal, compared: compared(seen, target).await }
+    Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await }
 }
 
 /// The versions that the level compares with.
-async fn compared(seen: &Observed, target: &Target) -> Vec<Version> {
-    if let Some(judged) = seen.judged_like_registry().filter(|judged| !judged.compared.is_empty()) {
-        return judged.compared.clone();
+async fn compared(observed: &Observed, target: &Target) -> Vec<Version> {
+    if let Some(evaluation) = observed.judged_like_registry().filter(|evaluation| !evaluation.compared.is_empty()) {
+        return evaluation.compared.clone();
     }
-    let Some(reading) = seen.reading() else { return Vec::new() };
+    let Some(reading) = observed.reading() else { return Vec::new() };
     let latest = || reading.latest.iter().map(|latest| latest.version).collect();
     if !reading.level.level.is_transitive() {
         return latest();

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 
-use super::state::{ReadForm, SchemaMemory};
+use super::state::{ReadForm, SchemaState};
 use super::target::Target;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::env::Env;
 use crate::reconcile::state::Memory;
 use crate::registry::Stored;
-use crate::schema::{Form, Subject, TextError, Version, is_plainly_another_type};
+use crate::schema::{CanonicalForm, Subject, TextError, Version, is_plainly_another_type};
 
 /// A longer text is parsed on a blocking thread.
 const PARSE_IN_PLACE: usize = 16 * 1024;
@@ -22,13 +22,13 @@ pub async fn form_of(
     text: &str,
     generation: i64,
     env: &Env,
-    memory: &mut Memory<SchemaMemory>,
+    state: &mut Memory<SchemaState>,
 ) -> ReadForm {
     let digest = Sha256::digest(text).into();
-    let is_same_text = std::mem::replace(&mut memory.own.text_digest, digest) == digest;
-    match &memory.own.form {
+    let is_same_text = std::mem::replace(&mut state.own.text_digest, digest) == digest;
+    match &state.own.form {
         Some((known, form)) if *known == generation && is_same_text => return form.clone(),
-        Some(_) => memory.mark_edited(Instant::now()),
+        Some(_) => state.mark_edited(Instant::now()),
         None => {}
     }
     let form = read_form(schema_type, text, env).await;
@@ -36,29 +36,29 @@ pub async fn form_of(
         let fingerprint = form.fingerprint();
         (Arc::new(form), fingerprint)
     });
-    memory.own.form = Some((generation, form.clone()));
+    state.own.form = Some((generation, form.clone()));
     form
 }
 
-async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<Form, TextError> {
+async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<CanonicalForm, TextError> {
     if text.len() <= PARSE_IN_PLACE {
-        return Form::read(schema_type, text);
+        return CanonicalForm::read(schema_type, text);
     }
     let _few_at_once = env.parsers.acquire().await;
     let owned = text.to_owned();
-    let parsed = tokio::task::spawn_blocking(move || Form::read(schema_type, &owned)).await;
+    let parsed = tokio::task::spawn_blocking(move || CanonicalForm::read(schema_type, &owned)).await;
     // Repeats a panicked parse here, where the panic is logged with the object's name.
-    parsed.unwrap_or_else(|_| Form::read(schema_type, text))
+    parsed.unwrap_or_else(|_| CanonicalForm::read(schema_type, text))
 }
 
 /// The canonical form of a stored version, if it parses.
-pub async fn form_in(target: &Target, stored: &Stored) -> Option<Form> {
+pub async fn form_in(target: &Target, stored: &Stored) -> Option<CanonicalForm> {
     let form = read_form(stored.schema_type, &stored.text, &target.session.env).await.ok()?;
     Some(with_references(form, &target.subject, &references_of(stored)))
 }
 
 /// Makes references part of a form, and so of its fingerprint.
-pub fn with_references(form: Form, subject: &Subject, references: &[ReferenceStatus]) -> Form {
+pub fn with_references(form: CanonicalForm, subject: &Subject, references: &[ReferenceStatus]) -> CanonicalForm {
     form.with_references(subject, references.iter().map(|it| (it.name.as_str(), it.subject.as_str(), it.version)))
 }
 

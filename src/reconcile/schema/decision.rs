@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use crate::api::{Level, Reason};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::input_error::InputError;
-use crate::registry::{Placement, Refusal};
+use crate::registry::{Placement, Rejection};
 use crate::schema::Version;
 
 /// The decision for one Schema.
@@ -76,7 +76,7 @@ pub enum Wait {
     /// The registry resource does not exist yet.
     RegistryNotFound,
     /// The registry is unavailable.
-    RegistryAway(Trouble),
+    RegistryAway(RegistryFailure),
     /// A ConfigMap or a reference.
     Input(InputError),
     /// Confirmation that the subject has lost its latest version.
@@ -103,7 +103,7 @@ pub enum Refused {
     /// It violates the effective level.
     Incompatible {
         /// The registry's reasons.
-        refusal: Refusal,
+        refusal: Rejection,
         /// The versions that it was compared with.
         compared: Vec<Version>,
     },
@@ -132,7 +132,7 @@ pub enum Blocked {
     /// The registry resource does not exist.
     RegistryNotFound,
     /// The registry returned a permanent error.
-    RegistryTrouble(Trouble),
+    RegistryTrouble(RegistryFailure),
     /// A ConfigMap or a reference cannot be used.
     Input(InputError),
     /// The version last applied is gone.
@@ -207,7 +207,7 @@ impl Blocked {
         match self {
             Blocked::Conflict { .. } => Reason::SubjectConflict,
             Blocked::RegistryNotFound => Reason::RegistryNotFound,
-            Blocked::RegistryTrouble(trouble) => trouble.reason,
+            Blocked::RegistryTrouble(failure) => failure.reason,
             Blocked::Input(error) => error.reason(),
             Blocked::VersionMissing { .. } => Reason::VersionMissing,
             Blocked::Drifted { .. } => Reason::Drifted,

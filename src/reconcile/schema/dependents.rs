@@ -8,7 +8,7 @@ use super::target::Target;
 use crate::api::{BrokenDependent, Schema};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::dependencies::subject_of;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::object::key_of;
 use crate::registry::Stored;
@@ -18,16 +18,16 @@ use crate::sync::lock;
 /// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
 pub async fn broken(
     schema: &Schema,
-    seen: &Observed,
+    observed: &Observed,
     target: &Target,
     cache: &mut Cache,
-) -> Result<Vec<BrokenDependent>, Trouble> {
+) -> Result<Vec<BrokenDependent>, RegistryFailure> {
     let env = &target.session.env;
     let dependents = lock(&env.dependencies).dependents(schema);
     let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
     for key in dependents {
         let query_for =
-            |dependent: &Schema| query(dependent, seen, target).filter(|_| share_registry(schema, dependent, env));
+            |dependent: &Schema| query(dependent, observed, target).filter(|_| share_registry(schema, dependent, env));
         let Some(query) = env.with_schema(&key, query_for).flatten() else { continue };
         let violation = match previous.remove(&query) {
             Some(cached) => cached,
@@ -44,22 +44,22 @@ pub async fn broken(
 }
 
 /// None if the dependent is not registered, or already references the schema in the spec.
-fn query(dependent: &Schema, seen: &Observed, target: &Target) -> Option<Query> {
+fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Query> {
     let (status, subject) = (dependent.status.as_ref()?, subject_of(dependent)?);
     let used =
         status.references.iter().find(|it| subject.qualify(&it.subject) == target.subject.without_default_context())?;
-    if !seen.is_pending() && seen.last_applied.as_ref()?.version.number() <= used.version {
+    if !observed.is_pending() && observed.last_applied.as_ref()?.version.number() <= used.version {
         return None;
     }
     Some(Query {
-        candidate: seen.spec.fingerprint.clone().ok()?,
+        candidate: observed.spec.fingerprint.clone().ok()?,
         subject,
         version: Version::new(status.latest_version?)?,
         level: status.compatibility.as_ref()?.level?,
     })
 }
 
-async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, Trouble> {
+async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, RegistryFailure> {
     let session = &target.session;
     let history = if query.level.is_transitive() {
         history::read(session, &query.subject, &mut Texts::default()).await?

@@ -1,7 +1,7 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
-use super::observed::{EngineAnswer, Explained, Judged, Observed};
-use super::state::{Question, SchemaMemory};
+use super::observed::{EngineAnswer, Explained, Evaluation, Observed};
+use super::state::{Question, SchemaState};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Code};
@@ -11,7 +11,7 @@ use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 use crate::compat::verdicts::Past;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{Named, borrowed};
 use crate::reconcile::history::{self, History};
 use crate::reconcile::profile::choose;
@@ -27,76 +27,76 @@ const MAX_HINTS: usize = 20;
 const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
 /// Evaluates the candidate against the live versions.
-pub async fn judge(seen: &Observed, target: &Target, memory: &mut Memory<SchemaMemory>) -> Result<Judged, Trouble> {
-    let history = history::read(&target.session, &target.subject, &mut memory.own.texts).await?;
-    let question = Question {
-        candidate: seen.spec.fingerprint.as_ref().ok().cloned(),
+pub async fn evaluate(observed: &Observed, target: &Target, state: &mut Memory<SchemaState>) -> Result<Evaluation, RegistryFailure> {
+    let history = history::read(&target.session, &target.subject, &mut state.own.texts).await?;
+    let cache_key = Question {
+        candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
         history: history.key(),
-        level: level(seen),
+        level: level(observed),
         policy: history.policy,
-        is_required: seen.settings.required_by.is_some(),
+        is_required: observed.settings.required_by.is_some(),
         profile: profile(target).name,
     };
     // A rejected change is reconciled on every drift tick, so its result is cached.
-    if let Some((asked, judged)) = &memory.own.judged
-        && *asked == question
+    if let Some((asked, evaluation)) = &state.own.judged
+        && *asked == cache_key
     {
-        return Ok(judged.clone());
+        return Ok(evaluation.clone());
     }
-    let judged = compare(seen, target, history, Reading::New).await?;
-    memory.own.judged = Some((question, judged.clone()));
-    Ok(judged)
+    let evaluation = compare(observed, target, history, Reading::New).await?;
+    state.own.judged = Some((cache_key, evaluation.clone()));
+    Ok(evaluation)
 }
 
-fn level(seen: &Observed) -> Level {
-    seen.judged_level().unwrap_or(Level::None)
+fn level(observed: &Observed) -> Level {
+    observed.judged_level().unwrap_or(Level::None)
 }
 
 fn profile(target: &Target) -> &'static Profile {
-    let facts = &target.session.facts;
-    choose(facts.implementation, facts.version.as_deref()).profile
+    let server = &target.session.server;
+    choose(server.implementation, server.version.as_deref()).profile
 }
 
 /// Evaluates the latest version, which is the spec, against its predecessors.
-pub async fn judge_latest(
-    seen: &Observed,
+pub async fn evaluate_latest(
+    observed: &Observed,
     target: &Target,
-    memory: &mut Memory<SchemaMemory>,
+    state: &mut Memory<SchemaState>,
     latest: Version,
-) -> Result<Judged, Trouble> {
+) -> Result<Evaluation, RegistryFailure> {
     let history = if latest == Version::FIRST {
         History::default()
     } else {
-        history::read(&target.session, &target.subject, &mut memory.own.texts).await?.before(latest)
+        history::read(&target.session, &target.subject, &mut state.own.texts).await?.before(latest)
     };
-    memory.own.texts.forget();
-    compare(seen, target, history, Reading::Stored).await
+    state.own.texts.forget();
+    compare(observed, target, history, Reading::Stored).await
 }
 
-async fn compare(seen: &Observed, target: &Target, history: History, reading: Reading) -> Result<Judged, Trouble> {
-    let Ok(references) = target.referenced().await? else { return Ok(cannot_tell()) };
+async fn compare(observed: &Observed, target: &Target, history: History, reading: Reading) -> Result<Evaluation, RegistryFailure> {
+    let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
-    let has_same_text = seen.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
+    let has_same_text = observed.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
     let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
     // Apicurio accepts any change inside a referenced schema, so its verdict cannot be relied on for one.
-    let is_unchecked = !changed.is_empty() && target.session.facts.implementation == Implementation::Apicurio;
+    let is_unchecked = !changed.is_empty() && target.session.server.implementation == Implementation::Apicurio;
     let work = Work {
         references,
         schema_type: target.candidate.schema_type,
         text: target.candidate.text.clone(),
         reading,
         history,
-        level: level(seen),
-        profile: if is_unchecked || seen.settings.required_by.is_some() {
+        level: level(observed),
+        profile: if is_unchecked || observed.settings.required_by.is_some() {
             profile_or_confluent(target)
         } else {
             profile(target)
         },
         is_key: advice::names_a_key(target.subject.as_str()),
     };
-    let mut judged = target.session.blocking(move || work.judge()).await.unwrap_or_else(cannot_tell);
-    judged.advice.extend(bump);
-    Ok(judged)
+    let mut evaluation = target.session.blocking(move || work.evaluate()).await.unwrap_or_else(unknown);
+    evaluation.advice.extend(bump);
+    Ok(evaluation)
 }
 
 /// The first reason why `dependent` could not be registered again with other references.
@@ -112,7 +112,7 @@ pub async fn first_violation(
     let first = move || match formats::read(schema_type, &work.text, &borrowed(&work.references), Reading::New, profile)
     {
         Err(Unreadable::Undefined(why)) => Some(why),
-        _ => work.judge().violations.into_iter().next().map(|violation| violation.message),
+        _ => work.evaluate().violations.into_iter().next().map(|violation| violation.message),
     };
     target.session.blocking(first).await.flatten()
 }
@@ -138,11 +138,11 @@ pub async fn why_invalid(target: &Target) -> Option<String> {
 
 /// The first name that the candidate uses but does not define. A URL counts if the latest version has references, or on
 /// Apicurio, which never fetches one.
-pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, Trouble> {
+pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, RegistryFailure> {
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     let profile = profile_or_confluent(target);
     let Ok(references) = target.referenced().await? else { return Ok(None) };
-    let counts_urls = refers || target.session.facts.implementation == Implementation::Apicurio;
+    let counts_urls = refers || target.session.server.implementation == Implementation::Apicurio;
     let read = move || {
         if schema_type == SchemaType::Json {
             let mut dangling = json::dangling(&text).into_iter().filter(|one| !one.may_be_in(&borrowed(&references)));
@@ -189,30 +189,30 @@ impl Versions for History {
 
 impl Work {
     /// Assesses the candidate. Where the rules are unknown or inexact, there are findings but no verdict.
-    fn judge(&self) -> Judged {
-        let mut judged = self.judge_by(self.profile);
+    fn evaluate(&self) -> Evaluation {
+        let mut evaluation = self.evaluate_with(self.profile);
         if !self.profile.judges(self.schema_type) {
             // This release has no LENIENT policy for hints to suggest.
-            let mut estimate = self.judge_by(&CONFLUENT_7_9);
-            (judged.violations, judged.order) = (estimate.violations, estimate.order);
+            let mut estimate = self.evaluate_with(&CONFLUENT_7_9);
+            (evaluation.violations, evaluation.order) = (estimate.violations, estimate.order);
             if self.schema_type != SchemaType::Protobuf {
                 estimate.advice.retain(|advice| ABOUT_DATA.contains(&advice.code));
-                judged.advice = estimate.advice;
+                evaluation.advice = estimate.advice;
             }
-        } else if judged.answer == EngineAnswer::Incompatible
+        } else if evaluation.answer == EngineAnswer::Incompatible
             && self.schema_type == SchemaType::Json
             && is_recursive_in_newer_draft(&self.text)
         {
             let unless_rejected =
                 |verdict| if verdict == LevelVerdict::Incompatible { LevelVerdict::Unknown } else { verdict };
-            judged.answer = EngineAnswer::Unknown;
-            judged.levels =
-                judged.levels.map(|levels| Level::ALL.map(|level| unless_rejected(levels.of(level))).into());
+            evaluation.answer = EngineAnswer::Unknown;
+            evaluation.levels =
+                evaluation.levels.map(|levels| Level::ALL.map(|level| unless_rejected(levels.of(level))).into());
         }
-        judged
+        evaluation
     }
 
-    fn judge_by(&self, profile: &Profile) -> Judged {
+    fn evaluate_with(&self, profile: &Profile) -> Evaluation {
         let (level, policy, live) = (self.level, self.history.policy, self.history.numbers());
         let mut assessment = assess(&Request {
             candidate: Candidate {
@@ -227,7 +227,7 @@ impl Work {
             detail: Detail::Violations,
             max_hints: MAX_HINTS,
         });
-        let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_told_elsewhere());
+        let causes = assessment.findings.into_iter().filter(|one| !one.violation.difference.is_duplicate());
         let mut violations: Vec<Explained> = causes.map(explained).collect();
         // The author has to know if no other schema would pass either.
         if let Some(first) = violations.first_mut().filter(|_| level.is_transitive())
@@ -236,7 +236,7 @@ impl Work {
             first.hint = frozen.remedy.clone();
             assessment.advice.insert(0, frozen);
         }
-        Judged {
+        Evaluation {
             violations,
             compared: compared(level, &live),
             advice: assessment.advice,
@@ -249,8 +249,8 @@ impl Work {
 }
 
 /// The result when the engine cannot run. The registry then decides.
-fn cannot_tell() -> Judged {
-    Judged {
+fn unknown() -> Evaluation {
+    Evaluation {
         answer: EngineAnswer::Unknown,
         violations: Vec::new(),
         levels: None,
@@ -304,9 +304,9 @@ mod tests {
             serde_json::json!({"$schema": format!("https://json-schema.org/{draft}/schema"), "properties": properties})
                 .to_string()
         };
-        let judged =
-            Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.judge();
-        assert_eq!((judged.answer, judged.violations.is_empty()), (expected, false));
+        let evaluation =
+            Work { profile: &CONFLUENT_8_3, ..work(SchemaType::Json, &[&text("string")], &text("integer")) }.evaluate();
+        assert_eq!((evaluation.answer, evaluation.violations.is_empty()), (expected, false));
     }
 
     fn work(schema_type: SchemaType, old: &[&str], new: &str) -> Work {
@@ -343,11 +343,11 @@ mod tests {
     ) {
         let message = |fields: &str| format!("syntax = \"proto3\"; message Order {{ {fields} }}");
         let (old, new) = (message("int32 id = 1; string note = 2;"), message(new));
-        let judged = work(SchemaType::Protobuf, &[&old], &new).judge();
-        assert_eq!(judged.answer, EngineAnswer::Unknown);
-        assert!(judged.order.is_some());
-        let codes: Vec<Code> = judged.advice.iter().map(|advice| advice.code).collect();
-        assert_eq!(codes, expected, "{:#?}", judged.advice);
+        let evaluation = work(SchemaType::Protobuf, &[&old], &new).evaluate();
+        assert_eq!(evaluation.answer, EngineAnswer::Unknown);
+        assert!(evaluation.order.is_some());
+        let codes: Vec<Code> = evaluation.advice.iter().map(|advice| advice.code).collect();
+        assert_eq!(codes, expected, "{:#?}", evaluation.advice);
     }
     /// Versions with a field b of int, without it, and with one of string.
     #[rstest]
@@ -355,7 +355,7 @@ mod tests {
     #[case::all(
         Level::BackwardTransitive,
         UpgradeOrder::Coordinated,
-        Some("version 3 breaks this already: fix that as well, or set BACKWARD for the subject")
+        Some("version 3 already has this violation; fix it too, or set BACKWARD for the subject")
     )]
     fn what_older_versions_break_counts_and_is_not_blamed_on_the_change(
         #[case] level: Level,
@@ -368,8 +368,8 @@ mod tests {
         let text = r#", {"name": "b", "type": "string", "default": "x"}"#;
         let history = [record(r#", {"name": "b", "type": "int"}"#), record(""), record(text)];
         let new = record(&format!(r#"{text}, {{"name": "c", "type": "int", "default": 0}}"#));
-        let judged = Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.judge();
-        assert_eq!(judged.order, Some(order));
-        assert_eq!(judged.violations.first().and_then(|first| first.hint.as_deref()), hint);
+        let evaluation = Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.evaluate();
+        assert_eq!(evaluation.order, Some(order));
+        assert_eq!(evaluation.violations.first().and_then(|first| first.hint.as_deref()), hint);
     }
 }

@@ -2,11 +2,11 @@
 
 use super::canonical::form_in;
 use super::observed::{Applied, Observed};
-use super::state::SchemaMemory;
+use super::state::SchemaState;
 use super::target::Target;
 use crate::api::DriftPolicy;
 use crate::reconcile::env::RunMode;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::registry::Stored;
 use crate::schema::Version;
@@ -15,62 +15,62 @@ use crate::schema::Version;
 pub async fn find_in_history(
     target: &Target,
     latest: &Stored,
-    memory: &mut SchemaMemory,
-) -> Result<Option<Version>, Trouble> {
+    state: &mut SchemaState,
+) -> Result<Option<Version>, RegistryFailure> {
     if latest.version == Version::FIRST {
         return Ok(None);
     }
     let inputs = (target.form.fingerprint(), latest.id, target.versions().await?);
-    if let Some((_, found)) = memory.search.as_ref().filter(|(known, _)| *known == inputs) {
+    if let Some((_, found)) = state.search.as_ref().filter(|(known, _)| *known == inputs) {
         return Ok(*found);
     }
     let mut found = None;
     for &version in inputs.2.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
         if let Some(stored) =
-            history::stored(&target.session.connection, &target.subject, version, &mut memory.texts).await?
+            history::stored(&target.session.connection, &target.subject, version, &mut state.texts).await?
             && form_in(target, &stored).await.as_ref() == Some(&*target.form)
         {
             found = Some(version);
             break;
         }
     }
-    memory.search = Some((inputs, found));
+    state.search = Some((inputs, found));
     Ok(found)
 }
 
 /// Corrects `last_applied` for a resource whose status was restored or lost, and whose spec is not the latest version.
 pub async fn recover_applied(
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &Target,
     latest: Version,
     spec_at: Option<Version>,
-) -> Result<(), Trouble> {
+) -> Result<(), RegistryFailure> {
     // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
-    if seen.provenance.is_restored {
-        seen.last_applied.take_if(|applied| spec_at.is_some() || latest > applied.version);
+    if observed.provenance.is_restored {
+        observed.last_applied.take_if(|applied| spec_at.is_some() || latest > applied.version);
     }
-    if let (None, DriftPolicy::Ignore, Some(version)) = (&seen.last_applied, seen.spec.drift_policy, spec_at)
+    if let (None, DriftPolicy::Ignore, Some(version)) = (&observed.last_applied, observed.spec.drift_policy, spec_at)
         && let Some(stored) = target.version(version).await?
     {
         let fingerprint = target.form.fingerprint();
         let other = form_in(target, &stored).await.map(|form| form.fingerprint()).filter(|it| *it != fingerprint);
-        seen.last_applied = Some(Applied { fingerprint, version, id: stored.id, stored: other });
+        observed.last_applied = Some(Applied { fingerprint, version, id: stored.id, stored: other });
     }
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
-    if seen.last_applied.is_none()
+    if observed.last_applied.is_none()
         && target.session.env.mode == RunMode::OneShot
         && let Some(stored) = target.version(latest).await?
         && let Some(form) = form_in(target, &stored).await
     {
-        seen.last_applied =
+        observed.last_applied =
             Some(Applied { fingerprint: form.fingerprint(), version: latest, id: stored.id, stored: None });
     }
     Ok(())
 }
 
 /// Recomputes fingerprints of another algorithm from the version that they describe.
-pub async fn migrate_applied(seen: &mut Observed, target: &Target) -> Result<(), Trouble> {
-    let Some(applied) = &mut seen.last_applied else { return Ok(()) };
+pub async fn migrate_applied(observed: &mut Observed, target: &Target) -> Result<(), RegistryFailure> {
+    let Some(applied) = &mut observed.last_applied else { return Ok(()) };
     let recorded = applied.stored.as_ref().unwrap_or(&applied.fingerprint);
     if recorded.is_of_present_algorithm() {
         return Ok(());

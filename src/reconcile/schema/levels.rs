@@ -2,16 +2,16 @@
 
 use tokio::time::Instant;
 
-use super::observed::{Declarer, Observed, RegistrySeen};
+use super::observed::{Declarer, Observed, RegistryView};
 use super::read_subject;
-use super::state::SchemaMemory;
+use super::state::SchemaState;
 use super::target::Target;
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::object::key_of;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::subject_config::readiness::demanded_level;
+use crate::reconcile::subject_config::readiness::declared_level;
 use crate::registry::{LevelSource, SetLevel};
 use crate::sync::lock;
 
@@ -19,27 +19,27 @@ use crate::sync::lock;
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &Target,
-    memory: &mut SchemaMemory,
-) -> Result<(), Trouble> {
+    state: &mut SchemaState,
+) -> Result<(), RegistryFailure> {
     let (env, key) = (&target.session.env, key_of(schema));
-    let (RegistrySeen::Read(reading), settings) = (&mut seen.registry, &mut seen.settings) else { return Ok(()) };
+    let (RegistryView::Read(reading), settings) = (&mut observed.registry, &mut observed.settings) else { return Ok(()) };
     let sets_level = |config: &_| env.with_config(config, |config| config.spec.compatibility.is_some()) == Some(true);
     let owner = env.config_of(&key);
     settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);
     match schema.spec.compatibility {
         Some(level) if settings.owner.is_none() && reading.level_is_known => {
-            let is_new = before.observed_generation != Some(seen.generation);
+            let is_new = before.observed_generation != Some(observed.generation);
             let copies = before.inherited_settings.as_deref();
             let inheritance =
-                target.session.inheritance(&target.subject, copies, is_new, &mut memory.sent_settings).await?;
+                target.session.inheritance(&target.subject, copies, is_new, &mut state.sent_settings).await?;
             if reading.level.own == Some(level) && inheritance.changes.is_empty() {
-                memory.level_failures.forget();
+                state.level_failures.forget();
             } else {
                 settings.level_due = Some(level);
                 settings.level_error =
-                    memory.level_failures.of(&level, Instant::now()).filter(|it| it.rest.is_some()).map(not_set);
+                    state.level_failures.of(&level, Instant::now()).filter(|it| it.rest.is_some()).map(not_set);
             }
             if reading.management == Management::Observe && reading.level.level != level {
                 (reading.level.level, reading.level.source) = (level, LevelSource::Planned);
@@ -55,7 +55,7 @@ pub async fn observe(
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {
         let identity = env.identity(&key.sibling(&config.spec.registry_ref.name))?;
-        demanded_level(config, env).filter(|_| identity == target.session.connection.identity())
+        declared_level(config, env).filter(|_| identity == target.session.connection.identity())
     };
     settings
         .required
@@ -64,44 +64,44 @@ pub async fn observe(
 }
 
 /// Writes `spec.compatibility` and reads it back.
-pub async fn apply(level: Level, seen: &mut Observed, target: &Target, memory: &mut SchemaMemory) {
-    match write(level, seen, target, memory).await {
-        Ok(None) => seen.settings.level_due = None,
+pub async fn apply(level: Level, observed: &mut Observed, target: &Target, state: &mut SchemaState) {
+    match write(level, observed, target, state).await {
+        Ok(None) => observed.settings.level_due = None,
         Ok(Some(why)) => {
             let (message, now) = (format!("cannot set the subject's level to {level}: {why}"), Instant::now());
-            memory.level_failures.add(level, message, now, fastrand::f64());
-            seen.settings.level_error = memory.level_failures.of(&level, now).map(not_set);
+            state.level_failures.add(level, message, now, fastrand::f64());
+            observed.settings.level_error = state.level_failures.of(&level, now).map(not_set);
         }
-        Err(error) => seen.settings.level_error = Some(error),
+        Err(error) => observed.settings.level_error = Some(error),
     }
 }
 
 /// Returns the reason if the registry responds but does not apply the level.
 async fn write(
     level: Level,
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &Target,
-    memory: &mut SchemaMemory,
-) -> Result<Option<String>, Trouble> {
+    state: &mut SchemaState,
+) -> Result<Option<String>, RegistryFailure> {
     let (session, connection) = (&target.session, &target.session.connection);
     session.check_writable().await?;
-    let Inheritance { copies, changes, .. } = seen.settings.inheritance.clone().unwrap_or_default();
+    let Inheritance { copies, changes, .. } = observed.settings.inheritance.clone().unwrap_or_default();
     match connection.track(connection.client.set_config(&target.subject, level, &changes).await)? {
-        SetLevel::Stored => memory.sent_settings = changes,
+        SetLevel::Stored => state.sent_settings = changes,
         SetLevel::SubjectMissing => return Ok(Some("the registry does not find the subject".to_owned())),
         SetLevel::ReadOnly { message } | SetLevel::Refused { message } => return Ok(Some(message)),
     }
-    seen.settings.inheritance =
-        Some(session.inheritance(&target.subject, copies.as_deref(), false, &mut memory.sent_settings).await?);
-    if let (Some(read), RegistrySeen::Read(reading)) = (read_subject::level(target).await?, &mut seen.registry) {
+    observed.settings.inheritance =
+        Some(session.inheritance(&target.subject, copies.as_deref(), false, &mut state.sent_settings).await?);
+    if let (Some(read), RegistryView::Read(reading)) = (read_subject::level(target).await?, &mut observed.registry) {
         reading.level = read;
     }
-    let other = seen.known_level().filter(|effective| *effective != level);
+    let other = observed.known_level().filter(|effective| *effective != level);
     Ok(other.map(|other| format!("the registry still enforces {other}; change the global level or spec.compatibility")))
 }
 
-fn not_set(failed: Failed) -> Trouble {
-    Trouble {
+fn not_set(failed: Failed) -> RegistryFailure {
+    RegistryFailure {
         reason: Reason::NotHeld,
         message: failed.message,
         passes: failed.times < FAILURE_TRIES,

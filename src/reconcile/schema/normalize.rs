@@ -4,20 +4,20 @@ use super::advice::{NORMALIZE_IGNORED, NOT_NORMALIZED, plain};
 use super::observed::{Observed, Sameness};
 use super::target::Target;
 use crate::api::SchemaType;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::registry::{Candidate, Implementation, Lookup, Placement, Register};
 use crate::schema::needs_normalize;
 
 /// Adds advice, and requests a normalized version if the spec `was_edited`. Adoption and upgrades register nothing.
-pub async fn observe(seen: &mut Observed, target: &Target, was_edited: bool) -> Result<(), Trouble> {
-    let latest = seen.reading().and_then(|it| it.latest.as_ref()).filter(|it| it.sameness != Sameness::Other);
-    let (Some(latest), Implementation::Confluent) = (latest.map(|it| it.version), target.session.facts.implementation)
+pub async fn observe(observed: &mut Observed, target: &Target, was_edited: bool) -> Result<(), RegistryFailure> {
+    let latest = observed.reading().and_then(|it| it.latest.as_ref()).filter(|it| it.sameness != Sameness::Other);
+    let (Some(latest), Implementation::Confluent) = (latest.map(|it| it.version), target.session.server.implementation)
     else {
         return Ok(());
     };
     let (connection, Candidate { schema_type, text, normalize }) =
         (&target.session.connection, target.candidate.clone());
-    let settings = &mut seen.settings;
+    let settings = &mut observed.settings;
     settings.advice.retain(|advice| ![NORMALIZE_IGNORED, NOT_NORMALIZED].contains(&advice.code.as_str()));
     if normalize == Some(false)
         && connection.track(connection.client.effective_settings(&target.subject).await)?.get("normalize")
@@ -60,7 +60,7 @@ pub async fn observe(seen: &mut Observed, target: &Target, was_edited: bool) -> 
 }
 
 /// Registers the same schema, normalized. Returns whether the registry accepted it; if not, the advice stays.
-pub async fn apply(target: &Target) -> Result<bool, Trouble> {
+pub async fn apply(target: &Target) -> Result<bool, RegistryFailure> {
     let connection = &target.session.connection;
     target.session.check_writable().await?;
     let result = connection.client.register_submission(&target.subject, target.submission(), Placement::Append).await;

@@ -7,31 +7,31 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::canonical::{form_of, with_references};
-use super::observed::{ConfigSeen, Inputs, Observed, Provenance, Reading, RegistrySeen, Sameness, SettingsState, Spec};
+use super::observed::{ConfigView, Inputs, Observed, Provenance, SubjectSnapshot, RegistryView, Sameness, SettingsState, Spec};
 use super::read_subject::{level, reading};
 use super::resolve::{self, Unresolved};
-use super::state::{ReadForm, SchemaMemory};
+use super::state::{ReadForm, SchemaState};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
 use super::{advice, evaluate, levels, normalize, referents};
 use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, VerdictChoice};
 use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::identity;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::object::key_of;
 use crate::reconcile::ownership::Claim;
 use crate::reconcile::session::{self, NoSession};
 use crate::reconcile::state::{Memory, within_the_hour};
-use crate::reconcile::subject_config::readiness::{demanded_level, is_converged, is_unsettled, sets_its_level};
+use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
 use crate::schema::{Subject, Version, comment_hides_definitions};
 
 /// A rejection is not reported for this long after a change of spec or level.
 const GRACE: Duration = Duration::from_secs(5);
 /// The planner's input, and the session for applying its plan.
-pub struct Look {
-    pub seen: Observed,
+pub struct Observation {
+    pub observed: Observed,
     /// Present if the registry was read.
     pub target: Option<Target>,
 }
@@ -41,36 +41,36 @@ pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
     env: &Arc<Env>,
-    memory: &mut Memory<SchemaMemory>,
-) -> Look {
+    state: &mut Memory<SchemaState>,
+) -> Observation {
     let key = key_of(schema);
     let generation = schema.metadata.generation.unwrap_or_default();
     let (text, mut inputs) = read_text(schema, env).await;
     if schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text) {
         inputs.error = Some(InputError::FoldedComment);
     }
-    let form = form_of(schema.spec.schema_type, &text, generation, env, memory).await;
+    let form = form_of(schema.spec.schema_type, &text, generation, env, state).await;
     let now = Instant::now();
     let age =
-        memory.generation_age(generation, before.observed_generation, now).filter(|_| env.mode == RunMode::Continuous);
-    let provenance = provenance(schema, before, env, &memory.own);
-    memory.own.has_pending_edit |=
+        state.generation_age(generation, before.observed_generation, now).filter(|_| env.mode == RunMode::Continuous);
+    let provenance = provenance(schema, before, env, &state.own);
+    state.own.has_pending_edit |=
         before.last_applied.is_some() && before.observed_generation != Some(generation) && !provenance.is_restored;
-    let mut seen = Observed {
+    let mut observed = Observed {
         generation,
         now: env.now(),
         paused_by: env.paused_by(schema, &schema.spec.registry_ref),
         claim: env.schema_claim(&key),
         spec: spec(&schema.spec, &schema.name_any(), &form),
-        last_applied: memory.own.unreported.clone().or_else(|| applied_from(before)),
+        last_applied: state.own.unreported.clone().or_else(|| applied_from(before)),
         unsettled_before: provenance.is_restored
             || is_unsettled_status(before)
             || before.observed_generation != Some(generation),
-        reverts: within_the_hour(before.reverts.iter().chain(&memory.own.reverts), &env.now()),
+        reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),
         registry_name: schema.spec.registry_ref.name.clone(),
-        registry: RegistrySeen::NotLooked,
+        registry: RegistryView::NotLooked,
         may_be_tightened: age.and_then(|age| GRACE.checked_sub(age)),
-        config: ConfigSeen::Settled,
+        config: ConfigView::Settled,
         undefined: None,
         inputs,
         settings: SettingsState::default(),
@@ -83,107 +83,107 @@ pub async fn observe(
         judged: None,
         acknowledged: schema.spec.acknowledge.clone(),
     };
-    if seen.paused_by.is_some() || seen.claim != Claim::Owner {
-        return Look { seen, target: None };
+    if observed.paused_by.is_some() || observed.claim != Claim::Owner {
+        return Observation { observed, target: None };
     }
     let namespace = schema.namespace().unwrap_or_default();
     if env.registry(&namespace, &schema.spec.registry_ref).is_none() {
-        seen.registry = RegistrySeen::NotFound { missed_for: memory.missed_for(now, env.mode) };
-        return Look { seen, target: None };
+        observed.registry = RegistryView::NotFound { missed_for: state.missed_for(now, env.mode) };
+        return Observation { observed, target: None };
     }
-    memory.missed_since = None;
-    let (Ok((form, _)), Ok(subject), None) = (form, seen.spec.subject.clone(), &seen.inputs.error) else {
-        return Look { seen, target: None };
+    state.missed_since = None;
+    let (Ok((form, _)), Ok(subject), None) = (form, observed.spec.subject.clone(), &observed.inputs.error) else {
+        return Observation { observed, target: None };
     };
     // An unchanged spec must not look like a change because its fingerprint is from an earlier algorithm.
-    if let Some(applied) = seen.last_applied.as_mut().filter(|it| !it.fingerprint.is_of_present_algorithm())
+    if let Some(applied) = observed.last_applied.as_mut().filter(|it| !it.fingerprint.is_of_present_algorithm())
         && form.has_fingerprint(applied.fingerprint.as_str())
     {
         applied.fingerprint = form.fingerprint();
     }
     match referents::declared(schema, &subject, env) {
-        Ok(declared) => seen.inputs.declared = declared,
+        Ok(declared) => observed.inputs.declared = declared,
         Err(error) => {
-            seen.spec.fingerprint = Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
-            seen.inputs.error = Some(error);
-            return Look { seen, target: None };
+            observed.spec.fingerprint = Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
+            observed.inputs.error = Some(error);
+            return Observation { observed, target: None };
         }
     }
-    resolve::estimate_fingerprint(&mut seen, &subject, &form, &before.references);
-    let priority = if seen.is_pending() { Priority::Change } else { Priority::Drift };
-    let session = match session::begin(env, &namespace, &schema.spec.registry_ref, priority, memory).await {
+    resolve::estimate_fingerprint(&mut observed, &subject, &form, &before.references);
+    let priority = if observed.is_pending() { Priority::Change } else { Priority::Drift };
+    let session = match session::begin(env, &namespace, &schema.spec.registry_ref, priority, state).await {
         Ok(session) => session,
         Err(NoSession::NotFound { missed_for }) => {
-            seen.registry = RegistrySeen::NotFound { missed_for };
-            return Look { seen, target: None };
+            observed.registry = RegistryView::NotFound { missed_for };
+            return Observation { observed, target: None };
         }
-        Err(NoSession::Away(trouble)) => {
-            memory.own.nothing_was_read();
-            seen.registry = RegistrySeen::Away(trouble);
-            return Look { seen, target: None };
+        Err(NoSession::Unavailable(failure)) => {
+            state.own.nothing_was_read();
+            observed.registry = RegistryView::Away(failure);
+            return Observation { observed, target: None };
         }
     };
-    memory.own.failures.begin(&session.connection, memory.is_asked_anew);
-    memory.own.level_failures.begin(&session.connection, memory.is_asked_anew);
-    memory.own.rejection.take_if(|_| memory.is_asked_anew);
-    let turn = env.turns.take(&session.connection.identity(), &subject).await;
+    state.own.failures.begin(&session.connection, state.is_asked_anew);
+    state.own.level_failures.begin(&session.connection, state.is_asked_anew);
+    state.own.rejection.take_if(|_| state.is_asked_anew);
+    let guard = env.turns.acquire(&session.connection.identity(), &subject).await;
     // The resource may have changed while waiting for the permit and the lock.
-    if !env.is_still_asked_for(
+    if !env.is_current(
         env.resources.schema(&key_of(schema)),
         schema,
         &schema.spec.registry_ref,
         &session.connection,
     ) {
-        return Look { seen, target: None };
+        return Observation { observed, target: None };
     }
     // Ownership may have changed too: the first probe can reveal the registry's identity.
-    seen.claim = env.schema_claim(&key);
-    if seen.claim != Claim::Owner {
-        return Look { seen, target: None };
+    observed.claim = env.schema_claim(&key);
+    if observed.claim != Claim::Owner {
+        return Observation { observed, target: None };
     }
     let candidate = Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize };
-    let mut target = Target { session, subject, candidate, references: Vec::new(), form, _lock: turn };
-    if let Err(unresolved) = resolve::resolve(&mut seen, &mut target, &before.references, age).await {
+    let mut target = Target { session, subject, candidate, references: Vec::new(), form, _lock: guard };
+    if let Err(unresolved) = resolve::resolve(&mut observed, &mut target, &before.references, age).await {
         match unresolved {
-            Unresolved::Input(error) => seen.inputs.error = Some(error),
-            Unresolved::Settling(left) => seen.inputs.settling = Some(left),
+            Unresolved::Input(error) => observed.inputs.error = Some(error),
+            Unresolved::Settling(left) => observed.inputs.settling = Some(left),
             Unresolved::Registry(error) => {
-                seen.registry = RegistrySeen::Away(target.session.connection.as_shown(error).await)
+                observed.registry = RegistryView::Away(target.session.connection.classify(error).await)
             }
         }
-        return Look { seen, target: None };
+        return Observation { observed, target: None };
     }
-    read(&mut seen, &target, memory).await;
+    read(&mut observed, &target, state).await;
     // Read last, to get the freshest status.
     let config = env.config_of(&key).and_then(|key| env.resources.config(&key));
     if let Some(config) = config.as_ref().and_then(|config| config.0.as_ref().ok()) {
-        take_in_config(&mut seen, config, &target, memory).await;
+        observe_config(&mut observed, config, &target, state).await;
     }
-    if let Err(error) = observe_settings(schema, before, &mut seen, &target, &mut memory.own).await {
-        seen.registry = RegistrySeen::Away(error);
+    if let Err(error) = observe_settings(schema, before, &mut observed, &target, &mut state.own).await {
+        observed.registry = RegistryView::Away(error);
     }
-    Look { seen, target: Some(target) }
+    Observation { observed, target: Some(target) }
 }
 
 async fn observe_settings(
     schema: &Schema,
     before: &SchemaStatus,
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &Target,
-    memory: &mut SchemaMemory,
-) -> Result<(), Trouble> {
+    state: &mut SchemaState,
+) -> Result<(), RegistryFailure> {
     if target.has_unsupported_draft() {
         let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use draft-07 in $schema";
-        seen.settings.advice.push(advice::plain(advice::UNSUPPORTED_DRAFT, message.to_owned()));
+        observed.settings.advice.push(advice::plain(advice::UNSUPPORTED_DRAFT, message.to_owned()));
     }
-    levels::observe(schema, before, seen, target, memory).await?;
-    normalize::observe(seen, target, memory.has_pending_edit).await
+    levels::observe(schema, before, observed, target, state).await?;
+    normalize::observe(observed, target, state.has_pending_edit).await
 }
 
 /// A status of release 0.1.0 has no UID. It is trusted, unless it replaced one that this process wrote.
-fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, memory: &SchemaMemory) -> Provenance {
-    let is_replaced = memory.unreported.is_none()
-        && memory.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
+fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaState) -> Provenance {
+    let is_replaced = state.unreported.is_none()
+        && state.written.as_ref().is_some_and(|it| it.status().last_applied != before.last_applied);
     let has_other_uid = before.observed_uid.is_some() && before.observed_uid != schema.uid();
     Provenance {
         uid: schema.uid(),
@@ -206,99 +206,99 @@ async fn read_text(schema: &Schema, env: &Env) -> (Arc<str>, Inputs) {
 }
 
 /// Records whether the SubjectConfig's level is in effect. Under `management: Observe`, substitutes the planned level.
-async fn take_in_config(
-    seen: &mut Observed,
+async fn observe_config(
+    observed: &mut Observed,
     config: &SubjectConfig,
     target: &Target,
-    memory: &mut Memory<SchemaMemory>,
+    state: &mut Memory<SchemaState>,
 ) {
     let env = &target.session.env;
     if is_unsettled(config, env) {
-        seen.config = ConfigSeen::Unsettled;
+        observed.config = ConfigView::Unsettled;
         return;
     }
-    let Some(demanded) = demanded_level(config, env) else { return };
-    if seen.reading().is_some_and(|reading| !reading.level_is_known) {
+    let Some(declared) = declared_level(config, env) else { return };
+    if observed.reading().is_some_and(|reading| !reading.level_is_known) {
         // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
         if !is_converged(config) {
-            seen.config = ConfigSeen::NotHeld { demanded };
+            observed.config = ConfigView::NotHeld { demanded: declared };
         }
         return;
     }
-    let differs = |seen: &Observed| seen.reading().is_some_and(|reading| reading.level.level != demanded);
+    let differs = |observed: &Observed| observed.reading().is_some_and(|reading| reading.level.level != declared);
     // It may have been set since it was read.
-    if differs(seen) {
-        read_level(seen, target, memory).await;
+    if differs(observed) {
+        read_level(observed, target, state).await;
     }
-    if !differs(seen) {
+    if !differs(observed) {
         return;
     }
-    let RegistrySeen::Read(reading) = &mut seen.registry else { return };
+    let RegistryView::Read(reading) = &mut observed.registry else { return };
     if reading.management == Management::Observe {
-        reading.level = LevelInForce { level: demanded, source: LevelSource::Planned, ..reading.level };
+        reading.level = LevelInForce { level: declared, source: LevelSource::Planned, ..reading.level };
     } else if reading.latest.is_some() {
-        seen.config = unheld(demanded, reading.level.level, sets_its_level(config));
+        observed.config = unheld(declared, reading.level.level, sets_its_level(config));
     }
 }
 
 /// Classifies a difference between the declared and the effective level.
-fn unheld(demanded: Level, in_force: Level, is_set_next: bool) -> ConfigSeen {
+fn unheld(declared: Level, in_force: Level, is_set_next: bool) -> ConfigView {
     match is_set_next {
-        true => ConfigSeen::Overruled,
+        true => ConfigView::Overruled,
         // The effective level is stricter.
-        false if in_force.implies(demanded) => ConfigSeen::Settled,
-        false => ConfigSeen::NotHeld { demanded },
+        false if in_force.implies(declared) => ConfigView::Settled,
+        false => ConfigView::NotHeld { demanded: declared },
     }
 }
 
-async fn read_level(seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) {
+async fn read_level(observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) {
     match level(target).await {
         Ok(None) => {}
         Ok(Some(level)) => {
-            take_in_age(seen, level.level, memory);
-            if let RegistrySeen::Read(reading) = &mut seen.registry {
+            extend_grace(observed, level.level, state);
+            if let RegistryView::Read(reading) = &mut observed.registry {
                 reading.level = level;
             }
-            seen.failed = memory.own.failed(seen, Instant::now());
+            observed.failed = state.own.failed(observed, Instant::now());
         }
-        Err(trouble) => seen.registry = RegistrySeen::Away(target.session.connection.as_shown(trouble).await),
+        Err(failure) => observed.registry = RegistryView::Away(target.session.connection.classify(failure).await),
     }
 }
 
 /// Extends the grace period after a level change, because a spec change may follow.
-fn take_in_age(seen: &mut Observed, level: Level, memory: &mut Memory<SchemaMemory>) {
-    let age = memory.own.level_age(level, Instant::now());
-    seen.grace_left = seen.grace_left.max(age.and_then(|age| GRACE.checked_sub(age)));
+fn extend_grace(observed: &mut Observed, level: Level, state: &mut Memory<SchemaState>) {
+    let age = state.own.level_age(level, Instant::now());
+    observed.grace_left = observed.grace_left.max(age.and_then(|age| GRACE.checked_sub(age)));
 }
 
 /// Reads the subject, and updates the state of pending writes and timers.
-pub async fn read(seen: &mut Observed, target: &Target, memory: &mut Memory<SchemaMemory>) {
-    let reading = match reading(seen, target, &mut memory.own).await {
-        Ok(reading) => memory.own.as_taken(seen, reading),
-        Err(trouble) => {
-            memory.own.nothing_was_read();
-            seen.unread_write = memory.own.still_unread();
-            seen.registry = RegistrySeen::Away(target.session.connection.as_shown(trouble).await);
+pub async fn read(observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) {
+    let reading = match reading(observed, target, &mut state.own).await {
+        Ok(reading) => state.own.as_taken(observed, reading),
+        Err(failure) => {
+            state.own.nothing_was_read();
+            observed.unread_write = state.own.still_unread();
+            observed.registry = RegistryView::Away(target.session.connection.classify(failure).await);
             return;
         }
     };
     let now = Instant::now();
-    seen.unread_write = memory.own.unread(seen, &reading, now);
-    seen.provenance.regressed_for = memory.own.regressed_for(&reading, seen.provenance.last_read, now);
-    seen.missing = memory.own.missing_for(&reading, now);
-    take_in_age(seen, reading.level.level, memory);
-    (seen.undefined, seen.registry) = match undefined(seen, &reading, target).await {
-        Ok(undefined) => (undefined, RegistrySeen::Read(Box::new(reading))),
-        Err(error) => (None, RegistrySeen::Away(error)),
+    observed.unread_write = state.own.unread(observed, &reading, now);
+    observed.provenance.regressed_for = state.own.regressed_for(&reading, observed.provenance.last_read, now);
+    observed.missing = state.own.missing_for(&reading, now);
+    extend_grace(observed, reading.level.level, state);
+    (observed.undefined, observed.registry) = match undefined(observed, &reading, target).await {
+        Ok(undefined) => (undefined, RegistryView::Read(Box::new(reading))),
+        Err(error) => (None, RegistryView::Away(error)),
     };
-    seen.failed = memory.own.failed(seen, now);
+    observed.failed = state.own.failed(observed, now);
 }
 
 /// Finds undefined names. Some registries accept them, but no client could use such a version.
-async fn undefined(seen: &Observed, reading: &Reading, target: &Target) -> Result<Option<String>, Trouble> {
+async fn undefined(observed: &Observed, reading: &SubjectSnapshot, target: &Target) -> Result<Option<String>, RegistryFailure> {
     let latest = reading.latest.as_ref();
     let is_known = reading.spec_at.is_some() || latest.is_some_and(|latest| latest.sameness != Sameness::Other);
-    if !seen.is_pending() || is_known {
+    if !observed.is_pending() || is_known {
         return Ok(None);
     }
     let referring = latest.filter(|latest| latest.refers && target.references.is_empty());
@@ -328,17 +328,17 @@ mod tests {
 
     use super::*;
 
-    const FULL: ConfigSeen = ConfigSeen::NotHeld { demanded: Level::Full };
+    const FULL: ConfigView = ConfigView::NotHeld { demanded: Level::Full };
 
     #[rstest]
-    #[case::someone_else_changed_it_and_it_is_put_back_first(Level::None, true, ConfigSeen::Overruled)]
+    #[case::someone_else_changed_it_and_it_is_put_back_first(Level::None, true, ConfigView::Overruled)]
     #[case::it_cannot_be_put_back(Level::None, false, FULL)]
     #[case::half_of_it_is_in_force(Level::BackwardTransitive, false, FULL)]
-    #[case::a_stricter_one_is_in_force(Level::FullTransitive, false, ConfigSeen::Settled)]
+    #[case::a_stricter_one_is_in_force(Level::FullTransitive, false, ConfigView::Settled)]
     fn another_level_than_full_is_in_force(
         #[case] in_force: Level,
         #[case] is_set_next: bool,
-        #[case] expected: ConfigSeen,
+        #[case] expected: ConfigView,
     ) {
         assert_eq!(unheld(Level::Full, in_force, is_set_next), expected);
     }

@@ -11,14 +11,14 @@ use crate::api::{
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::object::ObjectKey;
 use crate::reconcile::ownership::Claim;
 use crate::reconcile::references::Declared;
 use crate::reconcile::retry::Failed;
-use crate::registry::{LevelInForce, LevelSource, Refusal};
+use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
 pub use crate::compat::verdicts::Answer as EngineAnswer;
@@ -45,11 +45,11 @@ pub struct Observed {
     /// The name of the registry resource.
     pub registry_name: String,
     /// The result of reading the registry.
-    pub registry: RegistrySeen,
+    pub registry: RegistryView,
     /// The time left for a stricter level of the same apply to arrive.
     pub may_be_tightened: Option<Duration>,
     /// The state of the subject's SubjectConfig.
-    pub config: ConfigSeen,
+    pub config: ConfigView,
     /// The error for an undefined name in a spec that is not registered yet.
     pub undefined: Option<String>,
     /// The state of its ConfigMap, references and dependents.
@@ -69,7 +69,7 @@ pub struct Observed {
     /// The registry's last error for this candidate.
     pub failed: Option<Failed>,
     /// The engine's result for the candidate or, when in sync, for the latest version.
-    pub judged: Option<Judged>,
+    pub judged: Option<Evaluation>,
     /// The entries of `spec.acknowledge`.
     pub acknowledged: Vec<Acknowledgement>,
 }
@@ -100,7 +100,7 @@ pub struct SettingsState {
     /// `spec.compatibility`, if it has to be written.
     pub(crate) level_due: Option<Level>,
     /// Why it could not be written.
-    pub(crate) level_error: Option<Trouble>,
+    pub(crate) level_error: Option<RegistryFailure>,
     pub(crate) inheritance: Option<Inheritance>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
@@ -142,7 +142,7 @@ pub struct Inputs {
 
 /// The engine's result for a schema.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Judged {
+pub struct Evaluation {
     /// The verdict under the effective level.
     pub answer: EngineAnswer,
     /// The violations of the effective level.
@@ -204,7 +204,7 @@ pub struct Applied {
 
 /// The result of reading the registry.
 #[derive(Clone, Debug)]
-pub enum RegistrySeen {
+pub enum RegistryView {
     /// Not read, because an earlier rule decides.
     NotLooked,
     /// The registry resource does not exist or may not be used.
@@ -213,14 +213,14 @@ pub enum RegistrySeen {
         missed_for: Duration,
     },
     /// The registry is unavailable or returned an error.
-    Away(Trouble),
+    Away(RegistryFailure),
     /// The subject was read.
-    Read(Box<Reading>),
+    Read(Box<SubjectSnapshot>),
 }
 
 /// A snapshot of the subject in the registry.
 #[derive(Clone, Debug)]
-pub struct Reading {
+pub struct SubjectSnapshot {
     /// Whether the registry may be written to.
     pub management: Management,
     /// The latest live version; none where the subject is unknown.
@@ -283,7 +283,7 @@ pub enum Sameness {
 
 /// The state of the subject's SubjectConfig.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ConfigSeen {
+pub enum ConfigView {
     /// There is none, or its level is in effect.
     Settled,
     /// It has not been applied yet.
@@ -314,7 +314,7 @@ pub enum Answer {
     /// It violates the effective level.
     Incompatible {
         /// The registry's reasons.
-        refusal: Refusal,
+        refusal: Rejection,
         /// The versions that it was compared with.
         compared: Vec<Version>,
     },
@@ -334,7 +334,7 @@ pub enum Answer {
         message: String,
     },
     /// The request failed.
-    Away(Trouble),
+    Away(RegistryFailure),
 }
 
 impl Inputs {
@@ -356,23 +356,23 @@ impl Latest {
 
 impl Observed {
     /// The subject snapshot, if the registry was read.
-    pub fn reading(&self) -> Option<&Reading> {
+    pub fn reading(&self) -> Option<&SubjectSnapshot> {
         match &self.registry {
-            RegistrySeen::Read(reading) => Some(reading),
+            RegistryView::Read(reading) => Some(reading),
             _ => None,
         }
     }
 
     /// Whether the engine finds a violation and is allowed to reject.
     pub fn engine_refuses(&self) -> bool {
-        let breaks = self.judged.as_ref().is_some_and(|judged| judged.answer == EngineAnswer::Incompatible);
+        let breaks = self.judged.as_ref().is_some_and(|evaluation| evaluation.answer == EngineAnswer::Incompatible);
         breaks && self.reading().is_some_and(|reading| reading.engine_binds)
     }
 
     /// The declared level, if the registry does not enforce it.
     pub fn unheld_level(&self) -> Option<Level> {
         match self.config {
-            ConfigSeen::NotHeld { demanded } => Some(demanded),
+            ConfigView::NotHeld { demanded: declared } => Some(declared),
             _ => None,
         }
     }
@@ -388,9 +388,9 @@ impl Observed {
     }
 
     /// The engine's result for the candidate, if it used the registry's level.
-    pub fn judged_like_registry(&self) -> Option<&Judged> {
+    pub fn judged_like_registry(&self) -> Option<&Evaluation> {
         let is_same_level = self.unheld_level().is_none() && self.known_level().is_some();
-        self.judged.as_ref().filter(|judged| judged.is_of_candidate && is_same_level)
+        self.judged.as_ref().filter(|evaluation| evaluation.is_of_candidate && is_same_level)
     }
 
     /// Whether the level is only planned, because of `management: Observe`.

@@ -11,11 +11,11 @@ use rstest::rstest;
 
 use super::*;
 use crate::api::{LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
-use crate::reconcile::schema::observed::{Applied, EngineAnswer, Judged, Spec};
+use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
 use crate::reconcile::schema::status::status;
-use crate::reconcile::timeouts::until_more_is_said;
+use crate::reconcile::timeouts::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
-use crate::schema::{Fingerprint, Form, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
+use crate::schema::{Fingerprint, CanonicalForm, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
 use Text::{A, B, C};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ enum Text {
 
 impl Text {
     fn fingerprint(self) -> Fingerprint {
-        Form::read(SchemaType::Avro, &format!("{{\"type\":\"fixed\",\"name\":\"{self:?}\",\"size\":1}}"))
+        CanonicalForm::read(SchemaType::Avro, &format!("{{\"type\":\"fixed\",\"name\":\"{self:?}\",\"size\":1}}"))
             .unwrap()
             .fingerprint()
     }
@@ -35,16 +35,16 @@ impl Text {
 
 /// A builder for `Observed`.
 #[derive(Clone)]
-struct Seen {
+struct Scenario {
     spec: Text,
     history: Vec<Text>,
     applied: Option<(Text, i64)>,
     observed: Observed,
-    away: bool,
+    unavailable: bool,
 }
 
-fn seen() -> Seen {
-    let reading = Reading {
+fn given() -> Scenario {
+    let reading = SubjectSnapshot {
         management: Management::Full,
         latest: None,
         spec_at: None,
@@ -77,9 +77,9 @@ fn seen() -> Seen {
         unsettled_before: false,
         reverts: Vec::new(),
         registry_name: "default".into(),
-        registry: RegistrySeen::Read(Box::new(reading)),
+        registry: RegistryView::Read(Box::new(reading)),
         may_be_tightened: None,
-        config: ConfigSeen::Settled,
+        config: ConfigView::Settled,
         undefined: None,
         inputs: Default::default(),
         settings: Default::default(),
@@ -89,15 +89,15 @@ fn seen() -> Seen {
         grace_left: None,
         answer: None,
         failed: None,
-        judged: Some(judged(EngineAnswer::Compatible)),
+        judged: Some(evaluation(EngineAnswer::Compatible)),
         acknowledged: Vec::new(),
     };
-    Seen { spec: A, history: Vec::new(), applied: None, observed, away: false }
+    Scenario { spec: A, history: Vec::new(), applied: None, observed, unavailable: false }
 }
 
 /// An engine result without violation details.
-fn judged(answer: EngineAnswer) -> Judged {
-    Judged {
+fn evaluation(answer: EngineAnswer) -> Evaluation {
+    Evaluation {
         answer,
         violations: Vec::new(),
         levels: Some([LevelVerdict::Compatible; 7].into()),
@@ -120,7 +120,7 @@ fn v(number: i64) -> Version {
     Version::new(number).unwrap()
 }
 
-impl Seen {
+impl Scenario {
     fn spec(mut self, text: Text) -> Self {
         self.spec = text;
         self
@@ -158,16 +158,16 @@ impl Seen {
         self
     }
 
-    fn reading(self, change: impl FnOnce(&mut Reading)) -> Self {
+    fn reading(self, change: impl FnOnce(&mut SubjectSnapshot)) -> Self {
         self.with(|observed| match &mut observed.registry {
-            RegistrySeen::Read(reading) => change(reading),
+            RegistryView::Read(reading) => change(reading),
             _ => panic!("the registry was not read"),
         })
     }
 
-    fn registry(mut self, registry: RegistrySeen) -> Self {
+    fn registry(mut self, registry: RegistryView) -> Self {
         self.observed.registry = registry;
-        self.away = true;
+        self.unavailable = true;
         self
     }
 
@@ -189,7 +189,7 @@ impl Seen {
 
     /// Sets the engine's verdict; None if it has not run.
     fn engine(self, says: Option<EngineAnswer>) -> Self {
-        self.with(|observed| observed.judged = says.map(judged))
+        self.with(|observed| observed.judged = says.map(evaluation))
     }
 
     fn cannot_make_latest(self) -> Self {
@@ -202,7 +202,7 @@ impl Seen {
 
     /// Derives the subject snapshot from the history.
     fn observed(self) -> Observed {
-        let Seen { spec, history, applied, mut observed, away } = self;
+        let Scenario { spec, history, applied, mut observed, unavailable } = self;
         if observed.spec.fingerprint.is_ok() {
             observed.spec.fingerprint = Ok(spec.fingerprint());
         }
@@ -213,10 +213,10 @@ impl Seen {
             id: id(text),
             stored: None,
         });
-        if away {
+        if unavailable {
             return observed;
         }
-        let RegistrySeen::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
+        let RegistryView::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
         let at = |text: Text| history.iter().rposition(|known| *known == text).map(|index| v(index as i64 + 1));
         let latest = history.last().copied();
         reading.latest = latest.map(|text| Latest {
@@ -255,20 +255,20 @@ impl Seen {
 }
 
 fn incompatible() -> Answer {
-    Answer::Incompatible { refusal: refusal(), compared: vec![v(1)] }
+    Answer::Incompatible { refusal: rejection(), compared: vec![v(1)] }
 }
 
-fn refusal() -> Refusal {
-    Refusal { message: "c has no default".into(), violations: Vec::new() }
+fn rejection() -> Rejection {
+    Rejection { message: "c has no default".into(), violations: Vec::new() }
 }
 
 fn refused() -> Plan {
-    Plan::Refused(Refused::Incompatible { refusal: refusal(), compared: vec![v(1)] })
+    Plan::Refused(Refused::Incompatible { refusal: rejection(), compared: vec![v(1)] })
 }
 
-fn trouble(passes: bool) -> Trouble {
+fn failure(passes: bool) -> RegistryFailure {
     let reason = if passes { Reason::RegistryUnavailable } else { Reason::RegistryUnauthorized };
-    Trouble {
+    RegistryFailure {
         reason,
         message: "registry default: connection refused at registry:8081".into(),
         passes,
@@ -276,16 +276,16 @@ fn trouble(passes: bool) -> Trouble {
     }
 }
 
-fn of_subject() -> Trouble {
-    Trouble { is_of_subject: true, ..trouble(false) }
+fn of_subject() -> RegistryFailure {
+    RegistryFailure { is_of_subject: true, ..failure(false) }
 }
 
-fn away(passes: bool) -> RegistrySeen {
-    RegistrySeen::Away(trouble(passes))
+fn unavailable(passes: bool) -> RegistryView {
+    RegistryView::Away(failure(passes))
 }
 
-fn missing(seconds: u64) -> RegistrySeen {
-    RegistrySeen::NotFound { missed_for: Duration::from_secs(seconds) }
+fn missing(seconds: u64) -> RegistryView {
+    RegistryView::NotFound { missed_for: Duration::from_secs(seconds) }
 }
 
 fn register(change: Change) -> Plan {
@@ -326,12 +326,12 @@ fn due_again(observed: &mut Observed) {
 }
 
 fn not_held(observed: &mut Observed) {
-    observed.config = ConfigSeen::NotHeld { demanded: Level::Full };
+    observed.config = ConfigView::NotHeld { demanded: Level::Full };
 }
 
 /// The level is managed, and the change fails some levels.
 fn passes_some_levels(observed: &mut Observed) {
-    let levels = observed.judged.as_mut().and_then(|judged| judged.levels.as_mut()).unwrap();
+    let levels = observed.judged.as_mut().and_then(|evaluation| evaluation.levels.as_mut()).unwrap();
     levels.full = LevelVerdict::Incompatible;
     observed.may_be_tightened = Some(Duration::from_secs(3));
 }
@@ -347,282 +347,282 @@ fn reverted_thrice(observed: &mut Observed) {
 const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 
 #[rstest]
-#[case::subject_unknown(seen(), register(Change::First))]
-#[case::spec_is_the_latest_version(seen().history([A, B]).spec(B).applied(B, 2), Plan::InSync(InSync::Latest))]
-#[case::a_new_resource_adopts_without_writing(seen().history([A, B]).spec(B), Plan::InSync(InSync::Latest))]
+#[case::subject_unknown(given(), register(Change::First))]
+#[case::spec_is_the_latest_version(given().history([A, B]).spec(B).applied(B, 2), Plan::InSync(InSync::Latest))]
+#[case::a_new_resource_adopts_without_writing(given().history([A, B]).spec(B), Plan::InSync(InSync::Latest))]
 #[case::the_registry_ignores_the_change(
-    seen().history([A]).spec(B).applied(A, 1).latest(SchemaType::Avro, Sameness::SameToRegistry),
+    given().history([A]).spec(B).applied(A, 1).latest(SchemaType::Avro, Sameness::SameToRegistry),
     Plan::InSync(InSync::LatestToRegistry)
 )]
-#[case::compatible_change(seen().history([A]).spec(B).applied(A, 1), register(Change::Next))]
-#[case::incompatible_change(seen().history([A]).spec(B).applied(A, 1).answer(incompatible()), refused())]
+#[case::compatible_change(given().history([A]).spec(B).applied(A, 1), register(Change::Next))]
+#[case::incompatible_change(given().history([A]).spec(B).applied(A, 1).answer(incompatible()), refused())]
 #[case::another_type_where_a_subject_keeps_its_type(
-    seen().applied(B, 1).level(Level::None).history([B]).latest(SchemaType::Json, Sameness::Other)
+    given().applied(B, 1).level(Level::None).history([B]).latest(SchemaType::Json, Sameness::Other)
         .reading(|reading| reading.one_type_a_subject = true),
     Plan::Refused(Refused::NotTaken(
         "the schema type changes from JSON to AVRO, and this registry keeps one type for a subject, whatever the level; register it as another subject".into()
     ))
 )]
-#[case::a_stricter_level_may_be_on_its_way(seen().history([A]).spec(B).applied(A, 1).with(passes_some_levels), GRACE)]
+#[case::a_stricter_level_may_be_on_its_way(given().history([A]).spec(B).applied(A, 1).with(passes_some_levels), GRACE)]
 #[case::change_is_compared_by_our_own_check_first(
-    seen().history([A]).spec(B).applied(A, 1).engine(None), Plan::Act(Step::Judge(Change::Next))
+    given().history([A]).spec(B).applied(A, 1).engine(None), Plan::Act(Step::Judge(Change::Next))
 )]
 #[case::refused_by_our_own_check_the_registry_is_only_asked(
-    seen().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)), Plan::Act(Step::Check(Change::Next))
+    given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)), Plan::Act(Step::Check(Change::Next))
 )]
 #[case::refused_by_our_own_check_and_by_the_registry(
-    seen().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(incompatible()), refused()
+    given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(incompatible()), refused()
 )]
 #[case::refused_by_our_own_check_only(
-    seen().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
+    given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     Plan::Refused(Refused::ByEngine)
 )]
 #[case::our_own_check_may_only_explain(
-    seen().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).reading(|r| r.engine_binds = false),
+    given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Incompatible)).reading(|r| r.engine_binds = false),
     register(Change::Next)
 )]
 #[case::our_own_check_cannot_tell(
-    seen().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Unknown)), register(Change::Next)
+    given().history([A]).spec(B).applied(A, 1).engine(Some(EngineAnswer::Unknown)), register(Change::Next)
 )]
 #[case::text_invalid(
-    seen().with(|observed| observed.spec.fingerprint = Err(TextError::Blank)),
+    given().with(|observed| observed.spec.fingerprint = Err(TextError::Blank)),
     Plan::Refused(Refused::Text(TextError::Blank.to_string()))
 )]
 #[case::subject_invalid(
-    seen().with(|observed| observed.spec.subject = Err(SubjectError::Empty)),
+    given().with(|observed| observed.spec.subject = Err(SubjectError::Empty)),
     Plan::Refused(Refused::Subject(SubjectError::Empty.to_string()))
 )]
 #[case::text_unreadable_to_the_registry(
-    seen().answer(Answer::Invalid { message: "unknown type".into() }),
+    given().answer(Answer::Invalid { message: "unknown type".into() }),
     Plan::Refused(Refused::Invalid("unknown type".into()))
 )]
 #[case::text_not_taken_whatever_the_level(
-    seen().answer(Answer::Refused { message: "too large".into() }),
+    given().answer(Answer::Refused { message: "too large".into() }),
     Plan::Refused(Refused::NotTaken("too large".into()))
 )]
 #[case::registry_fails_over_this_candidate(
-    seen().with(failed_before(2)),
+    given().with(failed_before(2)),
     Plan::Wait(Wait::RegistryFailed { message: "500".into() })
 )]
 #[case::registry_fails_over_this_candidate_a_third_time(
-    seen().with(failed_before(3)),
+    given().with(failed_before(3)),
     blocked(Blocked::RegistryFails { message: "500".into() })
 )]
-#[case::after_a_pause_the_registry_is_asked_once_more(seen().with(due_again), register(Change::First))]
+#[case::after_a_pause_the_registry_is_asked_once_more(given().with(due_again), register(Change::First))]
 #[case::a_write_that_came_to_nothing_before_is_told_as_that_while_it_is_looked_for(
-    seen().with(unread(1)).with(due_again), blocked(Blocked::RegistryFails { message: "500".into() })
+    given().with(unread(1)).with(due_again), blocked(Blocked::RegistryFails { message: "500".into() })
 )]
 #[case::registry_fails_over_another_schema_type(
-    seen().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).with(failed_before(1)),
+    given().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).with(failed_before(1)),
     Plan::Refused(Refused::Incompatible {
-        refusal: Refusal { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
+        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
         compared: vec![v(1)],
     })
 )]
 #[case::registry_cannot_read_another_schema_type(
-    seen()
+    given()
         .history([A])
         .spec(B)
         .applied(A, 1)
         .latest(SchemaType::Json, Sameness::Other)
         .answer(Answer::Invalid { message: "no type".into() }),
     Plan::Refused(Refused::Incompatible {
-        refusal: Refusal { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
+        refusal: Rejection { message: "the schema type changes from JSON to AVRO".into(), violations: Vec::new() },
         compared: vec![v(1)],
     })
 )]
 #[case::another_schema_type_under_none_is_no_violation(
-    seen().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).level(Level::None).with(failed_before(1)),
+    given().history([A]).spec(B).applied(A, 1).latest(SchemaType::Json, Sameness::Other).level(Level::None).with(failed_before(1)),
     Plan::Wait(Wait::RegistryFailed { message: "500".into() })
 )]
 #[case::rollback_is_checked_and_made_latest(
-    seen().history([A, B]).spec(A).applied(B, 2), register(Change::Rollback(v(1)))
+    given().history([A, B]).spec(A).applied(B, 2), register(Change::Rollback(v(1)))
 )]
-#[case::rollback_that_breaks_the_level(seen().history([A, B]).spec(A).applied(B, 2).answer(incompatible()), refused())]
+#[case::rollback_that_breaks_the_level(given().history([A, B]).spec(A).applied(B, 2).answer(incompatible()), refused())]
 #[case::rollback_where_unsupported(
-    seen().history([A, B]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 2, false)
+    given().history([A, B]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 2, false)
 )]
-#[case::drift_is_reported(seen().history([A, B]).applied(A, 1), drifted(2, RevertHindrance::NotAsked))]
+#[case::drift_is_reported(given().history([A, B]).applied(A, 1), drifted(2, RevertHindrance::NotAsked))]
 #[case::drift_is_reverted(
-    seen().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert), register(Change::Revert(v(1)))
+    given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert), register(Change::Revert(v(1)))
 )]
 #[case::a_revert_is_checked_like_any_change(
-    seen().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).answer(incompatible()), refused()
+    given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).answer(incompatible()), refused()
 )]
 #[case::a_revert_is_no_use_a_fourth_time_within_an_hour(
-    seen().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).with(reverted_thrice),
+    given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).with(reverted_thrice),
     drifted(2, RevertHindrance::TooOften)
 )]
 #[case::a_revert_where_unsupported(
-    seen().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).cannot_make_latest(),
+    given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).cannot_make_latest(),
     drifted(2, RevertHindrance::CannotMakeLatest)
 )]
 #[case::drift_is_accepted(
-    seen().history([A, B]).applied(A, 1).drift(DriftPolicy::Ignore), Plan::InSync(InSync::Superseded)
+    given().history([A, B]).applied(A, 1).drift(DriftPolicy::Ignore), Plan::InSync(InSync::Superseded)
 )]
-#[case::subject_gone(seen().applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
+#[case::subject_gone(given().applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
 #[case::a_node_that_lags_does_not_know_the_version_yet(
-    seen().history([B]).spec(C).applied(A, 2).with(missing_for(9)), Plan::Wait(Wait::Readback)
+    given().history([B]).spec(C).applied(A, 2).with(missing_for(9)), Plan::Wait(Wait::Readback)
 )]
 #[case::ten_seconds_without_the_version(
-    seen().history([B]).spec(C).applied(A, 2).with(missing_for(10)), blocked(Blocked::VersionMissing { applied: v(2) })
+    given().history([B]).spec(C).applied(A, 2).with(missing_for(10)), blocked(Blocked::VersionMissing { applied: v(2) })
 )]
-#[case::version_gone(seen().history([B]).applied(A, 2), blocked(Blocked::VersionMissing { applied: v(2) }))]
-#[case::version_is_another_schema_now(seen().history([B]).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
+#[case::version_gone(given().history([B]).applied(A, 2), blocked(Blocked::VersionMissing { applied: v(2) }))]
+#[case::version_is_another_schema_now(given().history([B]).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
 #[case::version_gone_and_a_change_pending(
-    seen().history([B]).spec(C).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) })
+    given().history([B]).spec(C).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) })
 )]
 #[case::spec_changes_while_the_latest_is_foreign(
-    seen().history([A, B]).spec(C).applied(A, 1), blocked(Blocked::OverwritesForeign { latest: v(2) })
+    given().history([A, B]).spec(C).applied(A, 1), blocked(Blocked::OverwritesForeign { latest: v(2) })
 )]
 #[case::spec_changes_and_drops_what_the_foreign_version_added(
-    seen().history([A, B]).spec(C).applied(A, 1).reading(|reading| reading.lost = Some(dropped())),
+    given().history([A, B]).spec(C).applied(A, 1).reading(|reading| reading.lost = Some(dropped())),
     blocked(Blocked::OverwritesForeign { latest: v(2) })
 )]
 #[case::spec_becomes_a_foreign_version_that_is_not_the_latest(
-    seen().history([A, B, C]).spec(B).applied(A, 1), not_latest(2, 3, true)
+    given().history([A, B, C]).spec(B).applied(A, 1), not_latest(2, 3, true)
 )]
 #[case::spec_goes_back_under_a_foreign_version(
-    seen().history([A, B, C]).spec(A).applied(B, 2), blocked(Blocked::OverwritesForeign { latest: v(3) })
+    given().history([A, B, C]).spec(A).applied(B, 2), blocked(Blocked::OverwritesForeign { latest: v(3) })
 )]
 #[case::spec_goes_back_under_a_foreign_version_where_unsupported(
-    seen().history([A, B, C]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 3, false)
+    given().history([A, B, C]).spec(A).applied(B, 2).cannot_make_latest(), not_latest(1, 3, false)
 )]
 #[case::spec_changes_and_keeps_what_the_foreign_version_changed(
-    seen().history([A, B]).spec(C).applied(A, 1).reading(|reading| reading.lost = Some(Changes::default())),
+    given().history([A, B]).spec(C).applied(A, 1).reading(|reading| reading.lost = Some(Changes::default())),
     register(Change::Next)
 )]
 #[case::spec_changes_while_the_latest_is_foreign_until_adoption_update(
-    seen().history([A, B]).spec(C).applied(A, 1).adoption(Adoption::Update), register(Change::Next)
+    given().history([A, B]).spec(C).applied(A, 1).adoption(Adoption::Update), register(Change::Next)
 )]
-#[case::spec_becomes_the_foreign_version(seen().history([A, B]).spec(B).applied(A, 1), Plan::InSync(InSync::Latest))]
-#[case::new_resource_with_an_older_version(seen().history([A, B]), not_latest(1, 2, true))]
+#[case::spec_becomes_the_foreign_version(given().history([A, B]).spec(B).applied(A, 1), Plan::InSync(InSync::Latest))]
+#[case::new_resource_with_an_older_version(given().history([A, B]), not_latest(1, 2, true))]
 #[case::new_resource_with_an_older_version_even_under_adoption_update(
-    seen().history([A, B]).adoption(Adoption::Update), not_latest(1, 2, true)
+    given().history([A, B]).adoption(Adoption::Update), not_latest(1, 2, true)
 )]
 #[case::a_type_that_the_spec_does_not_define(
-    seen().history([A]).spec(B).with(|observed| observed.undefined = Some("unknown type Money".into())),
+    given().history([A]).spec(B).with(|observed| observed.undefined = Some("unknown type Money".into())),
     Plan::Refused(Refused::Undefined("unknown type Money".into()))
 )]
-#[case::new_resource_not_in_the_history(seen().history([A, B]).spec(C), blocked(Blocked::NotAdopted { latest: v(2) }))]
+#[case::new_resource_not_in_the_history(given().history([A, B]).spec(C), blocked(Blocked::NotAdopted { latest: v(2) }))]
 #[case::new_resource_not_in_the_history_under_adoption_update(
-    seen().history([A, B]).spec(C).adoption(Adoption::Update), register(Change::Next)
+    given().history([A, B]).spec(C).adoption(Adoption::Update), register(Change::Next)
 )]
 #[case::subject_config_unsettled(
-    seen().with(|observed| observed.config = ConfigSeen::Unsettled), Plan::Wait(Wait::Config)
+    given().with(|observed| observed.config = ConfigView::Unsettled), Plan::Wait(Wait::Config)
 )]
 #[case::someone_else_changed_the_level_of_the_subject_config(
-    seen().history([A]).spec(B).applied(A, 1).level(Level::None).with(|observed| observed.config = ConfigSeen::Overruled),
+    given().history([A]).spec(B).applied(A, 1).level(Level::None).with(|observed| observed.config = ConfigView::Overruled),
     Plan::Wait(Wait::Config)
 )]
 #[case::the_level_of_the_subject_config_is_not_held_and_our_own_check_goes_by_it(
-    seen().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held), register(Change::Next)
+    given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held), register(Change::Next)
 )]
 #[case::a_change_that_breaks_a_level_that_is_not_held(
-    seen().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Incompatible)),
+    given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Incompatible)),
     Plan::Refused(Refused::ByEngine)
 )]
 #[case::a_change_that_only_the_registry_could_judge_by_a_level_that_is_not_held(
-    seen().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Unknown)),
+    given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).engine(Some(EngineAnswer::Unknown)),
     blocked(Blocked::LevelNotHeld { demanded: Level::Full })
 )]
 #[case::a_change_to_be_judged_by_the_registry_alone_by_a_level_that_is_not_held(
-    seen().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).reading(|r| r.engine_binds = false),
+    given().history([A]).spec(B).applied(A, 1).level(Level::None).with(not_held).reading(|r| r.engine_binds = false),
     blocked(Blocked::LevelNotHeld { demanded: Level::Full })
 )]
-#[case::a_first_version_breaks_no_level(seen().with(not_held), register(Change::First))]
+#[case::a_first_version_breaks_no_level(given().with(not_held), register(Change::First))]
 #[case::refusal_right_after_a_change(
-    seen().history([A]).spec(B).applied(A, 1).with(just_changed).answer(incompatible()), GRACE
+    given().history([A]).spec(B).applied(A, 1).with(just_changed).answer(incompatible()), GRACE
 )]
 #[case::a_refusal_by_our_own_check_gets_grace_too(
-    seen().history([A]).spec(B).applied(A, 1).with(just_changed).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
+    given().history([A]).spec(B).applied(A, 1).with(just_changed).engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     GRACE
 )]
 #[case::only_a_refusal_gets_grace(
-    seen().with(just_changed).answer(Answer::Invalid { message: "no".into() }), Plan::Refused(Refused::Invalid("no".into()))
+    given().with(just_changed).answer(Answer::Invalid { message: "no".into() }), Plan::Refused(Refused::Invalid("no".into()))
 )]
-#[case::registry_missing_at_first(seen().registry(missing(29)), Plan::Wait(Wait::RegistryNotFound))]
-#[case::registry_missing(seen().registry(missing(30)), blocked(Blocked::RegistryNotFound))]
+#[case::registry_missing_at_first(given().registry(missing(29)), Plan::Wait(Wait::RegistryNotFound))]
+#[case::registry_missing(given().registry(missing(30)), blocked(Blocked::RegistryNotFound))]
 #[case::subject_is_owned_by_another(
-    seen().with(|observed| observed.claim = Claim::Conflict { owner: "old".into() }),
+    given().with(|observed| observed.claim = Claim::Conflict { owner: "old".into() }),
     blocked(Blocked::Conflict { owner: "old".into() })
 )]
-#[case::readonly(seen().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
-#[case::readonly_override(seen().mode(Mode::ReadonlyOverride), blocked(Blocked::ReadOnly("the mode is READONLY_OVERRIDE".into())))]
-#[case::import(seen().mode(Mode::Import), blocked(Blocked::ReadOnly("the mode is IMPORT".into())))]
-#[case::forward(seen().mode(Mode::Forward), blocked(Blocked::ReadOnly("the mode is FORWARD".into())))]
-#[case::readonly_with_nothing_pending(seen().history([A]).mode(Mode::Readonly), Plan::InSync(InSync::Latest))]
+#[case::readonly(given().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
+#[case::readonly_override(given().mode(Mode::ReadonlyOverride), blocked(Blocked::ReadOnly("the mode is READONLY_OVERRIDE".into())))]
+#[case::import(given().mode(Mode::Import), blocked(Blocked::ReadOnly("the mode is IMPORT".into())))]
+#[case::forward(given().mode(Mode::Forward), blocked(Blocked::ReadOnly("the mode is FORWARD".into())))]
+#[case::readonly_with_nothing_pending(given().history([A]).mode(Mode::Readonly), Plan::InSync(InSync::Latest))]
 #[case::readonly_found_out_by_the_write(
-    seen().answer(Answer::ReadOnly { message: "in read-only mode".into() }),
+    given().answer(Answer::ReadOnly { message: "in read-only mode".into() }),
     blocked(Blocked::ReadOnly("in read-only mode".into()))
 )]
-#[case::registry_down_and_work_pending(seen().registry(away(true)), Plan::Wait(Wait::RegistryAway(trouble(true))))]
-#[case::registry_down_and_nothing_pending(seen().applied(A, 1).registry(away(true)), Plan::Keep)]
+#[case::registry_down_and_work_pending(given().registry(unavailable(true)), Plan::Wait(Wait::RegistryAway(failure(true))))]
+#[case::registry_down_and_nothing_pending(given().applied(A, 1).registry(unavailable(true)), Plan::Keep)]
 #[case::registry_down_and_a_write_unread(
-    seen().applied(A, 1).registry(away(true)).with(unread(0)), Plan::Wait(Wait::RegistryAway(trouble(true)))
+    given().applied(A, 1).registry(unavailable(true)).with(unread(0)), Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
 #[case::registry_down_and_paused_no_longer(
-    seen().applied(A, 1).registry(away(true)).with(|observed| observed.unsettled_before = true),
-    Plan::Wait(Wait::RegistryAway(trouble(true)))
+    given().applied(A, 1).registry(unavailable(true)).with(|observed| observed.unsettled_before = true),
+    Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
 #[case::registry_goes_down_meanwhile(
-    seen().answer(Answer::Away(trouble(true))), Plan::Wait(Wait::RegistryAway(trouble(true)))
+    given().answer(Answer::Away(failure(true))), Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
-#[case::registry_refuses_the_credentials(seen().registry(away(false)), blocked(Blocked::RegistryTrouble(trouble(false))))]
-#[case::outcome_of_a_write_unknown(seen().with(unread(0)), Plan::Wait(Wait::Readback))]
+#[case::registry_refuses_the_credentials(given().registry(unavailable(false)), blocked(Blocked::RegistryTrouble(failure(false))))]
+#[case::outcome_of_a_write_unknown(given().with(unread(0)), Plan::Wait(Wait::Readback))]
 #[case::read_back_older_than_our_write(
-    seen().history([A]).spec(B).applied(A, 1).with(unread(9)), Plan::Wait(Wait::Readback)
+    given().history([A]).spec(B).applied(A, 1).with(unread(9)), Plan::Wait(Wait::Readback)
 )]
 #[case::lookup_knows_a_newer_version_than_the_latest_that_was_read(
-    seen().history([A]).spec(B).applied(A, 1).reading(|reading| reading.lags = true), Plan::Wait(Wait::Readback)
+    given().history([A]).spec(B).applied(A, 1).reading(|reading| reading.lags = true), Plan::Wait(Wait::Readback)
 )]
 #[case::ten_seconds_of_readable_absence(
-    seen().history([A]).spec(B).applied(A, 1).with(unread(10)), register(Change::Next)
+    given().history([A]).spec(B).applied(A, 1).with(unread(10)), register(Change::Next)
 )]
-#[case::the_write_shows(seen().history([A, B]).spec(B).applied(A, 1).with(unread(1)), Plan::InSync(InSync::Latest))]
-#[case::observe_reads_a_first_version(seen().observe_only(), Plan::Act(Step::Check(Change::First)))]
+#[case::the_write_shows(given().history([A, B]).spec(B).applied(A, 1).with(unread(1)), Plan::InSync(InSync::Latest))]
+#[case::observe_reads_a_first_version(given().observe_only(), Plan::Act(Step::Check(Change::First)))]
 #[case::observe_with_a_first_version(
-    seen().observe_only().answer(Answer::WouldTake), Plan::Planned(Step::Register(Change::First))
+    given().observe_only().answer(Answer::WouldTake), Plan::Planned(Step::Register(Change::First))
 )]
 #[case::observe_asks_the_check(
-    seen().history([A]).spec(B).applied(A, 1).observe_only(), Plan::Act(Step::Check(Change::Next))
+    given().history([A]).spec(B).applied(A, 1).observe_only(), Plan::Act(Step::Check(Change::Next))
 )]
 #[case::observe_with_a_compatible_change(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().answer(Answer::WouldTake),
+    given().history([A]).spec(B).applied(A, 1).observe_only().answer(Answer::WouldTake),
     Plan::Planned(Step::Register(Change::Next))
 )]
 #[case::observe_with_an_incompatible_change(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().answer(incompatible()), refused()
+    given().history([A]).spec(B).applied(A, 1).observe_only().answer(incompatible()), refused()
 )]
 #[case::observe_with_a_change_that_only_our_own_check_refuses(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
+    given().history([A]).spec(B).applied(A, 1).observe_only().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake),
     Plan::Refused(Refused::ByEngine)
 )]
 #[case::observe_does_not_ask_a_check_that_contradicts_register(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().level(Level::None),
+    given().history([A]).spec(B).applied(A, 1).observe_only().level(Level::None),
     Plan::Planned(Step::Register(Change::Next))
 )]
 #[case::observe_judges_by_the_level_that_would_be_set(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::None), Plan::Planned(Step::Register(Change::Next))
+    given().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::None), Plan::Planned(Step::Register(Change::Next))
 )]
 #[case::observe_with_a_change_that_breaks_the_level_that_would_be_set(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)),
+    given().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)),
     Plan::Refused(Refused::ByEngine)
 )]
 #[case::observe_may_be_one_commit_with_a_level(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)).with(just_changed),
+    given().history([A]).spec(B).applied(A, 1).observe_only().planned_level(Level::Full).engine(Some(EngineAnswer::Incompatible)).with(just_changed),
     GRACE
 )]
 #[case::a_version_of_someone_else_is_not_put_over_a_newer_one(
-    seen().history([A, B, C]).spec(B).applied(A, 1).adoption(Adoption::Update), not_latest(2, 3, true)
+    given().history([A, B, C]).spec(B).applied(A, 1).adoption(Adoption::Update), not_latest(2, 3, true)
 )]
 #[case::trouble_of_this_subject_alone_is_told_though_nothing_is_pending(
-    seen().applied(A, 1).registry(RegistrySeen::Away(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
+    given().applied(A, 1).registry(RegistryView::Away(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
 )]
-#[case::observe_with_nothing_pending(seen().history([A]).observe_only(), Plan::InSync(InSync::Latest))]
-#[case::paused(seen().with(|observed| observed.paused_by = Some("this resource".into())), Plan::Paused)]
-fn row(#[case] seen: Seen, #[case] expected: Plan) {
-    let observed = seen.observed();
+#[case::observe_with_nothing_pending(given().history([A]).observe_only(), Plan::InSync(InSync::Latest))]
+#[case::paused(given().with(|observed| observed.paused_by = Some("this resource".into())), Plan::Paused)]
+fn row(#[case] given: Scenario, #[case] expected: Plan) {
+    let observed = given.observed();
     let plan = plan(&observed);
     assert_eq!(plan, expected);
     if let Some(status) = status(&observed, &plan, &SchemaStatus::default()) {
@@ -655,7 +655,7 @@ fn assert_tools_that_wait_are_told_the_truth(plan: &Plan, status: &SchemaStatus)
 
 #[test]
 fn a_plan_for_the_longest_subject_fits_the_definition() {
-    let observed = seen()
+    let observed = given()
         .observe_only()
         .answer(Answer::WouldTake)
         .with(|o| o.spec.subject = Subject::parse(&"s".repeat(MAX_SUBJECT_BYTES)))
@@ -667,16 +667,16 @@ fn a_plan_for_the_longest_subject_fits_the_definition() {
 #[test]
 fn only_a_status_that_still_says_so_is_unsettled() {
     use crate::reconcile::schema::status::is_unsettled;
-    let told = |seen: Seen| {
-        let observed = seen.observed();
+    let previous = |given: Scenario| {
+        let observed = given.observed();
         status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap()
     };
-    assert!(is_unsettled(&told(seen().with(|observed| observed.paused_by = Some("this resource".into())))));
-    assert!(is_unsettled(&told(seen().registry(away(true)))), "work is under way");
-    let of_this_url = seen().applied(A, 1).registry(RegistrySeen::Away(of_subject()));
-    assert!(is_unsettled(&told(of_this_url)), "the URL may be another one by now");
-    assert!(!is_unsettled(&told(seen().history([A]))), "in sync");
-    assert!(!is_unsettled(&told(seen().history([A, B]).applied(A, 1))), "drifted");
+    assert!(is_unsettled(&previous(given().with(|observed| observed.paused_by = Some("this resource".into())))));
+    assert!(is_unsettled(&previous(given().registry(unavailable(true)))), "work is under way");
+    let of_this_url = given().applied(A, 1).registry(RegistryView::Away(of_subject()));
+    assert!(is_unsettled(&previous(of_this_url)), "the URL may be another one by now");
+    assert!(!is_unsettled(&previous(given().history([A]))), "in sync");
+    assert!(!is_unsettled(&previous(given().history([A, B]).applied(A, 1))), "drifted");
 }
 
 /// The level was tightened after a version that violates it.
@@ -690,26 +690,26 @@ fn compatible_says_what_the_level_in_force_says(
     #[case] engine_binds: bool,
     #[case] expected: &str,
 ) {
-    let mut observed = seen().history([A, B]).spec(B).applied(B, 2).level(Level::Full).observed();
-    let judged = observed.judged.as_mut().unwrap();
-    (judged.levels.as_mut().unwrap().full, judged.is_of_candidate) = (verdict, false);
-    let RegistrySeen::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
+    let mut observed = given().history([A, B]).spec(B).applied(B, 2).level(Level::Full).observed();
+    let evaluation = observed.judged.as_mut().unwrap();
+    (evaluation.levels.as_mut().unwrap().full, evaluation.is_of_candidate) = (verdict, false);
+    let RegistryView::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
     reading.engine_binds = engine_binds;
-    let told = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap();
-    assert_eq!(find_condition(&told.conditions, condition::COMPATIBLE).unwrap().status, expected);
-    assert_eq!(told.compatibility.unwrap().compatible, Some(expected == "True"), "both say the same");
-    assert_eq!(find_condition(&told.conditions, condition::READY).unwrap().status, "True", "nothing is to be done");
+    let previous = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap();
+    assert_eq!(find_condition(&previous.conditions, condition::COMPATIBLE).unwrap().status, expected);
+    assert_eq!(previous.compatibility.unwrap().compatible, Some(expected == "True"), "both say the same");
+    assert_eq!(find_condition(&previous.conditions, condition::READY).unwrap().status, "True", "nothing is to be done");
 }
 
 #[test]
 fn where_only_the_registry_can_tell_its_answer_says_what_the_level_says() {
-    let levels = |seen: Seen| {
-        let mut observed = seen.observed();
+    let levels = |given: Scenario| {
+        let mut observed = given.observed();
         observed.judged.as_mut().unwrap().levels.as_mut().unwrap().backward = LevelVerdict::Unknown;
-        let told = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap();
-        told.compatibility.unwrap().levels.unwrap().backward
+        let previous = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap();
+        previous.compatibility.unwrap().levels.unwrap().backward
     };
-    let changed = || seen().history([A]).spec(B).applied(A, 1);
+    let changed = || given().history([A]).spec(B).applied(A, 1);
     assert_eq!(levels(changed().answer(incompatible())), LevelVerdict::Incompatible);
     assert_eq!(levels(changed().history([A, B])), LevelVerdict::Compatible, "it was just taken");
     assert_eq!(levels(changed().mode(Mode::Readonly)), LevelVerdict::Unknown, "not asked");
@@ -717,19 +717,19 @@ fn where_only_the_registry_can_tell_its_answer_says_what_the_level_says() {
 
 #[test]
 fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
-    let refused = seen().history([A]).spec(B).applied(A, 1).answer(incompatible()).observed();
+    let refused = given().history([A]).spec(B).applied(A, 1).answer(incompatible()).observed();
     let before = status(&refused, &plan(&refused), &SchemaStatus::default()).unwrap();
     let paused = |generation: i64| {
         let pause = |o: &mut Observed| (o.paused_by, o.generation) = (Some("this resource".into()), generation);
-        let edited = seen().spec(C).applied(A, 1).with(pause).observed();
+        let edited = given().spec(C).applied(A, 1).with(pause).observed();
         move |before: &SchemaStatus| status(&edited, &Plan::Paused, before).unwrap()
     };
-    let told = paused(2)(&before);
-    let (frozen, ready) = (&told.conditions, find_condition(&told.conditions, condition::READY).unwrap());
+    let previous = paused(2)(&before);
+    let (frozen, ready) = (&previous.conditions, find_condition(&previous.conditions, condition::READY).unwrap());
     assert_eq!((ready.status.as_str(), ready.reason.as_str()), ("Unknown", "Paused"));
     assert!(frozen.iter().all(|condition| condition.observed_generation == Some(1)), "{frozen:?}");
-    assert_eq!(SchemaStatus { conditions: before.conditions.clone(), ..told.clone() }, before, "all else is as it was");
-    assert_eq!(paused(3)(&told), told, "an edit changes nothing, so nothing is written");
+    assert_eq!(SchemaStatus { conditions: before.conditions.clone(), ..previous.clone() }, before, "all else is as it was");
+    assert_eq!(paused(3)(&previous), previous, "an edit changes nothing, so nothing is written");
 }
 
 /// When a namespace is deleted, the registry resource may go first.
@@ -738,18 +738,18 @@ fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
 #[case(4, false)]
 #[case(5, true)]
 #[case(30, true)]
-fn a_registry_that_has_just_gone_is_not_told_at_once(#[case] missed_for: u64, #[case] told: bool) {
-    let observed = seen().history([A]).applied(A, 1).registry(missing(missed_for)).observed();
-    assert_eq!(status(&observed, &plan(&observed), &SchemaStatus::default()).is_some(), told);
-    let next = Duration::from_secs(missed_for) + until_more_is_said(Duration::from_secs(missed_for));
-    assert!(missed_for >= 30 || next == Duration::from_secs(if told { 30 } else { 5 }), "looked at again in time");
+fn a_registry_that_has_just_gone_is_not_told_at_once(#[case] missed_for: u64, #[case] previous: bool) {
+    let observed = given().history([A]).applied(A, 1).registry(missing(missed_for)).observed();
+    assert_eq!(status(&observed, &plan(&observed), &SchemaStatus::default()).is_some(), previous);
+    let next = Duration::from_secs(missed_for) + until_next_report(Duration::from_secs(missed_for));
+    assert!(missed_for >= 30 || next == Duration::from_secs(if previous { 30 } else { 5 }), "looked at again in time");
 }
 
 /// The registry no longer treats the last applied version as the spec.
 #[test]
 fn the_version_last_applied_is_no_drift() {
-    let mut observed = seen().history([A]).spec(B).applied(B, 1).observed();
-    let RegistrySeen::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
+    let mut observed = given().history([A]).spec(B).applied(B, 1).observed();
+    let RegistryView::Read(reading) = &mut observed.registry else { panic!("the registry was not read") };
     reading.applied_is_there = true;
     assert_eq!(plan(&observed), register(Change::Next));
 }
@@ -757,41 +757,41 @@ fn the_version_last_applied_is_no_drift() {
 /// If two rules apply, the earlier one wins.
 #[rstest]
 #[case::paused_before_conflict(
-    seen().with(|o| { o.paused_by = Some("this resource".into()); o.claim = Claim::Conflict { owner: "old".into() } }), Plan::Paused
+    given().with(|o| { o.paused_by = Some("this resource".into()); o.claim = Claim::Conflict { owner: "old".into() } }), Plan::Paused
 )]
 #[case::conflict_before_a_missing_registry(
-    seen().registry(missing(99)).with(|o| o.claim = Claim::Conflict { owner: "old".into() }),
+    given().registry(missing(99)).with(|o| o.claim = Claim::Conflict { owner: "old".into() }),
     blocked(Blocked::Conflict { owner: "old".into() })
 )]
 #[case::a_missing_registry_before_invalid_text(
-    seen().registry(missing(99)).with(|o| o.spec.fingerprint = Err(TextError::Blank)),
+    given().registry(missing(99)).with(|o| o.spec.fingerprint = Err(TextError::Blank)),
     blocked(Blocked::RegistryNotFound)
 )]
 #[case::invalid_text_before_a_registry_that_is_down(
-    seen().registry(away(true)).with(|o| o.spec.fingerprint = Err(TextError::Blank)),
+    given().registry(unavailable(true)).with(|o| o.spec.fingerprint = Err(TextError::Blank)),
     Plan::Refused(Refused::Text(TextError::Blank.to_string()))
 )]
-#[case::awaiting_readback_before_a_version_that_is_missing(seen().applied(B, 1).with(unread(1)), Plan::Wait(Wait::Readback))]
-#[case::in_sync_before_a_version_that_is_missing(seen().history([A]).applied(B, 1), Plan::InSync(InSync::Latest))]
-#[case::a_missing_version_before_drift(seen().history([B, C]).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
+#[case::awaiting_readback_before_a_version_that_is_missing(given().applied(B, 1).with(unread(1)), Plan::Wait(Wait::Readback))]
+#[case::in_sync_before_a_version_that_is_missing(given().history([A]).applied(B, 1), Plan::InSync(InSync::Latest))]
+#[case::a_missing_version_before_drift(given().history([B, C]).applied(A, 1), blocked(Blocked::VersionMissing { applied: v(1) }))]
 #[case::drift_before_waiting_for_a_config(
-    seen().history([A, B]).applied(A, 1).with(|o| o.config = ConfigSeen::Unsettled), drifted(2, RevertHindrance::NotAsked)
+    given().history([A, B]).applied(A, 1).with(|o| o.config = ConfigView::Unsettled), drifted(2, RevertHindrance::NotAsked)
 )]
 #[case::a_foreign_latest_before_a_rollback(
-    seen().history([A, B, C]).spec(A).applied(B, 2), blocked(Blocked::OverwritesForeign { latest: v(3) })
+    given().history([A, B, C]).spec(A).applied(B, 2), blocked(Blocked::OverwritesForeign { latest: v(3) })
 )]
 #[case::not_adopted_before_readonly(
-    seen().history([A]).spec(B).mode(Mode::Readonly), blocked(Blocked::NotAdopted { latest: v(1) })
+    given().history([A]).spec(B).mode(Mode::Readonly), blocked(Blocked::NotAdopted { latest: v(1) })
 )]
 #[case::waiting_for_a_config_before_readonly(
-    seen().mode(Mode::Readonly).with(|o| o.config = ConfigSeen::Unsettled), Plan::Wait(Wait::Config)
+    given().mode(Mode::Readonly).with(|o| o.config = ConfigView::Unsettled), Plan::Wait(Wait::Config)
 )]
 #[case::readonly_before_observe(
-    seen().observe_only().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into()))
+    given().observe_only().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into()))
 )]
 #[case::grace_before_a_refusal_under_observe(
-    seen().history([A]).spec(B).applied(A, 1).observe_only().with(just_changed).answer(incompatible()), GRACE
+    given().history([A]).spec(B).applied(A, 1).observe_only().with(just_changed).answer(incompatible()), GRACE
 )]
-fn precedence(#[case] seen: Seen, #[case] expected: Plan) {
-    assert_eq!(seen.plan(), expected);
+fn precedence(#[case] given: Scenario, #[case] expected: Plan) {
+    assert_eq!(given.plan(), expected);
 }

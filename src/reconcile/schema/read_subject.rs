@@ -2,22 +2,22 @@
 
 use super::canonical::{form_in, references_of, with_references};
 use super::identify;
-use super::observed::{Applied, Latest, Observed, Reading, Sameness};
-use super::state::SchemaMemory;
+use super::observed::{Applied, Latest, Observed, SubjectSnapshot, Sameness};
+use super::state::SchemaState;
 use super::target::Target;
 use crate::api::{Adoption, Level, Mode};
 use crate::compat::diff::{Changes, Content};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::profile::choose;
 use crate::reconcile::{identity, trust};
 use crate::registry::{Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored};
-use crate::schema::{Fingerprint, Form, Version};
+use crate::schema::{Fingerprint, CanonicalForm, Version};
 
 /// The placeholder for a level that may not be read.
 const UNKNOWN_LEVEL: LevelInForce =
     LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
 
-pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMemory) -> Result<Reading, Trouble> {
+pub async fn reading(observed: &mut Observed, target: &Target, state: &mut SchemaState) -> Result<SubjectSnapshot, RegistryFailure> {
     let Target { session, subject, .. } = target;
     let connection = &session.connection;
     let stored = connection.track(connection.client.latest(subject).await)?;
@@ -26,22 +26,22 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         None => None,
     };
     if let Some(stored) = &stored
-        && memory.has_earlier_write(seen)
+        && state.has_earlier_write(observed)
     {
-        memory.take_in_earlier_write(seen, stored, form.as_ref());
+        state.take_in_earlier_write(observed, stored, form.as_ref());
     }
-    identify::migrate_applied(seen, target).await?;
+    identify::migrate_applied(observed, target).await?;
     let (mut latest, mut spec_at) = (None, None);
     if let Some(stored) = &stored {
         let is_spec = form.as_ref() == Some(&*target.form);
 
-        let kept = form.as_ref().filter(|_| !is_spec).map(Form::fingerprint);
+        let stored_as = form.as_ref().filter(|_| !is_spec).map(CanonicalForm::fingerprint);
         let found =
-            if is_spec { (Sameness::Same, None) } else { sameness(seen, target, stored, kept.as_ref()).await? };
+            if is_spec { (Sameness::Same, None) } else { sameness(observed, target, stored, stored_as.as_ref()).await? };
         spec_at = found.1;
         // Normalization qualifies imported type names, which the canonical form can only guess.
         let is_qualified = found.0 == Sameness::SameToRegistry
-            && session.facts.implementation == Implementation::Confluent
+            && session.server.implementation == Implementation::Confluent
             && (stored.schema_type, target.candidate.normalize) == (crate::api::SchemaType::Protobuf, Some(true))
             && !target.references.is_empty();
         latest = Some(Latest {
@@ -51,29 +51,29 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
             sameness: if is_qualified { Sameness::Same } else { found.0 },
             refers: !stored.references.is_empty(),
             has_same_text: form.as_ref().is_some_and(|form| form.canonical() == target.form.canonical()),
-            stored: kept,
+            stored: stored_as,
         });
     }
     let is_spec = latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
     match stored.as_ref().filter(|_| !is_spec) {
         Some(latest) => {
-            memory.texts.keep(latest);
-            if spec_at.is_none() && (seen.is_pending() || seen.provenance.is_restored) {
-                spec_at = identify::find_in_history(target, latest, memory).await?;
+            state.texts.keep(latest);
+            if spec_at.is_none() && (observed.is_pending() || observed.provenance.is_restored) {
+                spec_at = identify::find_in_history(target, latest, state).await?;
             }
-            identify::recover_applied(seen, target, latest.version, spec_at).await?;
+            identify::recover_applied(observed, target, latest.version, spec_at).await?;
         }
         None => {
-            memory.texts.forget();
-            memory.judged = None;
+            state.texts.forget();
+            state.judged = None;
         }
     }
-    let applied_is_there = is_spec || applied_is_there(seen, target, stored.as_ref(), spec_at).await?;
+    let applied_is_there = is_spec || applied_is_there(observed, target, stored.as_ref(), spec_at).await?;
     // The registry may have restarted since the session began.
     if !is_spec {
         trust::check_ready(connection).await?;
     }
-    let has_other_id = seen
+    let has_other_id = observed
         .last_applied
         .as_ref()
         .zip(stored.as_ref())
@@ -82,7 +82,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         trust::check_identity(connection, &session.env, identity::CONCLUSIVE).await?;
     }
     // A read-back reuses the level and mode from before the write.
-    let known = seen.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
+    let known = observed.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
     let (level, mode) = match known {
         Some(known) => known,
         None => (level(target).await?, mode(target, latest.as_ref()).await?),
@@ -90,17 +90,17 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
     let capabilities = connection.client.capabilities();
     let lags = spec_at > latest.as_ref().map(|latest| latest.version);
     let management = connection.management;
-    let facts = &session.facts;
-    let engine_binds = choose(facts.implementation, facts.version.as_deref()).binds(connection.verdict);
+    let server = &session.server;
+    let engine_binds = choose(server.implementation, server.version.as_deref()).binds(connection.verdict);
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
-    let needs_review = !is_spec && spec_at.is_none() && seen.spec.adoption == Adoption::IfLatest;
+    let needs_review = !is_spec && spec_at.is_none() && observed.spec.adoption == Adoption::IfLatest;
     let differs = stored.as_ref().filter(|_| needs_review || is_ignored);
     let (from_latest, lost) = match differs {
-        Some(stored) => differences(seen, target, stored, is_ignored).await?,
+        Some(stored) => differences(observed, target, stored, is_ignored).await?,
         None => (None, None),
     };
     let has_references = !target.references.is_empty() || latest.as_ref().is_some_and(|latest| latest.refers);
-    Ok(Reading {
+    Ok(SubjectSnapshot {
         management,
         latest,
         spec_at,
@@ -108,7 +108,7 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
-        can_check: !(has_references && facts.implementation == Implementation::Apicurio),
+        can_check: !(has_references && server.implementation == Implementation::Apicurio),
         mode,
         can_make_latest: capabilities.make_latest,
         one_type_a_subject: capabilities.one_type_a_subject,
@@ -120,13 +120,13 @@ pub async fn reading(seen: &mut Observed, target: &Target, memory: &mut SchemaMe
 
 /// The differences between the spec and an external latest version, and the external changes that would be lost.
 async fn differences(
-    seen: &Observed,
+    observed: &Observed,
     target: &Target,
     latest: &Stored,
     is_ignored: bool,
-) -> Result<(Option<Changes>, Option<Changes>), Trouble> {
-    let is_foreign = |applied: &Applied| latest.version > applied.version && seen.is_pending();
-    let base = match &seen.last_applied {
+) -> Result<(Option<Changes>, Option<Changes>), RegistryFailure> {
+    let is_foreign = |applied: &Applied| latest.version > applied.version && observed.is_pending();
+    let base = match &observed.last_applied {
         _ if is_ignored => None,
         Some(applied) if is_foreign(applied) => {
             let Some(stored) = target.version(applied.version).await? else { return Ok((None, None)) };
@@ -137,16 +137,16 @@ async fn differences(
     };
     let Some(theirs) = form_in(target, latest).await else { return Ok((None, None)) };
     let ours = target.form.clone();
-    let told = target.session.blocking(move || {
+    let diff = target.session.blocking(move || {
         let (their_content, our_content) = (Content::of(&theirs)?, Content::of(&ours)?);
         let lost = base.and_then(|base| their_content.changes_that_are_not_in(&Content::of(&base)?, &our_content));
         Some((diff_references(their_content.changes_to(&our_content), &theirs, &ours), lost))
     });
-    Ok(told.await.flatten().map_or((None, None), |(from_latest, lost)| (Some(from_latest), lost)))
+    Ok(diff.await.flatten().map_or((None, None), |(from_latest, lost)| (Some(from_latest), lost)))
 }
 
 /// Adds the references that differ to a list of changes.
-fn diff_references(mut changes: Changes, from: &Form, to: &Form) -> Changes {
+fn diff_references(mut changes: Changes, from: &CanonicalForm, to: &CanonicalForm) -> Changes {
     let describe = |(name, subject, version): &(String, String, i64)| {
         format!("reference {name:?} to version {version} of {subject:?}")
     };
@@ -156,16 +156,16 @@ fn diff_references(mut changes: Changes, from: &Form, to: &Form) -> Changes {
 }
 
 /// The effective level; None if the account may not read it.
-pub async fn level(target: &Target) -> Result<Option<LevelInForce>, Trouble> {
+pub async fn level(target: &Target) -> Result<Option<LevelInForce>, RegistryFailure> {
     let connection = &target.session.connection;
-    match connection.client.level(&target.subject, &target.session.facts.global).await {
+    match connection.client.level(&target.subject, &target.session.server.global).await {
         Err(RegistryError::Forbidden { .. }) => Ok(None),
         result => connection.track(result).map(Some),
     }
 }
 
 /// The mode matters only where something may be written.
-async fn mode(target: &Target, latest: Option<&Latest>) -> Result<Mode, Trouble> {
+async fn mode(target: &Target, latest: Option<&Latest>) -> Result<Mode, RegistryFailure> {
     if latest.is_some_and(|latest| latest.sameness != Sameness::Other) {
         return Ok(Mode::Readwrite);
     }
@@ -176,12 +176,12 @@ async fn mode(target: &Target, latest: Option<&Latest>) -> Result<Mode, Trouble>
 /// Looks the spec up in the registry. Returns whether it matches the latest version, and otherwise the version that
 /// does.
 async fn sameness(
-    seen: &Observed,
+    observed: &Observed,
     target: &Target,
     latest: &Stored,
-    kept: Option<&Fingerprint>,
-) -> Result<(Sameness, Option<Version>), Trouble> {
-    if was_taken_for(seen, latest, kept) {
+    stored_as: Option<&Fingerprint>,
+) -> Result<(Sameness, Option<Version>), RegistryFailure> {
+    if was_registered_as(observed, latest, stored_as) {
         return Ok((Sameness::SameToRegistry, None));
     }
     let normalize = target.candidate.normalize.unwrap_or(false);
@@ -212,29 +212,29 @@ async fn sameness(
 
 /// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry
 /// reuses ids.
-fn was_taken_for(seen: &Observed, latest: &Stored, kept: Option<&Fingerprint>) -> bool {
-    let applied = seen.last_applied.as_ref().filter(|_| !seen.is_pending());
+fn was_registered_as(observed: &Observed, latest: &Stored, stored_as: Option<&Fingerprint>) -> bool {
+    let applied = observed.last_applied.as_ref().filter(|_| !observed.is_pending());
     applied.is_some_and(|applied| {
         (applied.version, applied.id) == (latest.version, latest.id)
-            && kept.is_some()
-            && applied.stored.as_ref() == kept
+            && stored_as.is_some()
+            && applied.stored.as_ref() == stored_as
     })
 }
 
 /// Whether the last applied version still exists with the same content. Called if the latest version is not the spec.
 async fn applied_is_there(
-    seen: &Observed,
+    observed: &Observed,
     target: &Target,
     latest: Option<&Stored>,
     spec_at: Option<Version>,
-) -> Result<bool, Trouble> {
-    let Some(applied) = &seen.last_applied else { return Ok(true) };
+) -> Result<bool, RegistryFailure> {
+    let Some(applied) = &observed.last_applied else { return Ok(true) };
     let Some(latest) = latest else { return Ok(false) };
     if latest.version <= applied.version {
         // With an unchanged spec, this version is already known to differ.
-        return Ok(latest.version == applied.version && seen.is_pending() && is_applied(applied, target, latest).await);
+        return Ok(latest.version == applied.version && observed.is_pending() && is_applied(applied, target, latest).await);
     }
-    if spec_at == Some(applied.version) && !seen.is_pending() {
+    if spec_at == Some(applied.version) && !observed.is_pending() {
         return Ok(true);
     }
     match target.version(applied.version).await? {
@@ -247,8 +247,8 @@ async fn applied_is_there(
 async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool {
     let Some(form) = form_in(target, stored).await else { return stored.id == applied.id };
 
-    let kept = form.fingerprint();
-    kept == applied.fingerprint || applied.stored == Some(kept)
+    let stored_as = form.fingerprint();
+    stored_as == applied.fingerprint || applied.stored == Some(stored_as)
 }
 
 #[cfg(test)]
@@ -259,7 +259,7 @@ mod tests {
 
     #[test]
     fn what_the_registry_took_for_the_spec_stays_taken_while_its_text_does() {
-        let fingerprint = |text: &str| Form::read(SchemaType::Avro, text).unwrap().fingerprint();
+        let fingerprint = |text: &str| CanonicalForm::read(SchemaType::Avro, text).unwrap().fingerprint();
         let (int, long, string) = (fingerprint("\"int\""), fingerprint("\"long\""), fingerprint("\"string\""));
         let stored = |version: i64, id: i64| Stored {
             subject: "orders-value".into(),
@@ -272,15 +272,15 @@ mod tests {
         };
         // The spec is int, and the registry stored long.
         let is_taken =
-            |spec: &Fingerprint, applied: Option<&Fingerprint>, latest: Stored, kept: Option<&Fingerprint>| {
+            |spec: &Fingerprint, applied: Option<&Fingerprint>, latest: Stored, stored_as: Option<&Fingerprint>| {
                 let applied = Applied {
                     fingerprint: int.clone(),
                     version: Version::new(2).unwrap(),
                     id: SchemaId(7),
                     stored: applied.cloned(),
                 };
-                let seen = crate::reconcile::schema::state::tests::seen_with(spec.clone(), Some(applied));
-                was_taken_for(&seen, &latest, kept)
+                let observed = crate::reconcile::schema::state::tests::seen_with(spec.clone(), Some(applied));
+                was_registered_as(&observed, &latest, stored_as)
             };
         assert!(is_taken(&int, Some(&long), stored(2, 7), Some(&long)));
         assert!(!is_taken(&int, None, stored(2, 7), Some(&long)), "it was never taken for it");

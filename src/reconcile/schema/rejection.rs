@@ -7,7 +7,7 @@ use crate::registry::settings::Settings;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 #[derive(Debug)]
-pub struct Rejection {
+pub struct CachedRejection {
     circumstances: Circumstances,
     answer: Answer,
 }
@@ -24,30 +24,30 @@ struct Circumstances {
     latest: Option<SchemaId>,
 }
 
-impl Rejection {
+impl CachedRejection {
     /// None if the answer is not a rejection of the candidate, or a change of circumstances could go unnoticed.
-    pub async fn of(answer: &Answer, seen: &Observed, target: &Target) -> Option<Rejection> {
+    pub async fn of(answer: &Answer, observed: &Observed, target: &Target) -> Option<CachedRejection> {
         if !matches!(answer, Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. }) {
             return None;
         }
-        Some(Rejection { circumstances: circumstances(seen, target).await?, answer: answer.clone() })
+        Some(CachedRejection { circumstances: circumstances(observed, target).await?, answer: answer.clone() })
     }
 
     /// The cached answer, if it still applies.
-    pub async fn answer(&self, seen: &Observed, target: &Target) -> Option<Answer> {
-        (circumstances(seen, target).await? == self.circumstances).then(|| self.answer.clone())
+    pub async fn answer(&self, observed: &Observed, target: &Target) -> Option<Answer> {
+        (circumstances(observed, target).await? == self.circumstances).then(|| self.answer.clone())
     }
 }
 
-async fn circumstances(seen: &Observed, target: &Target) -> Option<Circumstances> {
+async fn circumstances(observed: &Observed, target: &Target) -> Option<Circumstances> {
     let connection = &target.session.connection;
     Some(Circumstances {
-        generation: seen.generation,
-        candidate: seen.spec.fingerprint.clone().ok()?,
-        registry: (connection.url_identity.clone(), target.session.facts.version.clone()),
-        level: seen.known_level()?,
+        generation: observed.generation,
+        candidate: observed.spec.fingerprint.clone().ok()?,
+        registry: (connection.url_identity.clone(), target.session.server.version.clone()),
+        level: observed.known_level()?,
         settings: connection.track(connection.client.effective_settings(&target.subject).await).ok()?,
         versions: target.versions().await.ok()?,
-        latest: seen.reading()?.latest.as_ref().map(|latest| latest.id),
+        latest: observed.reading()?.latest.as_ref().map(|latest| latest.id),
     })
 }

@@ -7,12 +7,12 @@ use super::canonical::{form_in, references_of, with_references};
 use super::observed::Observed;
 use super::target::Target;
 use crate::api::{Follow, ReferenceStatus};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::Named;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::registry::{Lookup, RegistryError, Stored, Submission};
-use crate::schema::{Form, Subject, Version};
+use crate::schema::{CanonicalForm, Subject, Version};
 
 /// One apply may edit a Schema before the Schemas that it references. Their edits get this long to arrive.
 const SETTLE: Duration = Duration::from_secs(3);
@@ -20,7 +20,7 @@ const SETTLE: Duration = Duration::from_secs(3);
 /// Why references were not resolved.
 pub enum Unresolved {
     Input(InputError),
-    Registry(Trouble),
+    Registry(RegistryFailure),
     Settling(Duration),
 }
 
@@ -30,34 +30,34 @@ impl From<InputError> for Unresolved {
     }
 }
 
-impl From<Trouble> for Unresolved {
-    fn from(error: Trouble) -> Self {
+impl From<RegistryFailure> for Unresolved {
+    fn from(error: RegistryFailure) -> Self {
         Unresolved::Registry(error)
     }
 }
 
 /// Sets a provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
-pub fn estimate_fingerprint(seen: &mut Observed, subject: &Subject, form: &Form, applied: &[ReferenceStatus]) {
-    let declared = &seen.inputs.declared;
+pub fn estimate_fingerprint(observed: &mut Observed, subject: &Subject, form: &CanonicalForm, applied: &[ReferenceStatus]) {
+    let declared = &observed.inputs.declared;
     let form = if satisfies(subject, declared, applied) {
         with_references(form.clone(), subject, applied)
     } else {
         form.clone().with_references(subject, declared.iter().map(|it| (it.name.as_str(), it.subject.as_str(), 0)))
     };
-    seen.spec.fingerprint = Ok(form.fingerprint());
+    observed.spec.fingerprint = Ok(form.fingerprint());
 }
 
 /// Adds the references to the target and the fingerprint. `applied` is `status.references`; `age` is that of the edit.
 pub async fn resolve(
-    seen: &mut Observed,
+    observed: &mut Observed,
     target: &mut Target,
     applied: &[ReferenceStatus],
     age: Option<Duration>,
 ) -> Result<(), Unresolved> {
-    let is_pending = seen.is_pending();
-    let declared = &mut seen.inputs.declared;
+    let is_pending = observed.is_pending();
+    let declared = &mut observed.inputs.declared;
     if declared.is_empty() {
-        seen.inputs.resolved = Some(Vec::new());
+        observed.inputs.resolved = Some(Vec::new());
         return Ok(());
     }
     if is_pending
@@ -84,9 +84,9 @@ pub async fn resolve(
     }
     let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
-    seen.spec.fingerprint = Ok(target.form.fingerprint());
-    seen.inputs.resolved = Some(target.references.clone());
-    if !seen.is_pending() {
+    observed.spec.fingerprint = Ok(target.form.fingerprint());
+    observed.inputs.resolved = Some(target.references.clone());
+    if !observed.is_pending() {
         return Ok(());
     }
     let referenced = target.referenced().await?.unwrap_or_default();
@@ -108,7 +108,7 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
 
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
 /// would differ from its own version as soon as a referenced subject has a newer one.
-async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>, Trouble> {
+async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>, RegistryFailure> {
     let connection = &target.session.connection;
     let Some(latest) = connection.track(connection.client.latest(&target.subject).await)? else { return Ok(None) };
     let references = references_of(&latest);
@@ -141,7 +141,7 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
         Some(number) => connection.client.version(&subject, Version::new(number).ok_or_else(missing)?).await,
         None => connection.client.latest(&subject).await,
     };
-    let named = |error: Trouble| Trouble { message: format!("reference {reference:?}: {}", error.message), ..error };
+    let named = |error: RegistryFailure| RegistryFailure { message: format!("reference {reference:?}: {}", error.message), ..error };
     let stored = connection.track(result).map_err(named)?.ok_or_else(missing)?;
     let (found, expected) = (stored.schema_type, target.candidate.schema_type);
     if found != expected {

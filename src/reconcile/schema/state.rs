@@ -8,23 +8,23 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
 use super::decision::Change;
-use super::observed::{Applied, Judged, Observed, Reading, Sameness, Unread};
+use super::observed::{Applied, Evaluation, Observed, SubjectSnapshot, Sameness, Unread};
 use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::history::Texts;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::retry::{Failed, Failures};
-use crate::reconcile::timeouts::READBACK_PATIENCE;
+use crate::reconcile::timeouts::READBACK_TIMEOUT;
 use crate::reconcile::written::Written;
 use crate::registry::{Placement, Stored};
-use crate::schema::{Fingerprint, Form, SchemaId, Subject, TextError, Version};
+use crate::schema::{Fingerprint, CanonicalForm, SchemaId, Subject, TextError, Version};
 
 /// The canonical form and fingerprint of a spec, or its parse error.
-pub type ReadForm = Result<(Arc<Form>, Fingerprint), TextError>;
+pub type ReadForm = Result<(Arc<CanonicalForm>, Fingerprint), TextError>;
 
 /// The in-memory state of one Schema between reconciles.
 #[derive(Debug, Default)]
-pub struct SchemaMemory {
+pub struct SchemaState {
     /// The status as last written by this process.
     pub written: Option<Written<SchemaStatus>>,
     /// The form of the spec at a generation.
@@ -42,7 +42,7 @@ pub struct SchemaMemory {
     /// The candidate and level of the last reported rejection.
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
-    pub(crate) rejection: Option<crate::reconcile::schema::rejection::Rejection>,
+    pub(crate) rejection: Option<crate::reconcile::schema::rejection::CachedRejection>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<crate::reconcile::schema::state::Search>,
     /// Failed attempts to set `spec.compatibility`.
@@ -64,7 +64,7 @@ pub struct SchemaMemory {
     /// The cached versions, while a change is pending.
     pub texts: Texts,
     /// The engine's last inputs and result.
-    pub judged: Option<(Question, Judged)>,
+    pub judged: Option<(Question, Evaluation)>,
     /// The version list when the latest version was last evaluated.
     pub came_after: Option<Vec<Version>>,
     /// The registry's errors for a candidate at a level.
@@ -88,11 +88,11 @@ pub struct UnreadWrite {
     pub absent_since: Option<Instant>,
 }
 
-impl SchemaMemory {
+impl SchemaState {
     /// For how long the latest version has been older than `last_read`.
     pub(crate) fn regressed_for(
         &mut self,
-        reading: &Reading,
+        reading: &SubjectSnapshot,
         last_read: Option<Version>,
         now: Instant,
     ) -> Option<Duration> {
@@ -116,29 +116,29 @@ impl SchemaMemory {
     }
 
     /// The registry's last error for the current spec.
-    pub fn failed(&self, seen: &Observed, now: Instant) -> Option<Failed> {
-        self.failures.of(&asked(seen)?, now)
+    pub fn failed(&self, observed: &Observed, now: Instant) -> Option<Failed> {
+        self.failures.of(&asked(observed)?, now)
     }
 
     /// Records a registry error for the current spec.
-    pub fn fail(&mut self, seen: &Observed, message: String, now: Instant) {
-        if let Some(asked) = asked(seen) {
+    pub fn fail(&mut self, observed: &Observed, message: String, now: Instant) {
+        if let Some(asked) = asked(observed) {
             self.failures.add(asked, message, now, fastrand::f64());
         }
     }
 
     /// Marks the latest version as equal to the spec if the register call returned its id. Some lookups do not show
     /// that.
-    pub fn as_taken(&mut self, seen: &Observed, mut reading: Reading) -> Reading {
+    pub fn as_taken(&mut self, observed: &Observed, mut reading: SubjectSnapshot) -> SubjectSnapshot {
         let is_taken = |(candidate, id): &mut (Fingerprint, SchemaId)| match &reading.latest {
-            Some(latest) => seen.spec.fingerprint.as_ref() == Ok(candidate) && latest.id == *id,
+            Some(latest) => observed.spec.fingerprint.as_ref() == Ok(candidate) && latest.id == *id,
             None => false,
         };
         if self.taken_as.take_if(is_taken).is_some()
             && let Some(latest) = reading
                 .latest
                 .as_mut()
-                .filter(|latest| latest.sameness == Sameness::Other && latest.schema_type == seen.spec.schema_type)
+                .filter(|latest| latest.sameness == Sameness::Other && latest.schema_type == observed.spec.schema_type)
         {
             latest.sameness = Sameness::SameToRegistry;
         }
@@ -146,33 +146,33 @@ impl SchemaMemory {
     }
 
     /// Whether an unconfirmed write belongs to an earlier spec.
-    pub fn has_earlier_write(&self, seen: &Observed) -> bool {
-        self.unread_write.as_ref().is_some_and(|write| seen.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
+    pub fn has_earlier_write(&self, observed: &Observed) -> bool {
+        self.unread_write.as_ref().is_some_and(|write| observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
     }
 
     /// If the latest version is that earlier write, records it as last applied.
-    pub fn take_in_earlier_write(&mut self, seen: &mut Observed, latest: &Stored, form: Option<&Form>) {
+    pub fn take_in_earlier_write(&mut self, observed: &mut Observed, latest: &Stored, form: Option<&CanonicalForm>) {
         let shows = |write: &mut UnreadWrite| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
         };
         if let Some(write) = self.unread_write.take_if(shows) {
-            let stored = form.map(Form::fingerprint).filter(|stored| *stored != write.fingerprint);
+            let stored = form.map(CanonicalForm::fingerprint).filter(|stored| *stored != write.fingerprint);
             let applied = Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored };
             self.unreported = Some(applied.clone());
-            seen.last_applied = Some(applied);
+            observed.last_applied = Some(applied);
         }
     }
 
     /// The pending write, unless this snapshot confirms it.
-    pub fn unread(&mut self, seen: &Observed, reading: &Reading, now: Instant) -> Option<Unread> {
-        let is_earlier = self.has_earlier_write(seen);
+    pub fn unread(&mut self, observed: &Observed, reading: &SubjectSnapshot, now: Instant) -> Option<Unread> {
+        let is_earlier = self.has_earlier_write(observed);
         let write = self.unread_write.as_mut()?;
         let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
         let shows =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
         // A write of an earlier spec is confirmed elsewhere, and here only times out.
-        let is_settled = if is_earlier { absent >= READBACK_PATIENCE } else { shows };
+        let is_settled = if is_earlier { absent >= READBACK_TIMEOUT } else { shows };
         if is_settled {
             self.shown = self.unread_write.take().map(|write| write.change).filter(|_| !is_earlier);
             return None;
@@ -195,7 +195,7 @@ impl SchemaMemory {
     }
 
     /// For how long the last applied version has been missing.
-    pub fn missing_for(&mut self, reading: &Reading, now: Instant) -> Option<Duration> {
+    pub fn missing_for(&mut self, reading: &SubjectSnapshot, now: Instant) -> Option<Duration> {
         if reading.applied_is_there {
             self.missing_since = None;
             return None;
@@ -220,8 +220,8 @@ impl SchemaMemory {
 }
 
 /// Includes the level, because the same schema may succeed under another one.
-fn asked(seen: &Observed) -> Option<(Fingerprint, Level)> {
-    Some((seen.spec.fingerprint.as_ref().ok()?.clone(), seen.reading()?.level.level))
+fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
+    Some((observed.spec.fingerprint.as_ref().ok()?.clone(), observed.reading()?.level.level))
 }
 
 /// The cache key of an engine result.
@@ -255,7 +255,7 @@ pub(crate) mod tests {
     use super::*;
     use crate::api::SchemaType;
     use crate::reconcile::ownership::Claim;
-    use crate::reconcile::schema::observed::{ConfigSeen, RegistrySeen, Spec};
+    use crate::reconcile::schema::observed::{ConfigView, RegistryView, Spec};
     use crate::schema::Subject;
 
     fn stored(version: i64, id: i64) -> Stored {
@@ -270,8 +270,8 @@ pub(crate) mod tests {
         }
     }
 
-    fn seen(spec: &str) -> Observed {
-        seen_with(Form::read(SchemaType::Avro, spec).unwrap().fingerprint(), None)
+    fn observed(spec: &str) -> Observed {
+        seen_with(CanonicalForm::read(SchemaType::Avro, spec).unwrap().fingerprint(), None)
     }
 
     /// The observation before the registry is read.
@@ -292,9 +292,9 @@ pub(crate) mod tests {
             unsettled_before: false,
             reverts: Vec::new(),
             registry_name: "default".into(),
-            registry: RegistrySeen::NotLooked,
+            registry: RegistryView::NotLooked,
             may_be_tightened: None,
-            config: ConfigSeen::Settled,
+            config: ConfigView::Settled,
             undefined: None,
             inputs: Default::default(),
             settings: Default::default(),
@@ -311,8 +311,8 @@ pub(crate) mod tests {
 
     #[test]
     fn a_write_of_an_earlier_spec_is_ours_when_it_shows() {
-        let int = Form::read(SchemaType::Avro, "\"int\"").unwrap();
-        let sent = |id: Option<i64>| SchemaMemory {
+        let int = CanonicalForm::read(SchemaType::Avro, "\"int\"").unwrap();
+        let record_write = |id: Option<i64>| SchemaState {
             unread_write: Some(UnreadWrite {
                 fingerprint: int.fingerprint(),
                 id: id.map(SchemaId),
@@ -320,24 +320,24 @@ pub(crate) mod tests {
                 change: Change::Next,
                 absent_since: None,
             }),
-            ..SchemaMemory::default()
+            ..SchemaState::default()
         };
-        let shown = |mut memory: SchemaMemory, form: Option<&Form>| {
-            let mut seen = seen("\"long\"");
-            assert!(memory.has_earlier_write(&seen));
-            memory.take_in_earlier_write(&mut seen, &stored(3, 7), form);
-            assert_eq!(memory.unread_write.is_none(), seen.last_applied.is_some());
-            seen.last_applied
+        let shown = |mut state: SchemaState, form: Option<&CanonicalForm>| {
+            let mut observed = observed("\"long\"");
+            assert!(state.has_earlier_write(&observed));
+            state.take_in_earlier_write(&mut observed, &stored(3, 7), form);
+            assert_eq!(state.unread_write.is_none(), observed.last_applied.is_some());
+            observed.last_applied
         };
-        let long = Form::read(SchemaType::Avro, "\"long\"").unwrap();
-        let ours = |stored: Option<&Form>| {
-            let stored = stored.map(Form::fingerprint);
+        let long = CanonicalForm::read(SchemaType::Avro, "\"long\"").unwrap();
+        let ours = |stored: Option<&CanonicalForm>| {
+            let stored = stored.map(CanonicalForm::fingerprint);
             Some(Applied { fingerprint: int.fingerprint(), version: Version::new(3).unwrap(), id: SchemaId(7), stored })
         };
-        assert_eq!(shown(sent(None), Some(&int)), ours(None), "by its form");
-        assert_eq!(shown(sent(Some(7)), Some(&long)), ours(Some(&long)), "by its id");
-        assert_eq!(shown(sent(None), Some(&long)), None, "someone else's");
-        assert_eq!(shown(sent(Some(8)), None), None, "someone else's, which cannot be read");
-        assert!(!sent(None).has_earlier_write(&seen("\"int\"")), "the present spec is read back as ever");
+        assert_eq!(shown(record_write(None), Some(&int)), ours(None), "by its form");
+        assert_eq!(shown(record_write(Some(7)), Some(&long)), ours(Some(&long)), "by its id");
+        assert_eq!(shown(record_write(None), Some(&long)), None, "someone else's");
+        assert_eq!(shown(record_write(Some(8)), None), None, "someone else's, which cannot be read");
+        assert!(!record_write(None).has_earlier_write(&observed("\"int\"")), "the present spec is read back as ever");
     }
 }

@@ -3,14 +3,14 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use super::decision::{Blocked, InSync, Plan, Refused, Wait};
-use super::observed::{Applied, Declarer, Explained, Observed, RegistrySeen, Sameness};
+use super::observed::{Applied, Declarer, Explained, Observed, RegistryView, Sameness};
 use super::{advice, messages, status};
 use crate::api::{
     CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, Reason, Schema, SchemaStatus,
     ViolationStatus, condition, find_condition,
 };
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::timeouts::MISSING_UNTOLD;
+use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// How many violations are listed; the summary counts them all.
@@ -19,58 +19,58 @@ const MAX_VIOLATIONS: usize = 10;
 const MAX_PLAN: usize = 1024;
 
 /// The status to write, or None to keep the current one.
-pub fn status(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
+pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
     match plan {
         Plan::Keep => None,
-        Plan::Wait(Wait::RegistryNotFound) if is_untold(seen) => None,
+        Plan::Wait(Wait::RegistryNotFound) if is_in_registry_grace(observed) => None,
         // Nothing is reported during the grace period.
         Plan::Wait(Wait::Grace { .. }) => None,
-        Plan::Paused => Some(paused(seen, before)),
-        _ => Some(reported(seen, plan, before)),
+        Plan::Paused => Some(paused(observed, before)),
+        _ => Some(reported(observed, plan, before)),
     }
 }
 
 /// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
-fn is_untold(seen: &Observed) -> bool {
-    matches!(seen.registry, RegistrySeen::NotFound { missed_for } if missed_for < MISSING_UNTOLD)
+fn is_in_registry_grace(observed: &Observed) -> bool {
+    matches!(observed.registry, RegistryView::NotFound { missed_for } if missed_for < MISSING_REGISTRY_GRACE)
 }
 
 /// Keeps the status and its generation, and sets Ready to Paused.
-fn paused(seen: &Observed, before: &SchemaStatus) -> SchemaStatus {
-    let verdict = Verdict { compatible: None, ..verdict(seen, &Plan::Paused) };
-    let mut all = frozen(&verdict, &before.conditions, before.observed_generation, &seen.now);
+fn paused(observed: &Observed, before: &SchemaStatus) -> SchemaStatus {
+    let verdict = Verdict { compatible: None, ..verdict(observed, &Plan::Paused) };
+    let mut all = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
     let kept = |condition: &&Condition| [condition::COMPATIBLE, condition::DRIFTED].contains(&condition.type_.as_str());
     all.extend(before.conditions.iter().filter(kept).cloned());
     SchemaStatus { conditions: all, ..before.clone() }
 }
 
-fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
-    let last_applied = last_applied(seen, plan);
-    let fingerprint = seen.spec.fingerprint.as_ref().ok();
+fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let last_applied = last_applied(observed, plan);
+    let fingerprint = observed.spec.fingerprint.as_ref().ok();
     let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
     let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
-    let (latest_version, id) = if is_confirmed { latest(seen, before) } else { (before.latest_version, before.id) };
-    let reading = seen.reading().filter(|_| is_confirmed);
-    let provenance = &seen.provenance;
+    let (latest_version, id) = if is_confirmed { latest(observed, before) } else { (before.latest_version, before.id) };
+    let reading = observed.reading().filter(|_| is_confirmed);
+    let provenance = &observed.provenance;
     let last_applied_status = last_applied.as_ref().map(applied_status);
     // Earlier results stay valid while the schema and the versions are unchanged.
-    let spoke_of = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
-    let is_told = fingerprint.map(Fingerprint::as_str) == spoke_of.map(String::as_str)
+    let described = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
+    let is_reported = fingerprint.map(Fingerprint::as_str) == described.map(String::as_str)
         && before.last_applied == last_applied_status
         && (is_applied || before.latest_version == latest_version);
-    let told = is_told.then_some(before);
-    let compatibility = compatibility(seen, plan, before, told);
-    let verdict = with_level(verdict(seen, plan), seen, plan, compatibility.as_ref());
-    let (broken_dependents, broken_dependent_count) = match &seen.inputs.broken_dependents {
+    let previous = is_reported.then_some(before);
+    let compatibility = compatibility(observed, plan, before, previous);
+    let verdict = with_level(verdict(observed, plan), observed, plan, compatibility.as_ref());
+    let (broken_dependents, broken_dependent_count) = match &observed.inputs.broken_dependents {
         Some(all) => (
             all.iter().take(MAX_VIOLATIONS).cloned().collect(),
             i64::try_from(all.len()).ok().filter(|count| *count > 0),
         ),
-        None => told.map(|told| (told.broken_dependents.clone(), told.broken_dependent_count)).unwrap_or_default(),
+        None => previous.map(|previous| (previous.broken_dependents.clone(), previous.broken_dependent_count)).unwrap_or_default(),
     };
     SchemaStatus {
-        observed_generation: Some(seen.generation),
-        references: seen.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
+        observed_generation: Some(observed.generation),
+        references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
         broken_dependents,
         broken_dependent_count,
         // A restored status stays marked until it has been checked against the registry.
@@ -85,11 +85,11 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
             before.registry_epoch.clone()
         },
         inherited_settings: match reading.filter(|it| it.management == Management::Full) {
-            Some(_) => seen.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            Some(_) => observed.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
             None => before.inherited_settings.clone(),
         },
-        config_map_version: seen.inputs.config_map_version.clone(),
-        subject: seen.spec.subject.as_ref().ok().map(ToString::to_string),
+        config_map_version: observed.inputs.config_map_version.clone(),
+        subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         id,
         last_applied: last_applied_status,
@@ -97,29 +97,29 @@ fn reported(seen: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus
         compatibility,
         plan: match plan {
             Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
-            Plan::Planned(step) => Some(one_line(&messages::planned(seen, *step), MAX_PLAN)),
+            Plan::Planned(step) => Some(one_line(&messages::planned(observed, *step), MAX_PLAN)),
             _ => None,
         },
-        reverts: recent_reverts(seen),
-        advice: advice::advice(seen, plan, told),
-        conditions: conditions(&verdict, &before.conditions, seen.generation, &seen.now),
+        reverts: recent_reverts(observed),
+        advice: advice::advice(observed, plan, previous),
+        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
     }
 }
 
 /// The latest version if it is the spec, and otherwise the previous record.
-fn last_applied(seen: &Observed, plan: &Plan) -> Option<Applied> {
+fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
     let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
     let latest =
-        seen.reading().and_then(|it| it.latest.as_ref()).filter(|it| is_confirmed && it.sameness != Sameness::Other);
-    match (latest, &seen.spec.fingerprint) {
+        observed.reading().and_then(|it| it.latest.as_ref()).filter(|it| is_confirmed && it.sameness != Sameness::Other);
+    match (latest, &observed.spec.fingerprint) {
         (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
-        _ => seen.last_applied.clone(),
+        _ => observed.last_applied.clone(),
     }
 }
 
 /// The latest version and id, from this read or else from the previous status.
-fn latest(seen: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
-    match seen.reading() {
+fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
+    match observed.reading() {
         Some(reading) => {
             let latest = reading.latest.as_ref();
             (latest.map(|latest| latest.version.number()), latest.map(|latest| latest.id.0))
@@ -128,17 +128,17 @@ fn latest(seen: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) 
     }
 }
 
-fn recent_reverts(seen: &Observed) -> Vec<Time> {
-    seen.reverts.clone()
+fn recent_reverts(observed: &Observed) -> Vec<Time> {
+    observed.reverts.clone()
 }
 
 fn compatibility(
-    seen: &Observed,
+    observed: &Observed,
     plan: &Plan,
     before: &SchemaStatus,
-    told: Option<&SchemaStatus>,
+    previous: Option<&SchemaStatus>,
 ) -> Option<CompatibilityStatus> {
-    let level = match seen.reading() {
+    let level = match observed.reading() {
         Some(reading) if !reading.level_is_known => {
             CompatibilityStatus { level_source: Some("Unknown".to_owned()), ..CompatibilityStatus::default() }
         }
@@ -156,30 +156,30 @@ fn compatibility(
             }
         }
     };
-    let level = with_judgement(seen, plan, told, level);
-    let demanded = seen.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
-    let level = match demanded {
-        Some(demanded) => {
-            let source = if seen.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
-            CompatibilityStatus { level: Some(demanded), level_source: Some(source.to_owned()), ..level }
+    let level = with_evaluation(observed, plan, previous, level);
+    let declared = observed.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
+    let level = match declared {
+        Some(declared) => {
+            let source = if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+            CompatibilityStatus { level: Some(declared), level_source: Some(source.to_owned()), ..level }
         }
         None => level,
     };
     Some(match plan {
-        Plan::InSync(_) => CompatibilityStatus { compatible: Some(!breaks_its_level(seen, &level)), ..level },
-        Plan::Refused(Refused::Incompatible { refusal, compared }) => CompatibilityStatus {
+        Plan::InSync(_) => CompatibilityStatus { compatible: Some(!breaks_its_level(observed, &level)), ..level },
+        Plan::Refused(Refused::Incompatible { refusal: rejection, compared }) => CompatibilityStatus {
             compatible: Some(false),
             compared_versions: Some(messages::versions(compared)),
-            summary: Some(messages::incompatible(seen, refusal, compared)),
-            violations: violations(&messages::explained(seen, refusal), compared),
+            summary: Some(messages::incompatible(observed, rejection, compared)),
+            violations: violations(&messages::explained(observed, rejection), compared),
             ..level
         },
         Plan::Refused(Refused::ByEngine) => CompatibilityStatus {
             compatible: Some(false),
-            compared_versions: Some(messages::versions(messages::compared(seen)))
+            compared_versions: Some(messages::versions(messages::compared(observed)))
                 .filter(|versions| !versions.is_empty()),
-            summary: Some(messages::by_engine(seen)),
-            violations: violations(&messages::by_engine_violations(seen), &[]),
+            summary: Some(messages::by_engine(observed)),
+            violations: violations(&messages::by_engine_violations(observed), &[]),
             ..level
         },
         _ => level,
@@ -187,52 +187,52 @@ fn compatibility(
 }
 
 /// Adds the verdicts by level and the upgrade order, from this reconcile or the previous status.
-fn with_judgement(
-    seen: &Observed,
+fn with_evaluation(
+    observed: &Observed,
     plan: &Plan,
-    told: Option<&SchemaStatus>,
+    previous: Option<&SchemaStatus>,
     level: CompatibilityStatus,
 ) -> CompatibilityStatus {
-    let told = told.and_then(|told| told.compatibility.as_ref());
-    match &seen.judged {
-        Some(judged) => CompatibilityStatus {
-            levels: judged.levels.map(|levels| with_answer(levels, seen, plan)),
-            upgrade_order: judged.order.map(|order| order.as_str().to_owned()),
+    let previous = previous.and_then(|previous| previous.compatibility.as_ref());
+    match &observed.judged {
+        Some(evaluation) => CompatibilityStatus {
+            levels: evaluation.levels.map(|levels| with_answer(levels, observed, plan)),
+            upgrade_order: evaluation.order.map(|order| order.as_str().to_owned()),
             ..level
         },
         None => CompatibilityStatus {
-            levels: told.and_then(|told| told.levels),
-            upgrade_order: told.and_then(|told| told.upgrade_order.clone()),
+            levels: previous.and_then(|previous| previous.levels),
+            upgrade_order: previous.and_then(|previous| previous.upgrade_order.clone()),
             ..level
         },
     }
 }
 
 /// Fills unknown verdicts from the registry's answer at the effective level.
-fn with_answer(levels: LevelVerdicts, seen: &Observed, plan: &Plan) -> LevelVerdicts {
-    let is_of_candidate = seen.judged.as_ref().is_some_and(|judged| judged.is_of_candidate);
+fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
+    let is_of_candidate = observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate);
     let answer = match plan {
         Plan::InSync(_) if is_of_candidate => LevelVerdict::Compatible,
         Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
         _ => return levels,
     };
-    seen.known_level().map_or(levels, |level| levels.or(level, answer))
+    observed.known_level().map_or(levels, |level| levels.or(level, answer))
 }
 
 /// Whether the registered version violates a level that was set later. Never true if the registry decides alone.
-fn breaks_its_level(seen: &Observed, told: &CompatibilityStatus) -> bool {
-    let can_tell = seen.reading().is_some_and(|reading| reading.engine_binds);
-    let verdict = told.levels.zip(told.level).map(|(levels, level)| levels.of(level));
-    can_tell && verdict == Some(LevelVerdict::Incompatible)
+fn breaks_its_level(observed: &Observed, previous: &CompatibilityStatus) -> bool {
+    let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);
+    let verdict = previous.levels.zip(previous.level).map(|(levels, level)| levels.of(level));
+    can_decide && verdict == Some(LevelVerdict::Incompatible)
 }
 
 /// Sets Compatible to False for an in-sync schema that violates the current level.
-fn with_level(verdict: Verdict, seen: &Observed, plan: &Plan, told: Option<&CompatibilityStatus>) -> Verdict {
-    let breaks = matches!(plan, Plan::InSync(_)) && told.is_some_and(|told| told.compatible == Some(false));
+fn with_level(verdict: Verdict, observed: &Observed, plan: &Plan, previous: Option<&CompatibilityStatus>) -> Verdict {
+    let breaks = matches!(plan, Plan::InSync(_)) && previous.is_some_and(|previous| previous.compatible == Some(false));
     if !breaks {
         return verdict;
     }
-    Verdict { compatible: Some((Truth::False, Reason::Incompatible, messages::breaks_its_level(seen))), ..verdict }
+    Verdict { compatible: Some((Truth::False, Reason::Incompatible, messages::breaks_its_level(observed))), ..verdict }
 }
 
 fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
@@ -276,7 +276,7 @@ pub fn is_ready(status: &SchemaStatus) -> bool {
 }
 
 /// Reasons that must not stay in status once the registry is unavailable.
-const PASSING: [Reason; 12] = [
+const TRANSIENT: [Reason; 12] = [
     Reason::RegistryIdentityChanged,
     Reason::InvalidCredentials,
     Reason::ConfigMapNotFound,
@@ -294,12 +294,12 @@ const PASSING: [Reason; 12] = [
 /// Whether the status is transient, and so must be replaced even during an outage.
 pub fn is_unsettled(status: &SchemaStatus) -> bool {
     let ready = find_condition(&status.conditions, condition::READY);
-    ready.is_some_and(|ready| PASSING.iter().any(|reason| ready.reason == reason.as_str()))
+    ready.is_some_and(|ready| TRANSIENT.iter().any(|reason| ready.reason == reason.as_str()))
         || find_condition(&status.conditions, condition::RECONCILING).is_some()
 }
 
 /// Maps a plan to the content of the conditions.
-pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
+pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
     let (ready, progress, reason) = match plan {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
@@ -321,8 +321,8 @@ pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
         ready,
         progress,
         reason,
-        message: messages::message(seen, plan),
-        compatible: Some((compatible, reason, messages::compatible(seen, plan))),
+        message: messages::message(observed, plan),
+        compatible: Some((compatible, reason, messages::compatible(observed, plan))),
         drifted: matches!(plan, Plan::Blocked(Blocked::Drifted { .. })),
     }
 }
@@ -330,7 +330,7 @@ pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
 fn wait_reason(wait: &Wait) -> Reason {
     match wait {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
-        Wait::RegistryAway(trouble) => trouble.reason,
+        Wait::RegistryAway(failure) => failure.reason,
         Wait::Input(error) => error.reason(),
         Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
         Wait::Config => Reason::WaitingForConfig,

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use crate::api::{ReferenceStatus, SchemaType};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{self, Named, Unresolved};
 use crate::reconcile::session::Session;
 use crate::reconcile::subject_lock::Turn;
 use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
-use crate::schema::{Form, Subject, Version};
+use crate::schema::{CanonicalForm, Subject, Version};
 
 /// Where and what to register.
 pub struct Target {
@@ -18,20 +18,20 @@ pub struct Target {
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
-    pub form: Arc<Form>,
+    pub form: Arc<CanonicalForm>,
     /// Excludes other reconciles of the subject.
     pub _lock: Turn,
 }
 
 impl Target {
     /// The live versions of the subject.
-    pub async fn versions(&self) -> Result<Vec<Version>, Trouble> {
+    pub async fn versions(&self) -> Result<Vec<Version>, RegistryFailure> {
         let connection = &self.session.connection;
         connection.track(connection.client.versions(&self.subject).await)
     }
 
     /// One version of the subject, if it is live.
-    pub async fn version(&self, version: Version) -> Result<Option<Stored>, Trouble> {
+    pub async fn version(&self, version: Version) -> Result<Option<Stored>, RegistryFailure> {
         let connection = &self.session.connection;
         connection.track(connection.client.version(&self.subject, version).await)
     }
@@ -39,7 +39,7 @@ impl Target {
     /// Apicurio stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
     pub fn has_unsupported_draft(&self) -> bool {
         let uses = |draft| self.candidate.text.contains(&format!("json-schema.org/draft/{draft}/schema"));
-        self.session.facts.implementation == Implementation::Apicurio
+        self.session.server.implementation == Implementation::Apicurio
             && self.candidate.schema_type == SchemaType::Json
             && (uses("2019-09") || uses("2020-12"))
     }
@@ -56,7 +56,7 @@ impl Target {
     }
 
     /// Every version that the candidate references, directly or indirectly.
-    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>, Trouble> {
+    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>, RegistryFailure> {
         references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
     }
 }

@@ -3,8 +3,8 @@
 use tokio::time::Instant;
 
 use super::observe::read;
-use super::plan::{Answer, Observed, RegistrySeen};
-use super::state::{ConfigMemory, Set};
+use super::plan::{Answer, Observed, RegistryView};
+use super::state::{ConfigState, Set};
 use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::session::Session;
 use crate::registry::{RegistryError, SetLevel};
@@ -13,19 +13,19 @@ use crate::schema::Subject;
 /// Writes the level and reads it back.
 pub(crate) async fn apply(
     set: Set,
-    seen: &mut Observed,
+    observed: &mut Observed,
     session: &Session,
     subject: &Subject,
-    memory: &mut ConfigMemory,
+    state: &mut ConfigState,
 ) {
     let connection = &session.connection;
     if let Err(error) = session.check_writable().await {
-        seen.answer = Some(Answer::Away(error));
+        observed.answer = Some(Answer::Away(error));
         return;
     }
-    let Inheritance { copies, changes, .. } = seen.inheritance.clone().unwrap_or_default();
+    let Inheritance { copies, changes, .. } = observed.inheritance.clone().unwrap_or_default();
     let result = connection.client.set_config(subject, set.level, &changes).await;
-    connection.note(&result);
+    connection.record(&result);
     let answer = match result {
         Ok(SetLevel::Stored) => Answer::Stored,
         Ok(SetLevel::SubjectMissing) => Answer::SubjectMissing,
@@ -33,22 +33,22 @@ pub(crate) async fn apply(
         Ok(SetLevel::Refused { message }) => Answer::Refused(message),
         // The write is idempotent, so it is retried with backoff.
         Err(RegistryError::OutcomeUnknown { why, .. }) => {
-            memory.failures.add(set.level, why.to_string(), Instant::now(), fastrand::f64());
-            seen.failed = memory.failures.of(&set.level, Instant::now());
+            state.failures.add(set.level, why.to_string(), Instant::now(), fastrand::f64());
+            observed.failed = state.failures.of(&set.level, Instant::now());
             return;
         }
-        Err(error) => Answer::Away(connection.words(&error)),
+        Err(error) => Answer::Away(connection.describe(&error)),
     };
-    memory.failures.forget();
+    state.failures.forget();
     if answer == Answer::Stored {
-        memory.took(set, Instant::now());
+        state.record_write(set, Instant::now());
         if !changes.is_empty() {
-            memory.sent_settings = changes;
-            let read_back = session.inheritance(subject, copies.as_deref(), false, &mut memory.sent_settings).await;
-            seen.inheritance = read_back.ok().or(seen.inheritance.take());
+            state.sent_settings = changes;
+            let read_back = session.inheritance(subject, copies.as_deref(), false, &mut state.sent_settings).await;
+            observed.inheritance = read_back.ok().or(observed.inheritance.take());
         }
-        seen.registry = read(session, subject, None).await.unwrap_or_else(RegistrySeen::Away);
-        seen.unread = seen.level().copied().and_then(|read| memory.unread_for(seen.wanted, read.level, Instant::now()));
+        observed.registry = read(session, subject, None).await.unwrap_or_else(RegistryView::Away);
+        observed.unread = observed.level().copied().and_then(|read| state.unread_for(observed.wanted, read.level, Instant::now()));
     }
-    seen.answer = Some(answer);
+    observed.answer = Some(answer);
 }

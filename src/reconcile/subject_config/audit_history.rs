@@ -2,10 +2,10 @@
 
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, HistoryStatus, HistoryViolation, Level, SubjectConfigStatus};
-use crate::compat::model::impact::Taken;
+use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::Profile;
-use crate::compat::verdicts::judge_history;
+use crate::compat::verdicts::evaluate_history;
 use crate::compat::{advice, formats};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::history::{self, History, Texts};
@@ -17,47 +17,47 @@ use crate::schema::Version;
 const MAX_LISTED: usize = 10;
 
 /// Audits the history, or reuses the previous result if nothing changed. After an error, the next reconcile retries.
-pub async fn look_back(
-    seen: &mut Observed,
+pub async fn audit(
+    observed: &mut Observed,
     plan: &Plan,
     before: &SubjectConfigStatus,
     session: &Session,
 ) -> Option<HistoryStatus> {
-    let level = seen.wanted.filter(|_| *plan == Plan::InSync)?;
-    let subject = seen.subject.as_ref().ok()?;
+    let level = observed.wanted.filter(|_| *plan == Plan::InSync)?;
+    let subject = observed.subject.as_ref().ok()?;
     let live = session.connection.track(session.connection.client.versions(subject).await).ok()?;
-    seen.is_empty = live.is_empty();
+    observed.is_empty = live.is_empty();
     if live.is_empty() {
         return None;
     }
-    let is_told =
-        |told: &HistoryStatus| told.level == level && told.compared_versions.as_ref() == Some(&versions(&live));
-    if let Some(told) = before.history.as_ref().filter(|told| is_told(told))
-        && before.observed_generation == Some(seen.generation)
+    let is_reported =
+        |previous: &HistoryStatus| previous.level == level && previous.compared_versions.as_ref() == Some(&versions(&live));
+    if let Some(previous) = before.history.as_ref().filter(|previous| is_reported(previous))
+        && before.observed_generation == Some(observed.generation)
     {
-        return Some(told.clone());
+        return Some(previous.clone());
     }
     let history = history::read_listed(session, subject, &live, &mut Texts::default()).await.ok()?;
-    let facts = &session.facts;
-    let profile = choose(facts.implementation, facts.version.as_deref()).profile;
-    session.blocking(move || judge(&history, level, profile)).await
+    let server = &session.server;
+    let profile = choose(server.implementation, server.version.as_deref()).profile;
+    session.blocking(move || evaluate(&history, level, profile)).await
 }
 
-fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
+fn evaluate(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
     let (numbers, past) = (history.numbers(), history.parse_all(profile));
-    let broken = judge_history(&past, level, profile, history.policy);
-    let mut given = advice::of_history(level, &past, profile, history.policy);
+    let broken = evaluate_history(&past, level, profile, history.policy);
+    let mut warnings = advice::of_history(level, &past, profile, history.policy);
     let frozen = advice::frozen(level, &past, profile, history.policy);
     // A frozen subject matters more than past violations.
     let summary = match &frozen {
         Some(advice) => advice_status(advice).message,
         None => summary(level, &numbers, &broken),
     };
-    given.extend(frozen);
+    warnings.extend(frozen);
     let violations = broken.iter().filter_map(|(version, verdict)| match verdict {
         Verdict::Incompatible(all) => {
-            let told = all.iter().filter(|one| !one.difference.is_told_elsewhere());
-            Some(told.map(|one| violation(*version, one)))
+            let previous = all.iter().filter(|one| !one.difference.is_duplicate());
+            Some(previous.map(|one| violation(*version, one)))
         }
         _ => None,
     });
@@ -65,7 +65,7 @@ fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
         summary: one_line(&summary, 700),
         level,
         compared_versions: Some(versions(&numbers)).filter(|all| !all.is_empty()),
-        advice: given.iter().take(MAX_LISTED).map(advice_status).collect::<Vec<AdviceStatus>>(),
+        advice: warnings.iter().take(MAX_LISTED).map(advice_status).collect::<Vec<AdviceStatus>>(),
         violations: violations.flatten().take(MAX_LISTED).collect(),
     }
 }
@@ -73,10 +73,10 @@ fn judge(history: &History, level: Level, profile: &Profile) -> HistoryStatus {
 /// Leaves the data impact unknown, which is too expensive to compute for a whole history.
 fn violation(version: Version, violation: &Violation) -> HistoryViolation {
     let Violation { version: against, direction, difference } = violation;
-    let difference = difference.clone().knowing(Taken::Unknown);
+    let difference = difference.clone().with_coverage(Coverage::Unknown);
     HistoryViolation {
         against: against.number(),
-        message: one_line(&formats::sentence(&difference, *direction, *against), 300),
+        message: one_line(&formats::render(&difference, *direction, *against), 300),
         path: Some(one_line(&difference.path, 200)).filter(|path| !path.is_empty()),
         rule: difference.rule.to_string(),
         version: version.number(),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::plan::{self, Observed, Plan};
-use super::state::{ConfigMemory, Set};
+use super::state::{ConfigState, Set};
 use super::{apply, audit_history, observe};
 use crate::api::{SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::env::Env;
@@ -15,48 +15,48 @@ use crate::reconcile::written::newest;
 pub struct Outcome {
     /// The status before this reconcile.
     pub before: SubjectConfigStatus,
-    pub seen: Observed,
+    pub observed: Observed,
     pub plan: Plan,
     /// The level that was written, if any.
     pub set: Option<Set>,
 }
 
 /// Brings the subject's level in line with the resource.
-pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, memory: &mut Memory<ConfigMemory>) -> Outcome {
+pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut Memory<ConfigState>) -> Outcome {
     let version = config.metadata.resource_version.as_deref();
-    let before = newest(config.status.as_ref(), version, memory.own.written.as_ref());
+    let before = newest(config.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let (mut seen, session) = observe::observe(config, &before, env, memory).await;
-    let mut plan = plan::plan(&seen);
+    let (mut observed, session) = observe::observe(config, &before, env, state).await;
+    let mut plan = plan::plan(&observed);
     // Emit the event once the read-back confirms the write.
-    let mut set = memory.own.shown.take();
+    let mut set = state.own.confirmed.take();
     if let (Plan::Set(level), Some(session), Ok(subject), Some(found)) =
-        (&plan, &session, seen.subject.clone(), seen.level().copied())
+        (&plan, &session, observed.subject.clone(), observed.level().copied())
     {
         let reference = &config.spec.registry_ref;
-        if env.is_still_asked_for(env.resources.config(&key_of(config)), config, reference, &session.connection) {
+        if env.is_current(env.resources.config(&key_of(config)), config, reference, &session.connection) {
             // Otherwise only the copies of inherited settings change.
             let changes_level = found.own != Some(*level);
-            let is_put_back = seen.is_put_back() && changes_level;
+            let is_put_back = observed.is_put_back() && changes_level;
             let sent = Set { level: *level, found: found.level, own: found.own.is_some() };
-            apply::apply(sent, &mut seen, session, &subject, &mut memory.own).await;
-            memory.own.shown = None;
+            apply::apply(sent, &mut observed, session, &subject, &mut state.own).await;
+            state.own.confirmed = None;
             set = changes_level.then_some(sent);
-            if is_put_back && seen.answer == Some(plan::Answer::Stored) {
-                memory.own.put_backs.push(seen.now.clone());
-                seen.put_backs.push(seen.now.clone());
+            if is_put_back && observed.answer == Some(plan::Answer::Stored) {
+                state.own.put_backs.push(observed.now.clone());
+                observed.put_backs.push(observed.now.clone());
             }
-            plan = plan::plan(&seen);
+            plan = plan::plan(&observed);
         } else {
             plan = Plan::Keep;
         }
     }
-    if plan == Plan::InSync && seen.level().is_some() {
-        memory.own.held_at = Some(seen.generation);
-        memory.own.failures.forget();
+    if plan == Plan::InSync && observed.level().is_some() {
+        state.own.held_at = Some(observed.generation);
+        state.own.failures.forget();
     }
     if let Some(session) = &session {
-        seen.history = audit_history::look_back(&mut seen, &plan, &before, session).await;
+        observed.history = audit_history::audit(&mut observed, &plan, &before, session).await;
     }
-    Outcome { before, seen, plan, set }
+    Outcome { before, observed, plan, set }
 }

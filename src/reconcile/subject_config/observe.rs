@@ -6,12 +6,12 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::ResourceExt;
 use tokio::time::Instant;
 
-use super::plan::{Observed, RegistrySeen};
+use super::plan::{Observed, RegistryView};
 use super::readiness::is_in_sync;
-use super::state::ConfigMemory;
+use super::state::ConfigState;
 use crate::api::{Level, Mode, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::env::Env;
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::object::key_of;
 use crate::reconcile::ownership::Claim;
 use crate::reconcile::session::{self, NoSession, Session};
@@ -24,9 +24,9 @@ pub async fn observe(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
     env: &Arc<Env>,
-    memory: &mut Memory<ConfigMemory>,
+    state: &mut Memory<ConfigState>,
 ) -> (Observed, Option<Session>) {
-    let mut seen = Observed {
+    let mut observed = Observed {
         generation: config.metadata.generation.unwrap_or_default(),
         now: env.now(),
         paused_by: env.paused_by(config, &config.spec.registry_ref),
@@ -34,10 +34,10 @@ pub async fn observe(
         subject: Subject::parse(config.spec.subject.as_deref().unwrap_or(&config.name_any())),
         wanted: config.spec.compatibility,
         was_in_sync: is_in_sync(config, before),
-        was_held: memory.own.held_at.is_some() && memory.own.held_at == config.metadata.generation,
-        put_backs: put_backs(config, before, memory, &env.now()),
+        was_held: state.own.held_at.is_some() && state.own.held_at == config.metadata.generation,
+        put_backs: put_backs(config, before, state, &env.now()),
         registry_name: config.spec.registry_ref.name.clone(),
-        registry: RegistrySeen::NotLooked,
+        registry: RegistryView::NotLooked,
         unread: None,
         answer: None,
         failed: None,
@@ -45,53 +45,53 @@ pub async fn observe(
         is_empty: false,
         inheritance: None,
     };
-    let (None, Claim::Owner, Ok(subject)) = (&seen.paused_by, &seen.claim, seen.subject.clone()) else {
-        return (seen, None);
+    let (None, Claim::Owner, Ok(subject)) = (&observed.paused_by, &observed.claim, observed.subject.clone()) else {
+        return (observed, None);
     };
-    let priority = if seen.was_in_sync { Priority::Drift } else { Priority::Change };
+    let priority = if observed.was_in_sync { Priority::Drift } else { Priority::Change };
     let namespace = config.namespace().unwrap_or_default();
-    match session::begin(env, &namespace, &config.spec.registry_ref, priority, memory).await {
+    match session::begin(env, &namespace, &config.spec.registry_ref, priority, state).await {
         Ok(session) => {
             // The resource may have changed while waiting for the permit.
-            if !env.is_still_asked_for(
+            if !env.is_current(
                 env.resources.config(&key_of(config)),
                 config,
                 &config.spec.registry_ref,
                 &session.connection,
             ) {
-                return (seen, None);
+                return (observed, None);
             }
             // The first probe can reveal the registry's identity, and so change ownership.
-            seen.claim = env.config_claim(&key_of(config));
-            if seen.claim != Claim::Owner {
-                return (seen, None);
+            observed.claim = env.config_claim(&key_of(config));
+            if observed.claim != Claim::Owner {
+                return (observed, None);
             }
             let found = async {
-                let found = read(&session, &subject, seen.wanted).await?;
-                if seen.wanted.is_some() {
+                let found = read(&session, &subject, observed.wanted).await?;
+                if observed.wanted.is_some() {
                     let (copies, is_new) = (before.inherited_settings.as_deref(), before.compatibility.is_none());
-                    seen.inheritance =
-                        Some(session.inheritance(&subject, copies, is_new, &mut memory.own.sent_settings).await?);
+                    observed.inheritance =
+                        Some(session.inheritance(&subject, copies, is_new, &mut state.own.sent_settings).await?);
                 }
                 Ok(found)
             };
-            seen.registry = match found.await {
+            observed.registry = match found.await {
                 Ok(read) => read,
-                Err(trouble) => RegistrySeen::Away(session.connection.as_shown(trouble).await),
+                Err(failure) => RegistryView::Away(session.connection.classify(failure).await),
             };
-            let read = seen.level().copied();
-            seen.unread = read.and_then(|read| memory.own.unread_for(seen.wanted, read.level, Instant::now()));
-            memory.own.failures.begin(&session.connection, memory.is_asked_anew);
-            seen.failed = seen.wanted.and_then(|wanted| memory.own.failures.of(&wanted, Instant::now()));
-            (seen, Some(session))
+            let read = observed.level().copied();
+            observed.unread = read.and_then(|read| state.own.unread_for(observed.wanted, read.level, Instant::now()));
+            state.own.failures.begin(&session.connection, state.is_asked_anew);
+            observed.failed = observed.wanted.and_then(|desired| state.own.failures.of(&desired, Instant::now()));
+            (observed, Some(session))
         }
         Err(NoSession::NotFound { missed_for }) => {
-            seen.registry = RegistrySeen::NotFound { missed_for };
-            (seen, None)
+            observed.registry = RegistryView::NotFound { missed_for };
+            (observed, None)
         }
-        Err(NoSession::Away(trouble)) => {
-            seen.registry = RegistrySeen::Away(trouble);
-            (seen, None)
+        Err(NoSession::Unavailable(failure)) => {
+            observed.registry = RegistryView::Away(failure);
+            (observed, None)
         }
     }
 }
@@ -100,24 +100,24 @@ pub async fn observe(
 fn put_backs(
     config: &SubjectConfig,
     before: &SubjectConfigStatus,
-    memory: &mut Memory<ConfigMemory>,
+    state: &mut Memory<ConfigState>,
     now: &Time,
 ) -> Vec<Time> {
-    if memory.is_asked_anew || before.observed_generation != config.metadata.generation {
-        memory.own.put_backs.clear();
+    if state.is_asked_anew || before.observed_generation != config.metadata.generation {
+        state.own.put_backs.clear();
         return Vec::new();
     }
-    within_the_hour(before.put_backs.iter().chain(&memory.own.put_backs), now)
+    within_the_hour(before.put_backs.iter().chain(&state.own.put_backs), now)
 }
 
 /// Reads the level, and also the mode if a write is needed.
-pub async fn read(session: &Session, subject: &Subject, wanted: Option<Level>) -> Result<RegistrySeen, Trouble> {
+pub async fn read(session: &Session, subject: &Subject, desired: Option<Level>) -> Result<RegistryView, RegistryFailure> {
     let connection = &session.connection;
-    let level = connection.track(connection.client.level(subject, &session.facts.global).await)?;
-    let mode = if wanted.is_none() || wanted == level.own {
+    let level = connection.track(connection.client.level(subject, &session.server.global).await)?;
+    let mode = if desired.is_none() || desired == level.own {
         Mode::Readwrite
     } else {
         connection.track(connection.client.mode(subject).await)?
     };
-    Ok(RegistrySeen::Read { management: connection.management, level, mode })
+    Ok(RegistryView::Read { management: connection.management, level, mode })
 }

@@ -5,11 +5,11 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{HistoryStatus, Level, Management, Mode};
-use crate::reconcile::error::Trouble;
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::inheritance::Inheritance;
 use crate::reconcile::ownership::Claim;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::timeouts::{MISSING_PATIENCE, READBACK_PATIENCE};
+use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 
@@ -40,7 +40,7 @@ pub struct Observed {
     /// The name of the registry resource.
     pub registry_name: String,
     /// The result of reading the registry.
-    pub registry: RegistrySeen,
+    pub registry: RegistryView,
     /// The age of an accepted write that has not been read back.
     pub unread: Option<Duration>,
     /// The registry's answer to the write in this reconcile.
@@ -57,7 +57,7 @@ pub struct Observed {
 
 /// The result of reading the registry.
 #[derive(Clone, Debug)]
-pub enum RegistrySeen {
+pub enum RegistryView {
     /// Not read, because an earlier rule decides.
     NotLooked,
     /// The registry resource does not exist or may not be used.
@@ -66,7 +66,7 @@ pub enum RegistrySeen {
         missed_for: Duration,
     },
     /// The registry is unavailable or returned an error.
-    Away(Trouble),
+    Away(RegistryFailure),
     /// The level and the mode were read.
     Read {
         /// Whether the registry may be written to.
@@ -90,7 +90,7 @@ pub enum Answer {
     /// The value was rejected.
     Refused(String),
     /// The request failed.
-    Away(Trouble),
+    Away(RegistryFailure),
 }
 
 /// The decision for one SubjectConfig.
@@ -118,7 +118,7 @@ pub enum Wait {
     /// The registry resource does not exist yet.
     RegistryNotFound,
     /// The registry is unavailable.
-    RegistryAway(Trouble),
+    RegistryAway(RegistryFailure),
     /// The subject needs a version first.
     SubjectMissing,
     /// A write has not been read back.
@@ -143,7 +143,7 @@ pub enum Blocked {
     /// The registry resource does not exist.
     RegistryNotFound,
     /// The registry returned a permanent error.
-    RegistryTrouble(Trouble),
+    RegistryTrouble(RegistryFailure),
     /// The mode forbids writes.
     ReadOnly(String),
     /// The registry rejects the level.
@@ -178,8 +178,8 @@ impl Observed {
 }
 
 /// Returns the next step or the final result for a SubjectConfig.
-pub fn plan(seen: &Observed) -> Plan {
-    RULES.iter().find_map(|rule| rule(seen)).unwrap_or(Plan::Keep)
+pub fn plan(observed: &Observed) -> Plan {
+    RULES.iter().find_map(|rule| rule(observed)).unwrap_or(Plan::Keep)
 }
 
 type Rule = fn(&Observed) -> Option<Plan>;
@@ -189,123 +189,123 @@ const RULES: &[Rule] = &[
     subject_conflict,
     registry_missing,
     invalid_subject,
-    registry_away,
+    registry_unavailable,
     not_managed,
     awaiting_readback,
     answered,
     in_sync,
     read_only,
     observed_only,
-    fought_over,
+    contested,
     failing,
     change,
 ];
 
 /// Paused by annotation.
-fn paused(seen: &Observed) -> Option<Plan> {
-    seen.paused_by.is_some().then_some(Plan::Paused)
+fn paused(observed: &Observed) -> Option<Plan> {
+    observed.paused_by.is_some().then_some(Plan::Paused)
 }
 
 /// Two resources for one subject: the oldest owns it.
-fn subject_conflict(seen: &Observed) -> Option<Plan> {
-    match &seen.claim {
+fn subject_conflict(observed: &Observed) -> Option<Plan> {
+    match &observed.claim {
         Claim::Owner => None,
         Claim::Conflict { owner } => Some(Plan::Blocked(Blocked::Conflict { owner: owner.clone() })),
     }
 }
 
 /// The registry resource is missing: wait, then stall.
-fn registry_missing(seen: &Observed) -> Option<Plan> {
-    match seen.registry {
-        RegistrySeen::NotFound { missed_for } if missed_for < MISSING_PATIENCE => {
+fn registry_missing(observed: &Observed) -> Option<Plan> {
+    match observed.registry {
+        RegistryView::NotFound { missed_for } if missed_for < MISSING_TIMEOUT => {
             Some(Plan::Wait(Wait::RegistryNotFound))
         }
-        RegistrySeen::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
+        RegistryView::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
         _ => None,
     }
 }
 
 /// The subject name is invalid.
-fn invalid_subject(seen: &Observed) -> Option<Plan> {
-    seen.subject.as_ref().err().map(|error| Plan::Blocked(Blocked::Subject(error.to_string())))
+fn invalid_subject(observed: &Observed) -> Option<Plan> {
+    observed.subject.as_ref().err().map(|error| Plan::Blocked(Blocked::Subject(error.to_string())))
 }
 
 /// The registry is unavailable. A converged resource keeps its status.
-fn registry_away(seen: &Observed) -> Option<Plan> {
-    match &seen.registry {
-        RegistrySeen::NotLooked => Some(Plan::Keep),
-        RegistrySeen::Away(trouble) if seen.was_in_sync && !trouble.affects_converged() => Some(Plan::Keep),
-        RegistrySeen::Away(trouble) => Some(away(trouble)),
+fn registry_unavailable(observed: &Observed) -> Option<Plan> {
+    match &observed.registry {
+        RegistryView::NotLooked => Some(Plan::Keep),
+        RegistryView::Away(failure) if observed.was_in_sync && !failure.affects_converged() => Some(Plan::Keep),
+        RegistryView::Away(failure) => Some(unavailable(failure)),
         _ => None,
     }
 }
 
-fn away(trouble: &Trouble) -> Plan {
-    let trouble = trouble.clone();
-    if trouble.passes {
-        Plan::Wait(Wait::RegistryAway(trouble))
+fn unavailable(failure: &RegistryFailure) -> Plan {
+    let failure = failure.clone();
+    if failure.passes {
+        Plan::Wait(Wait::RegistryAway(failure))
     } else {
-        Plan::Blocked(Blocked::RegistryTrouble(trouble))
+        Plan::Blocked(Blocked::RegistryTrouble(failure))
     }
 }
 
 /// The spec declares no level.
-fn not_managed(seen: &Observed) -> Option<Plan> {
-    seen.wanted.is_none().then_some(Plan::InSync)
+fn not_managed(observed: &Observed) -> Option<Plan> {
+    observed.wanted.is_none().then_some(Plan::InSync)
 }
 
 /// A read may come from a node that does not know of the write yet.
-fn awaiting_readback(seen: &Observed) -> Option<Plan> {
-    read(seen)?;
-    seen.unread.is_some_and(|unread| unread < READBACK_PATIENCE).then_some(Plan::Wait(Wait::Readback))
+fn awaiting_readback(observed: &Observed) -> Option<Plan> {
+    read(observed)?;
+    observed.unread.is_some_and(|unread| unread < READBACK_TIMEOUT).then_some(Plan::Wait(Wait::Readback))
 }
 
 /// After a write, the read-back decides.
-fn answered(seen: &Observed) -> Option<Plan> {
-    let answer = seen.answer.as_ref()?;
-    let (level, _, _) = read(seen)?;
+fn answered(observed: &Observed) -> Option<Plan> {
+    let answer = observed.answer.as_ref()?;
+    let (level, _, _) = read(observed)?;
     Some(match answer {
-        Answer::Stored if seen.wanted == Some(level.level) => Plan::InSync,
+        Answer::Stored if observed.wanted == Some(level.level) => Plan::InSync,
         Answer::Stored => Plan::Blocked(Blocked::NotHeld { in_force: level.level }),
         Answer::SubjectMissing => Plan::Wait(Wait::SubjectMissing),
         Answer::ReadOnly(why) => Plan::Blocked(Blocked::ReadOnly(why.clone())),
         Answer::Refused(why) => Plan::Blocked(Blocked::Refused(why.clone())),
-        Answer::Away(trouble) => away(trouble),
+        Answer::Away(failure) => unavailable(failure),
     })
 }
 
 /// The subject's own level is the declared one.
-fn in_sync(seen: &Observed) -> Option<Plan> {
-    let (level, _, _) = read(seen)?;
-    let has_copies = seen.inheritance.as_ref().is_none_or(|inheritance| inheritance.changes.is_empty());
-    (level.own == seen.wanted && has_copies).then_some(Plan::InSync)
+fn in_sync(observed: &Observed) -> Option<Plan> {
+    let (level, _, _) = read(observed)?;
+    let has_copies = observed.inheritance.as_ref().is_none_or(|inheritance| inheritance.changes.is_empty());
+    (level.own == observed.wanted && has_copies).then_some(Plan::InSync)
 }
 
 /// The read-only modes forbid config writes. IMPORT and FORWARD allow them.
-fn read_only(seen: &Observed) -> Option<Plan> {
+fn read_only(observed: &Observed) -> Option<Plan> {
     use crate::api::Mode::{Readonly, ReadonlyOverride};
-    let (_, mode, _) = read(seen)?;
+    let (_, mode, _) = read(observed)?;
     let refuses = matches!(mode, Readonly | ReadonlyOverride);
     refuses.then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
 /// `management: Observe`: nothing is written.
-fn observed_only(seen: &Observed) -> Option<Plan> {
-    let (_, _, management) = read(seen)?;
-    seen.wanted.filter(|_| management == Management::Observe).map(Plan::Planned)
+fn observed_only(observed: &Observed) -> Option<Plan> {
+    let (_, _, management) = read(observed)?;
+    observed.wanted.filter(|_| management == Management::Observe).map(Plan::Planned)
 }
 
 /// Another client keeps changing the level. It may be this operator, reaching the registry under another identity.
-fn fought_over(seen: &Observed) -> Option<Plan> {
-    let (level, _, _) = read(seen)?;
+fn contested(observed: &Observed) -> Option<Plan> {
+    let (level, _, _) = read(observed)?;
     // An unconfirmed write of ours is not an external change.
-    let too_often = seen.put_backs.len() >= PUT_BACKS_AN_HOUR && seen.unread.is_none() && level.own != seen.wanted;
+    let too_often = observed.put_backs.len() >= PUT_BACKS_AN_HOUR && observed.unread.is_none() && level.own != observed.wanted;
     too_often.then_some(Plan::Blocked(Blocked::FoughtOver { in_force: level.level }))
 }
 
 /// The last write failed, and the backoff has not expired.
-fn failing(seen: &Observed) -> Option<Plan> {
-    let failed = seen.failed.as_ref().filter(|failed| failed.rest.is_some())?;
+fn failing(observed: &Observed) -> Option<Plan> {
+    let failed = observed.failed.as_ref().filter(|failed| failed.rest.is_some())?;
     let message = failed.message.clone();
     Some(if failed.times < FAILURE_TRIES {
         Plan::Wait(Wait::RegistryFailed { message })
@@ -315,14 +315,14 @@ fn failing(seen: &Observed) -> Option<Plan> {
 }
 
 /// The level differs: write it.
-fn change(seen: &Observed) -> Option<Plan> {
-    read(seen)?;
-    seen.wanted.map(Plan::Set)
+fn change(observed: &Observed) -> Option<Plan> {
+    read(observed)?;
+    observed.wanted.map(Plan::Set)
 }
 
-fn read(seen: &Observed) -> Option<(&LevelInForce, Mode, Management)> {
-    match &seen.registry {
-        RegistrySeen::Read { management, level, mode } => Some((level, *mode, *management)),
+fn read(observed: &Observed) -> Option<(&LevelInForce, Mode, Management)> {
+    match &observed.registry {
+        RegistryView::Read { management, level, mode } => Some((level, *mode, *management)),
         _ => None,
     }
 }

@@ -11,7 +11,7 @@ use super::*;
 use crate::api::{Mode, Reason};
 use crate::registry::LevelSource;
 
-fn seen() -> Observed {
+fn observed() -> Observed {
     Observed {
         generation: 1,
         now: Time(Timestamp::UNIX_EPOCH),
@@ -33,8 +33,8 @@ fn seen() -> Observed {
     }
 }
 
-fn read_as(management: Management, mode: Mode, level: LevelInForce) -> RegistrySeen {
-    RegistrySeen::Read { management, level, mode }
+fn read_as(management: Management, mode: Mode, level: LevelInForce) -> RegistryView {
+    RegistryView::Read { management, level, mode }
 }
 
 fn inherits(level: Level) -> LevelInForce {
@@ -46,25 +46,25 @@ fn own(level: Level) -> LevelInForce {
 }
 
 fn with(change: impl FnOnce(&mut Observed)) -> Observed {
-    let mut seen = seen();
-    change(&mut seen);
-    seen
+    let mut observed = observed();
+    change(&mut observed);
+    observed
 }
 
 fn in_force(level: LevelInForce) -> Observed {
-    with(|seen| seen.registry = read_as(Management::Full, Mode::Readwrite, level))
+    with(|observed| observed.registry = read_as(Management::Full, Mode::Readwrite, level))
 }
 
 fn in_mode(mode: Mode) -> Observed {
-    with(|seen| seen.registry = read_as(Management::Full, mode, inherits(Level::Backward)))
+    with(|observed| observed.registry = read_as(Management::Full, mode, inherits(Level::Backward)))
 }
 
 fn answered(answer: Answer, level: LevelInForce) -> Observed {
     Observed { answer: Some(answer), ..in_force(level) }
 }
 
-fn unread(seconds: u64, seen: Observed) -> Observed {
-    Observed { unread: Some(Duration::from_secs(seconds)), ..seen }
+fn unread(seconds: u64, observed: Observed) -> Observed {
+    Observed { unread: Some(Duration::from_secs(seconds)), ..observed }
 }
 
 fn put_back(times: usize, level: LevelInForce) -> Observed {
@@ -73,11 +73,11 @@ fn put_back(times: usize, level: LevelInForce) -> Observed {
 
 fn failed(times: u32, rests: bool) -> Observed {
     let rest = rests.then_some(Duration::from_secs(1));
-    with(|seen| seen.failed = Some(Failed { times, message: "500".into(), rest }))
+    with(|observed| observed.failed = Some(Failed { times, message: "500".into(), rest }))
 }
 
-fn trouble(passes: bool) -> Trouble {
-    Trouble {
+fn failure(passes: bool) -> RegistryFailure {
+    RegistryFailure {
         reason: Reason::RegistryUnavailable,
         message: "registry default: connection refused".into(),
         passes,
@@ -85,15 +85,15 @@ fn trouble(passes: bool) -> Trouble {
     }
 }
 
-fn away(passes: bool, was_in_sync: bool) -> Observed {
-    with(|seen| {
-        seen.registry = RegistrySeen::Away(trouble(passes));
-        seen.was_in_sync = was_in_sync;
+fn unavailable(passes: bool, was_in_sync: bool) -> Observed {
+    with(|observed| {
+        observed.registry = RegistryView::Away(failure(passes));
+        observed.was_in_sync = was_in_sync;
     })
 }
 
 fn missing(seconds: u64) -> Observed {
-    with(|seen| seen.registry = RegistrySeen::NotFound { missed_for: Duration::from_secs(seconds) })
+    with(|observed| observed.registry = RegistryView::NotFound { missed_for: Duration::from_secs(seconds) })
 }
 
 fn blocked(blocked: Blocked) -> Plan {
@@ -101,7 +101,7 @@ fn blocked(blocked: Blocked) -> Plan {
 }
 
 #[rstest]
-#[case::no_level_of_its_own(seen(), Plan::Set(Level::Full))]
+#[case::no_level_of_its_own(observed(), Plan::Set(Level::Full))]
 #[case::another_level(in_force(own(Level::None)), Plan::Set(Level::Full))]
 #[case::the_level_of_spec(in_force(own(Level::Full)), Plan::InSync)]
 #[case::the_level_of_spec_by_inheritance_may_change_any_time(in_force(inherits(Level::Full)), Plan::Set(Level::Full))]
@@ -111,8 +111,8 @@ fn blocked(blocked: Blocked) -> Plan {
     unread(9, answered(Answer::Stored, inherits(Level::Backward))),
     Plan::Wait(Wait::Readback)
 )]
-#[case::not_in_force_yet_and_not_written_twice(unread(9, seen()), Plan::Wait(Wait::Readback))]
-#[case::ten_seconds_later_it_is_written_once_more(unread(10, seen()), Plan::Set(Level::Full))]
+#[case::not_in_force_yet_and_not_written_twice(unread(9, observed()), Plan::Wait(Wait::Readback))]
+#[case::ten_seconds_later_it_is_written_once_more(unread(10, observed()), Plan::Set(Level::Full))]
 #[case::stored_and_not_in_force(
     unread(10, answered(Answer::Stored, inherits(Level::Backward))), blocked(Blocked::NotHeld { in_force: Level::Backward })
 )]
@@ -124,8 +124,8 @@ fn blocked(blocked: Blocked) -> Plan {
     answered(Answer::Refused("no".into()), inherits(Level::Backward)), blocked(Blocked::Refused("no".into()))
 )]
 #[case::registry_goes_down_meanwhile(
-    answered(Answer::Away(trouble(true)), inherits(Level::Backward)),
-    Plan::Wait(Wait::RegistryAway(trouble(true)))
+    answered(Answer::Away(failure(true)), inherits(Level::Backward)),
+    Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
 #[case::readonly(in_mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
 #[case::import_takes_levels(in_mode(Mode::Import), Plan::Set(Level::Full))]
@@ -148,9 +148,9 @@ fn blocked(blocked: Blocked) -> Plan {
 )]
 #[case::the_third_time_does_not_show(unread(10, put_back(3, own(Level::None))), Plan::Set(Level::Full))]
 #[case::the_third_time_held(put_back(3, own(Level::Full)), Plan::InSync)]
-#[case::registry_down_and_work_pending(away(true, false), Plan::Wait(Wait::RegistryAway(trouble(true))))]
-#[case::registry_down_and_nothing_pending(away(true, true), Plan::Keep)]
-#[case::trouble_that_does_not_pass(away(false, false), blocked(Blocked::RegistryTrouble(trouble(false))))]
+#[case::registry_down_and_work_pending(unavailable(true, false), Plan::Wait(Wait::RegistryAway(failure(true))))]
+#[case::registry_down_and_nothing_pending(unavailable(true, true), Plan::Keep)]
+#[case::trouble_that_does_not_pass(unavailable(false, false), blocked(Blocked::RegistryTrouble(failure(false))))]
 #[case::registry_missing_at_first(missing(29), Plan::Wait(Wait::RegistryNotFound))]
 #[case::registry_missing(missing(30), blocked(Blocked::RegistryNotFound))]
 #[case::subject_is_owned_by_another(
@@ -160,6 +160,6 @@ fn blocked(blocked: Blocked) -> Plan {
     with(|seen| seen.subject = Err(SubjectError::Empty)), blocked(Blocked::Subject(SubjectError::Empty.to_string()))
 )]
 #[case::paused(with(|seen| seen.paused_by = Some("this resource".into())), Plan::Paused)]
-fn row(#[case] seen: Observed, #[case] expected: Plan) {
-    assert_eq!(plan(&seen), expected);
+fn row(#[case] observed: Observed, #[case] expected: Plan) {
+    assert_eq!(plan(&observed), expected);
 }

@@ -37,10 +37,10 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
 }
 
 /// The declared level, unless the SubjectConfig is paused or being deleted.
-pub fn demanded_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
-    let is_minded =
+pub fn declared_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
+    let is_active =
         config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
-    config.spec.compatibility.filter(|_| is_minded)
+    config.spec.compatibility.filter(|_| is_active)
 }
 
 /// Whether its next reconcile would restore its level.
@@ -61,7 +61,7 @@ pub fn waits_for_history(config: &SubjectConfig) -> bool {
 }
 
 /// Whether its status reports problems in the history, which deleting a version could fix.
-pub fn tells_what_to_do(config: &SubjectConfig) -> bool {
+pub fn has_history_findings(config: &SubjectConfig) -> bool {
     let history = config.status.as_ref().and_then(|status| status.history.as_ref());
     history.is_some_and(|history| !(history.advice.is_empty() && history.violations.is_empty()))
 }
@@ -81,24 +81,24 @@ mod tests {
 
     use super::*;
     use crate::api::SubjectConfigSpec;
-    use crate::reconcile::subject_config::state::{ConfigMemory, Set};
+    use crate::reconcile::subject_config::state::{ConfigState, Set};
     use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
     use std::time::Duration;
     use tokio::time::Instant;
 
     #[test]
     fn a_level_that_was_taken_is_waited_for_until_it_shows() {
-        let (mut memory, now) = (ConfigMemory::default(), Instant::now());
+        let (mut state, now) = (ConfigState::default(), Instant::now());
         let later = |seconds: u64| now + Duration::from_secs(seconds);
-        assert_eq!(memory.unread_for(Some(Level::Full), Level::Backward, now), None, "nothing was written");
+        assert_eq!(state.unread_for(Some(Level::Full), Level::Backward, now), None, "nothing was written");
         let full = Set { level: Level::Full, found: Level::Backward, own: false };
-        memory.took(full, now);
-        memory.took(full, later(3));
-        let unread = memory.unread_for(Some(Level::Full), Level::Backward, later(4));
+        state.record_write(full, now);
+        state.record_write(full, later(3));
+        let unread = state.unread_for(Some(Level::Full), Level::Backward, later(4));
         assert_eq!(unread, Some(Duration::from_secs(4)), "since it was first taken");
-        assert_eq!(memory.unread_for(Some(Level::Full), Level::Full, later(5)), None);
-        assert_eq!(memory.shown.take(), Some(full), "it is told when it shows");
-        assert_eq!(memory.unread_for(Some(Level::Full), Level::Backward, later(6)), None, "changed by someone else");
+        assert_eq!(state.unread_for(Some(Level::Full), Level::Full, later(5)), None);
+        assert_eq!(state.confirmed.take(), Some(full), "it is told when it shows");
+        assert_eq!(state.unread_for(Some(Level::Full), Level::Backward, later(6)), None, "changed by someone else");
     }
 
     /// Both kinds are enqueued together, and the level must be applied first.

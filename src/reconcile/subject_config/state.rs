@@ -11,12 +11,12 @@ use crate::reconcile::written::Written;
 
 /// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]
-pub struct ConfigMemory {
+pub struct ConfigState {
     pub(crate) written: Option<Written<SubjectConfigStatus>>,
     /// An accepted write that has not been read back, and its time.
     pub(crate) unread: Option<(Set, Instant)>,
     /// A write that has just been read back.
-    pub(crate) shown: Option<Set>,
+    pub(crate) confirmed: Option<Set>,
     /// The generation at which the level was last seen in effect.
     pub(crate) held_at: Option<i64>,
     /// Restores that may not be in status yet.
@@ -27,17 +27,17 @@ pub struct ConfigMemory {
     pub(crate) sent_settings: crate::registry::settings::Settings,
 }
 
-impl ConfigMemory {
+impl ConfigState {
     /// The age of the pending write. None once it is read back, or if another level is declared.
-    pub(crate) fn unread_for(&mut self, wanted: Option<Level>, in_force: Level, now: Instant) -> Option<Duration> {
-        if let Some((set, _)) = self.unread.take_if(|(set, _)| wanted != Some(set.level) || in_force == set.level) {
-            self.shown = Some(set).filter(|_| wanted == Some(in_force));
+    pub(crate) fn unread_for(&mut self, desired: Option<Level>, in_force: Level, now: Instant) -> Option<Duration> {
+        if let Some((set, _)) = self.unread.take_if(|(set, _)| desired != Some(set.level) || in_force == set.level) {
+            self.confirmed = Some(set).filter(|_| desired == Some(in_force));
         }
         self.unread.map(|(_, since)| now.duration_since(since))
     }
 
     /// Records an accepted write.
-    pub(crate) fn took(&mut self, set: Set, now: Instant) {
+    pub(crate) fn record_write(&mut self, set: Set, now: Instant) {
         self.unread = self.unread.filter(|(known, _)| known.level == set.level).or(Some((set, now)));
     }
 }

@@ -1,55 +1,55 @@
 //! Builds the status of a `SubjectConfig` from the observation and the plan. Pure.
 
-use super::plan::{Blocked, Observed, PUT_BACKS_AN_HOUR, Plan, RegistrySeen, Wait};
+use super::plan::{Blocked, Observed, PUT_BACKS_AN_HOUR, Plan, RegistryView, Wait};
 use crate::api::{LevelStatus, RECONCILE_ANNOTATION, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::timeouts::MISSING_UNTOLD;
+use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 
 /// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
 
 /// The status to write, or None to keep the current one.
-pub fn status(seen: &Observed, plan: &Plan, before: &SubjectConfigStatus) -> Option<SubjectConfigStatus> {
-    let verdict = verdict(seen, plan);
+pub fn status(observed: &Observed, plan: &Plan, before: &SubjectConfigStatus) -> Option<SubjectConfigStatus> {
+    let verdict = verdict(observed, plan);
     match plan {
         Plan::Keep => None,
-        Plan::Wait(Wait::RegistryNotFound) if is_untold(seen) => None,
+        Plan::Wait(Wait::RegistryNotFound) if is_in_registry_grace(observed) => None,
         Plan::Paused => {
-            let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &seen.now);
+            let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
             Some(SubjectConfigStatus { conditions, ..before.clone() })
         }
         _ => Some(SubjectConfigStatus {
-            observed_generation: Some(seen.generation),
-            subject: seen.subject.as_ref().ok().map(ToString::to_string),
-            compatibility: level(seen).or_else(|| before.compatibility.clone()),
-            history: seen
+            observed_generation: Some(observed.generation),
+            subject: observed.subject.as_ref().ok().map(ToString::to_string),
+            compatibility: level(observed).or_else(|| before.compatibility.clone()),
+            history: observed
                 .history
                 .clone()
-                .or_else(|| before.history.clone().filter(|told| Some(told.level) == seen.wanted)),
+                .or_else(|| before.history.clone().filter(|previous| Some(previous.level) == observed.wanted)),
             plan: match plan {
-                Plan::Planned(level) => Some(one_line(&would_set(seen, &level.to_string()), MAX_PLAN)),
+                Plan::Planned(level) => Some(one_line(&would_set(observed, &level.to_string()), MAX_PLAN)),
                 _ => None,
             },
-            put_backs: seen.put_backs.clone(),
-            inherited_settings: match &seen.inheritance {
+            put_backs: observed.put_backs.clone(),
+            inherited_settings: match &observed.inheritance {
                 Some(inheritance) if !matches!(plan, Plan::Planned(_)) => inheritance.copies.clone(),
-                _ => before.inherited_settings.clone().filter(|_| seen.wanted.is_some()),
+                _ => before.inherited_settings.clone().filter(|_| observed.wanted.is_some()),
             },
-            advice: seen.inheritance.iter().filter_map(|inheritance| inheritance.advice()).collect(),
-            conditions: conditions(&verdict, &before.conditions, seen.generation, &seen.now),
+            advice: observed.inheritance.iter().filter_map(|inheritance| inheritance.advice()).collect(),
+            conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
         }),
     }
 }
 
 /// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
-fn is_untold(seen: &Observed) -> bool {
-    matches!(seen.registry, RegistrySeen::NotFound { missed_for } if missed_for < MISSING_UNTOLD)
+fn is_in_registry_grace(observed: &Observed) -> bool {
+    matches!(observed.registry, RegistryView::NotFound { missed_for } if missed_for < MISSING_REGISTRY_GRACE)
 }
 
-fn level(seen: &Observed) -> Option<LevelStatus> {
-    match &seen.registry {
-        RegistrySeen::Read { level, .. } => {
+fn level(observed: &Observed) -> Option<LevelStatus> {
+    match &observed.registry {
+        RegistryView::Read { level, .. } => {
             Some(LevelStatus { level: level.level, level_source: level.source.to_string() })
         }
         _ => None,
@@ -57,7 +57,7 @@ fn level(seen: &Observed) -> Option<LevelStatus> {
 }
 
 /// The content of the conditions.
-pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
+pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
     let (ready, progress, reason) = match plan {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync => (Truth::True, Progress::Settled, Reason::InSync),
@@ -66,13 +66,13 @@ pub fn verdict(seen: &Observed, plan: &Plan) -> Verdict {
         Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
         Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked_reason(blocked)),
     };
-    Verdict { ready, progress, reason, message: message(seen, plan), compatible: None, drifted: false }
+    Verdict { ready, progress, reason, message: message(observed, plan), compatible: None, drifted: false }
 }
 
 fn wait_reason(wait: &Wait) -> Reason {
     match wait {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
-        Wait::RegistryAway(trouble) => trouble.reason,
+        Wait::RegistryAway(failure) => failure.reason,
         Wait::SubjectMissing => Reason::SubjectMissing,
         Wait::Readback => Reason::AwaitingReadback,
         Wait::RegistryFailed { .. } => Reason::RegistryError,
@@ -84,47 +84,47 @@ fn blocked_reason(blocked: &Blocked) -> Reason {
         Blocked::Conflict { .. } => Reason::SubjectConflict,
         Blocked::Subject(_) => Reason::InvalidSubject,
         Blocked::RegistryNotFound => Reason::RegistryNotFound,
-        Blocked::RegistryTrouble(trouble) => trouble.reason,
+        Blocked::RegistryTrouble(failure) => failure.reason,
         Blocked::ReadOnly(_) => Reason::RegistryReadOnly,
         Blocked::Refused(_) | Blocked::RegistryFails { .. } => Reason::RegistryError,
         Blocked::NotHeld { .. } | Blocked::FoughtOver { .. } => Reason::NotHeld,
     }
 }
 
-fn message(seen: &Observed, plan: &Plan) -> String {
-    let subject = subject(seen);
+fn message(observed: &Observed, plan: &Plan) -> String {
+    let subject = subject(observed);
     match plan {
         Plan::Paused | Plan::Keep => {
-            let by = seen.paused_by.as_deref().unwrap_or("this resource");
+            let by = observed.paused_by.as_deref().unwrap_or("this resource");
             format!(
                 "paused: nothing is reconciled until the annotation schemaregistrar.dev/paused is removed from \
                  {by}"
             )
         }
-        Plan::InSync => match (level(seen), seen.wanted) {
+        Plan::InSync => match (level(observed), observed.wanted) {
             (Some(level), None) => format!(
                 "the level of subject {subject} is not managed (spec.compatibility is unset); the effective level \
                  is {} (source: {})",
                 level.level, level.level_source
             ),
-            (Some(level), Some(_)) => format!("the level of subject {subject} is {}{}", level.level, broken(seen)),
+            (Some(level), Some(_)) => format!("the level of subject {subject} is {}{}", level.level, broken(observed)),
             (None, _) => format!("the level of subject {subject} matches the spec"),
         },
         Plan::Set(level) => format!("setting the level of subject {subject} to {level}"),
         Plan::Planned(level) => {
-            format!("management is Observe, nothing was written: {}", would_set(seen, &level.to_string()))
+            format!("management is Observe, nothing was written: {}", would_set(observed, &level.to_string()))
         }
-        Plan::Wait(wait) => waiting(seen, wait),
-        Plan::Blocked(blocked) => blocked_message(seen, blocked),
+        Plan::Wait(wait) => waiting(observed, wait),
+        Plan::Blocked(blocked) => blocked_message(observed, blocked),
     }
 }
 
 /// A suffix for Ready if the history is empty, violates the level or is frozen.
-fn broken(seen: &Observed) -> String {
-    if seen.is_empty {
+fn broken(observed: &Observed) -> String {
+    if observed.is_empty {
         return "; the subject has no versions yet, so check its name if that is unexpected".to_owned();
     }
-    let Some(history) = &seen.history else { return String::new() };
+    let Some(history) = &observed.history else { return String::new() };
     let frozen = history.advice.iter().find(|advice| advice.code == Code::SubjectFrozen.as_str());
     match frozen {
         Some(advice) => format!("; {}", advice.message),
@@ -133,31 +133,31 @@ fn broken(seen: &Observed) -> String {
     }
 }
 
-fn waiting(seen: &Observed, wait: &Wait) -> String {
+fn waiting(observed: &Observed, wait: &Wait) -> String {
     match wait {
-        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {:?} to be created", seen.registry_name),
-        Wait::RegistryAway(trouble) => format!("{}; retrying", trouble.message),
+        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {:?} to be created", observed.registry_name),
+        Wait::RegistryAway(failure) => format!("{}; retrying", failure.message),
         Wait::Readback => format!(
             "registry {:?} accepted the level for subject {} but does not return it yet; retrying",
-            seen.registry_name,
-            subject(seen)
+            observed.registry_name,
+            subject(observed)
         ),
         Wait::RegistryFailed { message } => format!(
             "registry {:?} did not confirm the level of subject {} ({message}); retrying",
-            seen.registry_name,
-            subject(seen)
+            observed.registry_name,
+            subject(observed)
         ),
         Wait::SubjectMissing => format!(
             "registry {:?} accepts no level before the first version of subject {}; it is set as soon as there is \
              one",
-            seen.registry_name,
-            subject(seen)
+            observed.registry_name,
+            subject(observed)
         ),
     }
 }
 
-fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
-    let (subject, registry) = (subject(seen), &seen.registry_name);
+fn blocked_message(observed: &Observed, blocked: &Blocked) -> String {
+    let (subject, registry) = (subject(observed), &observed.registry_name);
     match blocked {
         Blocked::Conflict { owner } => {
             format!(
@@ -169,7 +169,7 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
             "SchemaRegistry {registry:?} does not exist in this namespace; create it, or recreate this resource \
              with the correct registryRef"
         ),
-        Blocked::RegistryTrouble(trouble) => trouble.message.clone(),
+        Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::ReadOnly(why) => format!(
             "registry {registry:?} is read-only for subject {subject} ({}); the level is set once the mode is \
              READWRITE",
@@ -186,10 +186,10 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
             "another client {} the level of subject {subject}{} after {} was restored {PUT_BACKS_AN_HOUR} times \
              within an hour; stop it (it may be a SubjectConfig that reaches registry {registry:?} by another \
              URL) and set the annotation {RECONCILE_ANNOTATION}, or {}",
-            if is_own(seen) { "changed" } else { "removed" },
-            if is_own(seen) { format!(" to {in_force}") } else { String::new() },
-            seen.wanted.map(|level| level.to_string()).unwrap_or_default(),
-            if is_own(seen) {
+            if is_own(observed) { "changed" } else { "removed" },
+            if is_own(observed) { format!(" to {in_force}") } else { String::new() },
+            observed.wanted.map(|level| level.to_string()).unwrap_or_default(),
+            if is_own(observed) {
                 format!("put {in_force} in spec.compatibility")
             } else {
                 "leave spec.compatibility unset".to_owned()
@@ -202,15 +202,15 @@ fn blocked_message(seen: &Observed, blocked: &Blocked) -> String {
     }
 }
 
-fn is_own(seen: &Observed) -> bool {
-    seen.level().is_some_and(|level| level.own.is_some())
+fn is_own(observed: &Observed) -> bool {
+    observed.level().is_some_and(|level| level.own.is_some())
 }
 
-fn would_set(seen: &Observed, level: &str) -> String {
-    format!("would set the level of subject {} to {level}", subject(seen))
+fn would_set(observed: &Observed, level: &str) -> String {
+    format!("would set the level of subject {} to {level}", subject(observed))
 }
 
 /// The quoted subject.
-pub fn subject(seen: &Observed) -> String {
-    seen.subject.as_ref().map(|subject| format!("{:?}", subject.as_str())).unwrap_or_default()
+pub fn subject(observed: &Observed) -> String {
+    observed.subject.as_ref().map(|subject| format!("{:?}", subject.as_str())).unwrap_or_default()
 }

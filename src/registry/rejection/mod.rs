@@ -16,7 +16,7 @@ const MAX_BYTES: usize = 256 << 10;
 
 /// A registry's rejection of a schema.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Refusal {
+pub struct Rejection {
     /// A summary of at most 300 characters; may be empty.
     pub message: String,
     /// The individual reasons, if they could be parsed.
@@ -36,9 +36,9 @@ pub struct Violation {
     pub message: String,
 }
 
-impl Refusal {
+impl Rejection {
     /// Parses the error of a register call.
-    pub(super) fn of_register(message: &str) -> Refusal {
+    pub(super) fn of_register(message: &str) -> Rejection {
         let message = bounded(message);
         let (sentence, violations) = if let Some((sentence, details)) = message.split_once(", details: [") {
             (sentence, confluent::violations(confluent::items(details)))
@@ -47,11 +47,11 @@ impl Refusal {
         } else {
             (message, Vec::new())
         };
-        Refusal { message: one_line(without_class_name(sentence)), violations }
+        Rejection { message: one_line(without_class_name(sentence)), violations }
     }
 
     /// From the messages of a verbose check; there may be none.
-    pub(super) fn of_check(messages: &[String]) -> Refusal {
+    pub(super) fn of_check(messages: &[String]) -> Rejection {
         let mut left = MAX_BYTES;
         let bounded = messages.iter().map(|message| bounded(message)).take_while(|message| {
             left = left.saturating_sub(message.len());
@@ -59,7 +59,7 @@ impl Refusal {
         });
         let violations = confluent::violations(bounded);
         let reasons: Vec<&str> = violations.iter().take(10).map(|violation| violation.message.as_str()).collect();
-        Refusal { message: one_line(&reasons.join("; ")), violations }
+        Rejection { message: one_line(&reasons.join("; ")), violations }
     }
 }
 
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn confluent_register_avro() {
-        let refusal = Refusal::of_register(
+        let rejection = Rejection::of_register(
             "Schema being registered is incompatible with an earlier schema for subject \"a\", details: \
              [{errorType:'READER_FIELD_MISSING_DEFAULT_VALUE', description:'The field 'n' at path '/fields/1' in the new \
              schema has no default value and is missing in the old schema', additionalInfo:'n'}, \
@@ -94,9 +94,9 @@ mod tests {
              {oldSchemaVersion: 2}, {oldSchema: '{\"doc\":\"{errorType:'X'}, {errorType:'Y'}\"}'}, \
              {validateFields: 'false', compatibility: 'BACKWARD'}]",
         );
-        assert_eq!(refusal.message, "Schema being registered is incompatible with an earlier schema for subject \"a\"");
+        assert_eq!(rejection.message, "Schema being registered is incompatible with an earlier schema for subject \"a\"");
         assert_eq!(
-            refusal.violations,
+            rejection.violations,
             [
                 violation(
                     Some("READER_FIELD_MISSING_DEFAULT_VALUE"),
@@ -162,7 +162,7 @@ mod tests {
             Some("READER_FIELD_MISSING_DEFAULT_VALUE"),
             Some("/fields/1"),
             None,
-            "field tons has no default, and is missing in the schema that the data is written with"
+            r#"field "tons" has no default and is missing from the writer's schema"#
         )
     )]
     #[case::older_confluent_json(
@@ -175,7 +175,7 @@ mod tests {
             Some("READER_FIELD_MISSING_DEFAULT_VALUE"),
             None,
             None,
-            "field draught has no default, and is missing in the schema that the data is written with"
+            r#"field "draught" has no default and is missing from the writer's schema"#
         )
     )]
     #[case::karapace_symbols(
@@ -184,7 +184,7 @@ mod tests {
             Some("MISSING_ENUM_SYMBOLS"),
             None,
             None,
-            "the enum that the data is read with lacks the symbols 'C', 'B'"
+            "the reader's enum lacks the symbols 'C', 'B'"
         )
     )]
     #[case::karapace_type(
@@ -196,9 +196,9 @@ mod tests {
         violation(Some("FIELD_KIND_ALTER"), None, None, "Incompatible modification FIELD_KIND_ALTER found")
     )]
     fn each_message_of_a_check_is_a_violation(#[case] message: &str, #[case] expected: Violation) {
-        let refusal = Refusal::of_check(&[message.to_owned()]);
-        assert_eq!(refusal.violations, std::slice::from_ref(&expected));
-        assert_eq!(refusal.message, expected.message);
+        let rejection = Rejection::of_check(&[message.to_owned()]);
+        assert_eq!(rejection.violations, std::slice::from_ref(&expected));
+        assert_eq!(rejection.message, expected.message);
     }
 
     #[test]
@@ -209,20 +209,20 @@ mod tests {
             "{oldSchema: <truncated> 'secret",
             "{validateFields: 'false', compatibility: 'FULL'}",
         ];
-        let refusal = Refusal::of_check(&messages.map(str::to_owned));
-        assert_eq!(refusal.violations, [violation(Some("A"), None, Some(7), "a")]);
+        let rejection = Rejection::of_check(&messages.map(str::to_owned));
+        assert_eq!(rejection.violations, [violation(Some("A"), None, Some(7), "a")]);
     }
 
     #[test]
     fn apicurio_register_avro() {
-        let refusal = Refusal::of_register(
+        let rejection = Rejection::of_register(
             "io.apicurio.registry.rules.violation.RuleViolationException: Incompatible artifact: a [AVRO], num of \
              incompatible diffs: {4}, list of diff types: [expected: 4, found: 8 at /fields/4/type/size, tons at \
              /fields/1, [B, C] at /fields/2/type/symbols, reader union lacking writer type: INT at /fields/3/type/1]",
         );
-        assert_eq!(refusal.message, "Incompatible artifact: a [AVRO], num of incompatible diffs: {4}");
+        assert_eq!(rejection.message, "Incompatible artifact: a [AVRO], num of incompatible diffs: {4}");
         assert_eq!(
-            refusal.violations,
+            rejection.violations,
             [
                 violation(
                     Some("FIXED_SIZE_MISMATCH"),
@@ -234,13 +234,13 @@ mod tests {
                     Some("READER_FIELD_MISSING_DEFAULT_VALUE"),
                     Some("/fields/1"),
                     None,
-                    "field tons has no default, and is missing in the schema that the data is written with"
+                    r#"field "tons" has no default and is missing from the writer's schema"#
                 ),
                 violation(
                     Some("MISSING_ENUM_SYMBOLS"),
                     Some("/fields/2/type/symbols"),
                     None,
-                    "the enum that the data is read with lacks the symbols B, C"
+                    "the reader's enum lacks the symbols B, C"
                 ),
                 violation(
                     Some("MISSING_UNION_BRANCH"),
@@ -255,7 +255,7 @@ mod tests {
     #[test]
     fn apicurio_register_json_and_protobuf() {
         let refused = |diffs: &str| {
-            Refusal::of_register(&format!(
+            Rejection::of_register(&format!(
                 "Incompatible artifact: a [JSON], num of incompatible diffs: {{9}}, list of diff types: [{diffs}]"
             ))
             .violations
@@ -290,7 +290,7 @@ mod tests {
     )]
     #[case::empty("", "")]
     fn a_refusal_without_a_list_has_no_violations(#[case] message: &str, #[case] kept: &str) {
-        assert_eq!(Refusal::of_register(message), Refusal { message: kept.to_owned(), violations: Vec::new() });
+        assert_eq!(Rejection::of_register(message), Rejection { message: kept.to_owned(), violations: Vec::new() });
     }
 
     #[test]
@@ -322,17 +322,17 @@ mod tests {
         let mut random = fastrand::Rng::with_seed(1);
         for _ in 0..3_000 {
             let text: String = (0..random.usize(0..30)).map(|_| pieces[random.usize(..pieces.len())]).collect();
-            Refusal::of_register(&text);
-            Refusal::of_check(&[text]);
+            Rejection::of_register(&text);
+            Rejection::of_check(&[text]);
         }
         let started = std::time::Instant::now();
         for piece in pieces {
             let long = piece.repeat((4 << 20) / piece.len());
-            let refusal = Refusal::of_register(&format!("x, details: [{long}"));
-            assert!(refusal.violations.len() <= MAX_VIOLATIONS);
-            let refusal = Refusal::of_register(&format!("x, list of diff types: [{long}"));
-            assert!(refusal.violations.len() <= MAX_VIOLATIONS);
-            Refusal::of_check(&vec![long; 3]);
+            let rejection = Rejection::of_register(&format!("x, details: [{long}"));
+            assert!(rejection.violations.len() <= MAX_VIOLATIONS);
+            let rejection = Rejection::of_register(&format!("x, list of diff types: [{long}"));
+            assert!(rejection.violations.len() <= MAX_VIOLATIONS);
+            Rejection::of_check(&vec![long; 3]);
         }
         assert!(started.elapsed().as_secs() < 20, "took {:?}", started.elapsed());
     }

@@ -14,7 +14,7 @@ use crate::schema::json_text::Json;
 pub(super) struct Copies<'p> {
     pub(super) parser: &'p Parser,
     /// The targets of forward references.
-    meant: &'p HashMap<TypeId, TypeId>,
+    target_of: &'p HashMap<TypeId, TypeId>,
     /// The records whose copy is begun, and whether it has its fields.
     begun: HashMap<TypeId, bool>,
     pub(super) steps_left: u32,
@@ -38,9 +38,9 @@ pub(super) fn check(
     parser: &Parser,
     root: TypeId,
     has_new: bool,
-    meant: &HashMap<TypeId, TypeId>,
+    target_of: &HashMap<TypeId, TypeId>,
 ) -> Result<u32, ParseError> {
-    let mut copies = Copies { parser, meant, begun: HashMap::new(), steps_left: parser.steps_left };
+    let mut copies = Copies { parser, target_of, begun: HashMap::new(), steps_left: parser.steps_left };
     let mut starts: Vec<TypeId> = if has_new { parser.known.values().copied().collect() } else { Vec::new() };
     // As they were defined.
     starts.sort_unstable();
@@ -82,8 +82,8 @@ impl Copies<'_> {
                 left.extend(record.fields.iter().rev().map(|field| Step::Begin(field.kind)));
             }
             Kind::Unresolved(_) => {
-                let meant = self.meant(id);
-                return Ok((!self.begun.contains_key(&meant)).then(|| Walk::from(meant)));
+                let target_of = self.target_of(id);
+                return Ok((!self.begun.contains_key(&target_of)).then(|| Walk::from(target_of)));
             }
             Kind::Primitive(_) | Kind::Enum(_) | Kind::Fixed(_) => {}
         }
@@ -100,10 +100,10 @@ impl Copies<'_> {
             let Some(default) = field.default.as_deref().filter(|_| holds_record) else { continue };
             let json = Json::read(default).map_err(|error| ParseError::of_json(error, default))?;
             let mut defaults = Defaults::of_copies(self);
-            let fits = defaults.fit(field.kind, &json).map_err(|trouble| trouble.of(&field.name))?;
+            let fits = defaults.fit(field.kind, &json).map_err(|failure| failure.of(&field.name))?;
             self.steps_left = defaults.steps_left;
             if !fits {
-                return Err(bad_default(&field.name, default, self.parser.kind(self.meant(field.kind)), true));
+                return Err(bad_default(&field.name, default, self.parser.kind(self.target_of(field.kind)), true));
             }
         }
         self.begun.insert(id, true);
@@ -111,8 +111,8 @@ impl Copies<'_> {
     }
 
     /// Resolves a forward reference.
-    pub(super) fn meant(&self, id: TypeId) -> TypeId {
-        self.meant.get(&id).copied().unwrap_or(id)
+    pub(super) fn target_of(&self, id: TypeId) -> TypeId {
+        self.target_of.get(&id).copied().unwrap_or(id)
     }
 
     /// Whether a record's copy has its fields.

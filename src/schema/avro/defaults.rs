@@ -23,18 +23,18 @@ pub(super) struct Defaults<'s> {
 }
 
 /// Why a default could not be checked.
-pub(super) enum Trouble {
+pub(super) enum Failure {
     /// See [`MAX_STEPS`].
     TooCostly,
     /// The default holds a record that has no fields yet.
     WithinItself,
 }
 
-impl Trouble {
+impl Failure {
     pub(super) fn of(self, field: &str) -> ParseError {
         match self {
-            Trouble::TooCostly => ParseError::TooCostly,
-            Trouble::WithinItself => ParseError::DefaultWithinItself { field: field.to_owned() },
+            Failure::TooCostly => ParseError::TooCostly,
+            Failure::WithinItself => ParseError::DefaultWithinItself { field: field.to_owned() },
         }
     }
 }
@@ -52,9 +52,9 @@ impl<'s> Defaults<'s> {
     }
 
     /// Whether a value is valid for a type. Recursion is bounded by the value's depth.
-    pub(super) fn fit(&mut self, id: TypeId, json: &Json) -> Result<bool, Trouble> {
+    pub(super) fn fit(&mut self, id: TypeId, json: &Json) -> Result<bool, Failure> {
         self.spend(1)?;
-        let id = self.copies.map_or(id, |copies| copies.meant(id));
+        let id = self.copies.map_or(id, |copies| copies.target_of(id));
         let types = self.types;
         match (&types[id.index()].kind, &json.value) {
             (Kind::Primitive(primitive), _) => Ok(primitive_fits(*primitive, json)),
@@ -64,7 +64,7 @@ impl<'s> Defaults<'s> {
             (Kind::Union(branches), _) => self.branch_fits(branches, json),
             (Kind::Record(record), Value::Object(_)) => self.record_fits(id, record, json),
             // With 1.11 that is a record that is just being read.
-            (Kind::Unresolved(_), Value::Object(_)) if !self.any_branch => Err(Trouble::WithinItself),
+            (Kind::Unresolved(_), Value::Object(_)) if !self.any_branch => Err(Failure::WithinItself),
             (Kind::Unresolved(_), Value::Object(_)) => {
                 self.met_record = true;
                 Ok(true)
@@ -78,7 +78,7 @@ impl<'s> Defaults<'s> {
         Json::read(text).is_ok_and(|value| matches!(self.fit(id, &value), Ok(true)))
     }
 
-    fn all_fit<'j, 't: 'j>(&mut self, id: TypeId, values: impl Iterator<Item = &'j Json<'t>>) -> Result<bool, Trouble> {
+    fn all_fit<'j, 't: 'j>(&mut self, id: TypeId, values: impl Iterator<Item = &'j Json<'t>>) -> Result<bool, Failure> {
         for value in values {
             if !self.fit(id, value)? {
                 return Ok(false);
@@ -87,7 +87,7 @@ impl<'s> Defaults<'s> {
         Ok(true)
     }
 
-    fn branch_fits(&mut self, branches: &[TypeId], json: &Json) -> Result<bool, Trouble> {
+    fn branch_fits(&mut self, branches: &[TypeId], json: &Json) -> Result<bool, Failure> {
         let looked_at = if self.any_branch { branches.len() } else { 1 };
         for &branch in branches.iter().take(looked_at) {
             if self.fit(branch, json)? {
@@ -98,10 +98,10 @@ impl<'s> Defaults<'s> {
     }
 
     /// A missing field uses its own default, which was validated separately.
-    fn record_fits(&mut self, id: TypeId, record: &Record, json: &Json) -> Result<bool, Trouble> {
+    fn record_fits(&mut self, id: TypeId, record: &Record, json: &Json) -> Result<bool, Failure> {
         self.met_record = true;
         if self.copies.is_some_and(|copies| !copies.has_fields(id)) {
-            return Err(Trouble::WithinItself);
+            return Err(Failure::WithinItself);
         }
         self.spend(record.fields.len() as u32)?;
         let values = json.by_key();
@@ -117,8 +117,8 @@ impl<'s> Defaults<'s> {
         Ok(true)
     }
 
-    fn spend(&mut self, steps: u32) -> Result<(), Trouble> {
-        self.steps_left = self.steps_left.checked_sub(steps).ok_or(Trouble::TooCostly)?;
+    fn spend(&mut self, steps: u32) -> Result<(), Failure> {
+        self.steps_left = self.steps_left.checked_sub(steps).ok_or(Failure::TooCostly)?;
         Ok(())
     }
 }

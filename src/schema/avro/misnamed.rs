@@ -6,14 +6,14 @@ use super::graph::Primitive;
 /// The error for an unresolved name.
 pub(super) fn undefined(name: &str) -> ParseError {
     let word = name.rsplit('.').next().unwrap_or(name);
-    match meant(word) {
+    match target_of(word) {
         Some(write) => ParseError::Misnamed { word: word.to_owned(), write },
         None => ParseError::Undefined { name: name.to_owned() },
     }
 }
 
 /// The replacement for a common mistake. None if a reference could define the name.
-fn meant(word: &str) -> Option<String> {
+fn target_of(word: &str) -> Option<String> {
     let logical = |primitive: &str| format!(r#"{{"type": "{primitive}", "logicalType": "{word}"}}"#);
     let complex = |rest: &str| format!(r#"{{"type": "{word}", {rest}}}"#);
     Some(match word {
@@ -38,10 +38,10 @@ fn primitive(word: &str) -> Option<String> {
         return Some(format!(r#"["null", "{primitive}"]"#));
     }
     let lower = word.to_ascii_lowercase();
-    let meant = match &*lower {
+    let target_of = match &*lower {
         "integer" => "int",
         "bool" => "boolean",
         lower => lower,
     };
-    Primitive::from_word(meant).map(|primitive| format!("\"{primitive}\""))
+    Primitive::from_word(target_of).map(|primitive| format!("\"{primitive}\""))
 }

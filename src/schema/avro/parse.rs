@@ -87,11 +87,11 @@ impl Parser {
         let json = json.map_err(|error| ParseError::of_json(error, text))?;
         let (first, known) = (self.types.len(), self.known.len());
         let root = Reader { parser: self, text }.root(&json)?;
-        let meant = self.meant()?;
+        let target_of = self.target_of()?;
         if self.library == Library::Java1_12 && !self.record_defaults.is_empty() {
-            self.steps_left = copies::check(self, root, self.known.len() > known, &meant)?;
+            self.steps_left = copies::check(self, root, self.known.len() > known, &target_of)?;
         }
-        self.resolve(first, &meant)?;
+        self.resolve(first, &target_of)?;
         Ok(self.known_as(root).unwrap_or(root))
     }
 
@@ -124,23 +124,23 @@ impl Parser {
     }
 
     /// Resolves the forward references.
-    fn meant(&mut self) -> Result<HashMap<TypeId, TypeId>, ParseError> {
-        let mut meant = HashMap::new();
+    fn target_of(&mut self) -> Result<HashMap<TypeId, TypeId>, ParseError> {
+        let mut target_of = HashMap::new();
         for id in std::mem::take(&mut self.unresolved) {
             let Kind::Unresolved(name) = self.kind(id) else { continue };
             let known = self.known.get(name);
-            meant.insert(id, *known.ok_or_else(|| self.with_field(misnamed::undefined(name), id))?);
+            target_of.insert(id, *known.ok_or_else(|| self.with_field(misnamed::undefined(name), id))?);
         }
-        Ok(meant)
+        Ok(target_of)
     }
 
     /// Replaces forward references with their definitions.
-    fn resolve(&mut self, first: usize, meant: &HashMap<TypeId, TypeId>) -> Result<(), ParseError> {
-        if meant.is_empty() {
+    fn resolve(&mut self, first: usize, target_of: &HashMap<TypeId, TypeId>) -> Result<(), ParseError> {
+        if target_of.is_empty() {
             return Ok(());
         }
         for node in &mut self.types[first..] {
-            each_part(&mut node.kind, |part| *part = meant.get(part).copied().unwrap_or(*part));
+            each_part(&mut node.kind, |part| *part = target_of.get(part).copied().unwrap_or(*part));
         }
         for (at, node) in self.types.iter().enumerate().skip(first) {
             if let Kind::Union(branches) = &node.kind {

@@ -267,7 +267,7 @@ fn references_are_read_first_by_the_same_parser() {
     let outer = r#"{"type":"record","name":"k.Out","fields":[{"name":"i","type":"In"}]}"#;
     let references = [Reference { name: "k.In", text: inner }];
     let error = parse(outer, &references, Reading::New, &new_rules()).unwrap_err();
-    assert_eq!(error.to_string(), "in the referenced schema k.In: the default of field x is \"oops\", which is no int");
+    assert_eq!(error.to_string(), r#"in the referenced schema "k.In": the default "oops" of field "x" is not a valid int"#);
     assert!(error.is_refusal());
     parse(outer, &references, Reading::Stored, &new_rules()).unwrap();
     assert!(parse(outer, &[], Reading::Stored, &new_rules()).is_err());
@@ -323,50 +323,50 @@ fn a_mistake_is_told_with_its_place() {
 #[rstest]
 #[case::an_enum_beside_its_field(
     r#""type":"enum","symbols":["A"]"#,
-    r#"in field a, enum is not the name of a type: write {"type": "enum", "name": …, "symbols": […]} in its place"#
+    r#"in field "a", "enum" is not a type name; write {"type": "enum", "name": …, "symbols": […]} instead"#
 )]
 #[case::an_array_beside_its_field(
     r#""type":"array","items":"int""#,
-    r#"in field a, array is not the name of a type: write {"type": "array", "items": …} in its place"#
+    r#"in field "a", "array" is not a type name; write {"type": "array", "items": …} instead"#
 )]
 #[case::a_logical_type(r#""type":"timestamp-millis""#,
-    r#"in field a, timestamp-millis is not the name of a type: write {"type": "long", "logicalType": "timestamp-millis"} in its place"#)]
+    r#"in field "a", "timestamp-millis" is not a type name; write {"type": "long", "logicalType": "timestamp-millis"} instead"#)]
 #[case::a_logical_type_of_items(
     r#""type":["null",{"type":"array","items":{"type":"date"}}]"#,
-    r#"in field a, date is not the name of a type: write {"type": "int", "logicalType": "date"} in its place"#
+    r#"in field "a", "date" is not a type name; write {"type": "int", "logicalType": "date"} instead"#
 )]
 #[case::in_capitals(
     r#""type":"String""#,
-    r#"in field a, String is not the name of a type: write "string" in its place"#
+    r#"in field "a", "String" is not a type name; write "string" instead"#
 )]
 #[case::of_another_language(
     r#""type":"integer""#,
-    r#"in field a, integer is not the name of a type: write "int" in its place"#
+    r#"in field "a", "integer" is not a type name; write "int" instead"#
 )]
 #[case::with_a_question_mark(
     r#""type":"long?""#,
-    r#"in field a, long? is not the name of a type: write ["null", "long"] in its place"#
+    r#"in field "a", "long?" is not a type name; write ["null", "long"] instead"#
 )]
-#[case::of_another_text(r#""type":{"type":"map","values":"Money"}"#, "in field a, unknown type Money")]
-#[case::a_branch_twice(r#""type":["string","string"]"#, "in field a, a union with string twice")]
-#[case::a_branch_twice_by_name(r#""type":["Quay","Quay"]"#, "in field a, a union with Quay twice")]
+#[case::of_another_text(r#""type":{"type":"map","values":"Money"}"#, r#"in field "a", unknown type "Money""#)]
+#[case::a_branch_twice(r#""type":["string","string"]"#, r#"in field "a", a union contains string twice"#)]
+#[case::a_branch_twice_by_name(r#""type":["Quay","Quay"]"#, r#"in field "a", a union contains Quay twice"#)]
 #[case::a_symbol(
     r#""type":{"type":"enum","name":"E","symbols":["A-B"]}"#,
-    r#"in field a, symbol "A-B" is no name: use letters, digits and underscores, and begin with none of the digits"#
+    r#"in field "a", invalid symbol "A-B"; use letters, digits and underscores, and do not start with a digit"#
 )]
-#[case::a_type_without_a_name(r#""type":{"type":"record","fields":[]}"#, "in field a, a record without a name")]
-#[case::aliases(r#""type":"int","aliases":"b""#, r#"in field a, aliases are a list of names, found "b""#)]
+#[case::a_type_without_a_name(r#""type":{"type":"record","fields":[]}"#, r#"in field "a", a record without a name"#)]
+#[case::aliases(r#""type":"int","aliases":"b""#, r#"in field "a", aliases must be a list of names, found "b""#)]
 #[case::on_several_lines(
     "\"type\":\"int\",\"default\":{\n  \"a\": [\n    1 // one\n  ]\n}",
-    r#"the default of field a is {"a":[1]}, which is no int"#
+    r#"the default {"a":[1]} of field "a" is not a valid int"#
 )]
 #[case::a_number_in_quotes(
     r#""type":"int","default":"0""#,
-    r#"the default of field a is the text "0": write 0 without quotes"#
+    r#"the default of field "a" is the string "0"; write 0 without quotes"#
 )]
 #[case::of_no_branch(
     r#""type":["null","int"],"default":"x""#,
-    r#"the default of field a is "x", which is no value of its union"#
+    r#"the default "x" of field "a" is not a valid value of its union"#
 )]
 fn a_mistake_in_a_field_is_told_with_what_to_write(#[case] written: &str, #[case] said: &str) {
     assert_eq!(read(&field(written), Reading::New, new_rules()).unwrap_err().to_string(), said);

@@ -125,7 +125,7 @@ impl Reader<'_, '_> {
     ) -> Result<TypeId, ParseError> {
         let part = json.get(key).ok_or(ParseError::Missing { kind, name: String::new(), key })?;
         let part = self.any(part, enclosing)?;
-        self.refuse_huge_number(json)?;
+        self.reject_huge_number(json)?;
         let properties = self.properties(json, &TYPE_KEYS);
         Ok(self.parser.add(make(part), properties))
     }
@@ -155,7 +155,7 @@ impl Reader<'_, '_> {
             field: fields[twice].name.to_string(),
         })?;
         let aliases = self.aliases(json, &name)?;
-        self.refuse_huge_number(json)?;
+        self.reject_huge_number(json)?;
         let properties = self.properties(json, &TYPE_KEYS);
         let is_error = json.get_text("type") == Some("error");
         self.parser.has_errors |= is_error;
@@ -227,7 +227,7 @@ impl Reader<'_, '_> {
             return Ok(false);
         }
         let mut defaults = defaults();
-        let fits = defaults.fit(kind, default).map_err(|trouble| trouble.of(field))?;
+        let fits = defaults.fit(kind, default).map_err(|failure| failure.of(field))?;
         if !fits {
             return Err(bad());
         }
@@ -347,7 +347,7 @@ impl Reader<'_, '_> {
     }
 
     /// Java 1.12 fails on integers beyond 64 bits when it copies records, arrays and maps.
-    fn refuse_huge_number(&self, json: &Json) -> Result<(), ParseError> {
+    fn reject_huge_number(&self, json: &Json) -> Result<(), ParseError> {
         if self.parser.library != Library::Java1_12 {
             return Ok(());
         }

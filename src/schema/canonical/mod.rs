@@ -15,7 +15,7 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use super::subject::Subject;
-use super::text::{TextError, refuse_blank};
+use super::text::{TextError, reject_blank};
 use crate::api::SchemaType;
 use json::parse_json;
 
@@ -24,7 +24,7 @@ const ALGORITHM: u32 = 2;
 
 /// A schema without its formatting. Equal forms are the same schema.
 #[derive(Clone, Debug, Eq)]
-pub struct Form {
+pub struct CanonicalForm {
     /// Protobuf only: replaces `text` in comparisons. Algorithm 1 did not have it.
     statements: Option<String>,
     schema_type: SchemaType,
@@ -37,18 +37,18 @@ pub struct Form {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Fingerprint(String);
 
-impl Form {
+impl CanonicalForm {
     /// Canonicalizes a text. Does not validate it as a schema.
-    pub fn read(schema_type: SchemaType, text: &str) -> Result<Form, TextError> {
+    pub fn read(schema_type: SchemaType, text: &str) -> Result<CanonicalForm, TextError> {
         let text = text.trim_start_matches('\u{feff}');
-        refuse_blank(text)?;
+        reject_blank(text)?;
         let text = match schema_type {
             SchemaType::Avro => written(&avro::fold(parse_json(text, true)?)),
             SchemaType::Json => written(&parse_json(text, false)?),
             SchemaType::Protobuf => protobuf::tokens(text)?,
         };
         let statements = (schema_type == SchemaType::Protobuf).then(|| protobuf::canonical(&text)).flatten();
-        Ok(Form { schema_type, statements, text, references: BTreeSet::new() })
+        Ok(CanonicalForm { schema_type, statements, text, references: BTreeSet::new() })
     }
 
     /// The same text as a version of `subject` with these references: name, subject and version.
@@ -56,14 +56,14 @@ impl Form {
         self,
         subject: &Subject,
         references: impl IntoIterator<Item = (&'a str, &'a str, i64)>,
-    ) -> Form {
+    ) -> CanonicalForm {
         let qualified = references.into_iter().map(|(name, to, version)| (name.into(), subject.qualify(to), version));
-        Form { references: qualified.collect(), ..self }
+        CanonicalForm { references: qualified.collect(), ..self }
     }
 
     /// The text alone.
-    pub(crate) fn without_references(&self) -> Form {
-        Form { references: BTreeSet::new(), ..self.clone() }
+    pub(crate) fn without_references(&self) -> CanonicalForm {
+        CanonicalForm { references: BTreeSet::new(), ..self.clone() }
     }
 
     /// Name, qualified subject and version of each reference.
@@ -118,8 +118,8 @@ impl Form {
     }
 }
 
-impl PartialEq for Form {
-    fn eq(&self, other: &Form) -> bool {
+impl PartialEq for CanonicalForm {
+    fn eq(&self, other: &CanonicalForm) -> bool {
         self.schema_type == other.schema_type
             && self.canonical() == other.canonical()
             && self.references == other.references
@@ -188,8 +188,8 @@ mod tests {
     use super::*;
     use rstest::rstest;
 
-    fn form(schema_type: SchemaType, text: &str) -> Form {
-        Form::read(schema_type, text).unwrap()
+    fn form(schema_type: SchemaType, text: &str) -> CanonicalForm {
+        CanonicalForm::read(schema_type, text).unwrap()
     }
 
     #[rstest]
@@ -255,7 +255,7 @@ mod tests {
 
     #[test]
     fn json_schema_has_no_comments() {
-        assert!(matches!(Form::read(SchemaType::Json, "{} // no"), Err(TextError::NotJson { .. })));
+        assert!(matches!(CanonicalForm::read(SchemaType::Json, "{} // no"), Err(TextError::NotJson { .. })));
     }
 
     #[test]
@@ -277,13 +277,13 @@ mod tests {
     #[case::open_comment(SchemaType::Protobuf, "a\n/* b", TextError::NotClosed { what: "comment", line: 2 })]
     #[case::open_string(SchemaType::Protobuf, "a = \"b", TextError::NotClosed { what: "string", line: 1 })]
     fn unreadable_text_is_named(#[case] schema_type: SchemaType, #[case] text: &str, #[case] error: TextError) {
-        assert_eq!(Form::read(schema_type, text), Err(error));
+        assert_eq!(CanonicalForm::read(schema_type, text), Err(error));
     }
 
     #[test]
     fn protobuf_nesting_is_bounded() {
         assert!(matches!(
-            Form::read(SchemaType::Protobuf, &"message A {".repeat(100_000)),
+            CanonicalForm::read(SchemaType::Protobuf, &"message A {".repeat(100_000)),
             Err(TextError::TooDeep { .. })
         ));
     }

@@ -4,7 +4,7 @@
 use super::error::{ParseError, wrong};
 use super::keys::rest;
 use super::keywords::{
-    boolean, const_node, enum_node, integer, is_connect_bytes, is_note, notes, number_node, string_node, strings,
+    boolean, const_node, enum_node, integer, is_connect_bytes, is_note, annotations, number_node, string_node, strings,
     sub_object,
 };
 use super::lookup::{Documents, Place};
@@ -145,7 +145,7 @@ impl<'v> Loader<'_, 'v> {
     }
 
     fn load_target(&mut self, target: Target<'v>) -> Result<(), ParseError> {
-        self.documents.under_way = Some(target.node);
+        self.documents.in_progress = Some(target.node);
         let node = match target.value {
             Value::Bool(true) => Kind::True.into(),
             Value::Bool(false) => Kind::False.into(),
@@ -196,7 +196,7 @@ impl<'v> Loader<'_, 'v> {
         };
         let used = |name: &str| is_used(name, place.draft, groups);
         Ok(Node {
-            notes: notes(object, place.draft)?,
+            annotations: annotations(object, place.draft)?,
             unprocessed: if self.keeps_rest { rest(object, used) } else { Box::default() },
             is_connect_bytes: is_connect_bytes(object),
             written: Some(std::ptr::from_ref(object) as usize),
@@ -218,16 +218,16 @@ impl<'v> Loader<'_, 'v> {
             self.push(Kind::Empty)?;
             self.pending.push(Target { node: next, place: target_place, value });
         }
-        let mut notes = notes(object, place.draft)?;
-        if let Some(notes) = &mut notes {
+        let mut annotations = annotations(object, place.draft)?;
+        if let Some(annotations) = &mut annotations {
             // The loader creates the reference before it reads these, unless it is recursive.
-            if !found.is_under_way {
-                notes.default = None;
+            if !found.is_in_progress {
+                annotations.default = None;
             }
         }
         let used = |name: &str| name == "$ref" || is_used(name, place.draft, Groups::default()) && is_note(name);
         Ok(Node {
-            notes,
+            annotations,
             unprocessed: if self.keeps_rest { rest(object, used) } else { Box::default() },
             is_connect_bytes: is_connect_bytes(object),
             written: Some(std::ptr::from_ref(object) as usize),

@@ -3,7 +3,7 @@
 use super::error::{ParseError, wrong};
 use super::everit::Draft;
 use super::keys::key;
-use super::model::{ConstNode, Default_, EnumNode, Notes, NumberNode, StringNode, Text};
+use super::model::{ConstNode, Default_, EnumNode, Annotations, NumberNode, StringNode, Text};
 use super::number::Number;
 use super::pattern;
 use super::value::{Object, Value};
@@ -12,24 +12,24 @@ pub(super) fn is_note(name: &str) -> bool {
     matches!(name, "title" | "description" | "default" | "id" | "$id" | "readOnly" | "writeOnly")
 }
 
-pub(super) fn notes(object: &Object, draft: Draft) -> Result<Option<Box<Notes>>, ParseError> {
-    let mut notes = Notes::default();
+pub(super) fn annotations(object: &Object, draft: Draft) -> Result<Option<Box<Annotations>>, ParseError> {
+    let mut annotations = Annotations::default();
     let mut any = false;
     for (name, value) in object.iter() {
         match name {
-            "title" => notes.title = Some(text(value, "title")?),
-            "description" => notes.description = Some(text(value, "description")?),
-            "default" => notes.default = Some(default_of(value)),
+            "title" => annotations.title = Some(text(value, "title")?),
+            "description" => annotations.description = Some(text(value, "description")?),
+            "default" => annotations.default = Some(default_of(value)),
             "readOnly" | "writeOnly" if draft == Draft::Seven => {
                 let Value::Bool(is) = value else { return Err(wrong(&format!("{name} is not a boolean"))) };
-                notes.access[usize::from(name == "writeOnly")] = Some(*is);
+                annotations.access[usize::from(name == "writeOnly")] = Some(*is);
             }
-            _ if name == draft.id_keyword() => notes.id = Some(text(value, name)?),
+            _ if name == draft.id_keyword() => annotations.id = Some(text(value, name)?),
             _ => continue,
         }
         any = true;
     }
-    Ok(any.then(|| Box::new(notes)))
+    Ok(any.then(|| Box::new(annotations)))
 }
 
 pub(super) fn default_of(value: &Value) -> Default_ {

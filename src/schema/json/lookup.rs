@@ -28,7 +28,7 @@ pub struct Found<'v> {
     /// The name that the loader keeps.
     pub reference: Text,
     /// The reference is recursive.
-    pub is_under_way: bool,
+    pub is_in_progress: bool,
 }
 
 /// The schema's text and the texts that it refers to.
@@ -39,9 +39,9 @@ pub struct Documents<'v> {
     opened: Vec<(&'v Value<'v>, Place)>,
     bases: Bases,
     /// Resolved targets by absolute name.
-    knots: HashMap<String, NodeId>,
+    targets: HashMap<String, NodeId>,
     /// The target that is being loaded.
-    pub under_way: Option<NodeId>,
+    pub in_progress: Option<NodeId>,
     ids: HashMap<*const Value<'v>, HashMap<&'v str, (Place, &'v Value<'v>)>>,
 }
 
@@ -65,8 +65,8 @@ impl<'v> Documents<'v> {
             let name = bases.resolved_by(root_id, reference.name)?;
             named.insert(uri::key(&name).into_owned(), value);
         }
-        let (opened, knots, ids) = (Vec::new(), HashMap::new(), HashMap::new());
-        Ok(Documents { named, opened, bases, knots, under_way: None, ids })
+        let (opened, targets, ids) = (Vec::new(), HashMap::new(), HashMap::new());
+        Ok(Documents { named, opened, bases, targets, in_progress: None, ids })
     }
 
     /// Opens the outermost schema.
@@ -96,13 +96,13 @@ impl<'v> Documents<'v> {
     /// Resolves a `$ref`. A new target gets the node `next`.
     pub fn look_up(&mut self, place: Place, text: &str, next: NodeId) -> Result<Found<'v>, ParseError> {
         let absolute = self.bases.resolved(place.base, text)?;
-        if let Some(&node) = self.knots.get(&absolute) {
-            let is_under_way = self.under_way == Some(node);
-            return Ok(Found { node, to_load: None, reference: absolute.into(), is_under_way });
+        if let Some(&node) = self.targets.get(&absolute) {
+            let is_in_progress = self.in_progress == Some(node);
+            return Ok(Found { node, to_load: None, reference: absolute.into(), is_in_progress });
         }
         let to_load = Some(self.find(place, text, &absolute)?);
-        self.knots.insert(absolute, next);
-        Ok(Found { node: next, to_load, reference: text.into(), is_under_way: false })
+        self.targets.insert(absolute, next);
+        Ok(Found { node: next, to_load, reference: text.into(), is_in_progress: false })
     }
 
     /// Resolves a `$ref` without the cache.

@@ -28,7 +28,7 @@ pub(crate) struct NodeId(pub(super) u32);
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
     /// The annotations, if any.
-    pub notes: Option<Box<Notes>>,
+    pub annotations: Option<Box<Annotations>>,
     /// Unknown keywords and their value keys, sorted. Kept only inside branches.
     pub unprocessed: Box<[(Text, Text)]>,
     /// `connect.type` is `bytes`.
@@ -41,7 +41,7 @@ pub(crate) struct Node {
 
 /// The annotations of a schema.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Notes {
+pub(crate) struct Annotations {
     pub id: Option<Text>,
     pub title: Option<Text>,
     pub description: Option<Text>,
@@ -294,9 +294,9 @@ impl Criterion {
 impl Node {
     /// Bytes of names and values in it.
     pub(super) fn text(&self) -> usize {
-        let notes = self.notes.as_deref().map_or(0, |notes| {
-            let default = notes.default.as_ref().and_then(|default| default.key.as_ref());
-            [&notes.id, &notes.title, &notes.description]
+        let annotations = self.annotations.as_deref().map_or(0, |annotations| {
+            let default = annotations.default.as_ref().and_then(|default| default.key.as_ref());
+            [&annotations.id, &annotations.title, &annotations.description]
                 .into_iter()
                 .flatten()
                 .chain(default)
@@ -315,18 +315,18 @@ impl Node {
             Kind::Reference(reference) => reference.reference.len(),
             _ => 0,
         };
-        own + notes + self.unprocessed.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>()
+        own + annotations + self.unprocessed.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>()
     }
 
     /// Whether a default is given, be it null.
     pub fn has_default(&self) -> bool {
-        self.notes.as_ref().is_some_and(|notes| notes.default.is_some())
+        self.annotations.as_ref().is_some_and(|annotations| annotations.default.is_some())
     }
 }
 
 impl From<Kind> for Node {
     fn from(kind: Kind) -> Node {
-        Node { notes: None, unprocessed: Box::default(), is_connect_bytes: false, written: None, kind }
+        Node { annotations: None, unprocessed: Box::default(), is_connect_bytes: false, written: None, kind }
     }
 }
 

@@ -49,11 +49,11 @@ impl fmt::Display for Dialect {
 }
 
 /// A raw schema with `$ref` resolution.
-pub(crate) struct Written<'v> {
+pub(crate) struct RawSchema<'v> {
     finder: Finder<'v>,
-    root: Part<'v>,
+    root: Subschema<'v>,
     /// Cached `$ref` targets, by the address of the referring object.
-    followed: HashMap<*const Object<'v>, Option<Part<'v>>>,
+    followed: HashMap<*const Object<'v>, Option<Subschema<'v>>>,
 }
 
 enum Finder<'v> {
@@ -63,7 +63,7 @@ enum Finder<'v> {
 
 /// A subschema.
 #[derive(Clone, Copy)]
-pub(crate) struct Part<'v> {
+pub(crate) struct Subschema<'v> {
     pub value: &'v Value<'v>,
     place: Place,
 }
@@ -74,9 +74,9 @@ enum Place {
     Resource(anchors::Place),
 }
 
-impl<'v> Written<'v> {
+impl<'v> RawSchema<'v> {
     /// None if the references cannot be opened.
-    pub(crate) fn open(texts: &'v Texts<'v>) -> Option<Written<'v>> {
+    pub(crate) fn open(texts: &'v Texts<'v>) -> Option<RawSchema<'v>> {
         let Texts { root, references, values } = texts;
         let keyword = |name: &str| root.as_object().and_then(|object| object.get(name)).and_then(Value::as_str);
         let (finder, place) = if keyword("$schema").is_some_and(skema::reads) {
@@ -89,16 +89,16 @@ impl<'v> Written<'v> {
             let place = documents.root(root).ok()?;
             (Finder::Documents(documents), Place::Document(place))
         };
-        Some(Written { finder, root: Part { value: root, place }, followed: HashMap::new() })
+        Some(RawSchema { finder, root: Subschema { value: root, place }, followed: HashMap::new() })
     }
 
     /// The outermost schema.
-    pub(crate) fn root(&self) -> Part<'v> {
+    pub(crate) fn root(&self) -> Subschema<'v> {
         self.root
     }
 
     /// A schema within a part.
-    pub(crate) fn child(&mut self, of: Part<'v>, value: &'v Value<'v>) -> Part<'v> {
+    pub(crate) fn child(&mut self, of: Subschema<'v>, value: &'v Value<'v>) -> Subschema<'v> {
         let place = match (&mut self.finder, of.place) {
             (Finder::Documents(documents), Place::Document(place)) => {
                 Place::Document(documents.entered(place, value).unwrap_or(place))
@@ -109,11 +109,11 @@ impl<'v> Written<'v> {
             }
             (_, place) => place,
         };
-        Part { value, place }
+        Subschema { value, place }
     }
 
     /// Where the `$ref` of a part leads; none where it has none, or one that leads nowhere.
-    pub(crate) fn behind(&mut self, part: Part<'v>) -> Option<Part<'v>> {
+    pub(crate) fn behind(&mut self, part: Subschema<'v>) -> Option<Subschema<'v>> {
         let object = part.value.as_object()?;
         let name = object.get("$ref")?.as_str()?;
         let key: *const Object<'v> = object;
@@ -122,11 +122,11 @@ impl<'v> Written<'v> {
         }
         let found = match (&mut self.finder, part.place) {
             (Finder::Documents(documents), Place::Document(place)) => {
-                documents.locate(place, name).ok().map(|(place, value)| Part { value, place: Place::Document(place) })
+                documents.locate(place, name).ok().map(|(place, value)| Subschema { value, place: Place::Document(place) })
             }
             (Finder::Resources(resources), Place::Resource(place)) => {
                 let found = resources.look_up(place, name).ok();
-                found.map(|(_, place, value)| Part { value, place: Place::Resource(place) })
+                found.map(|(_, place, value)| Subschema { value, place: Place::Resource(place) })
             }
             _ => None,
         };
@@ -135,7 +135,7 @@ impl<'v> Written<'v> {
     }
 }
 
-impl<'v> Part<'v> {
+impl<'v> Subschema<'v> {
     pub(crate) fn dialect(&self) -> Dialect {
         match self.place {
             Place::Resource(_) => Dialect::Later,

@@ -17,7 +17,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Consumes this character if it is next.
-    pub(super) fn takes(&mut self, sign: u8) -> Result<bool, ParseError> {
+    pub(super) fn consume(&mut self, sign: u8) -> Result<bool, ParseError> {
         let comes = self.peek()? == sign;
         if comes {
             self.scanner.take(1);
@@ -26,7 +26,7 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn require(&mut self, sign: u8) -> Result<(), ParseError> {
-        if self.takes(sign)? { Ok(()) } else { Err(self.invalid_here(format!("expected {}", char::from(sign)))) }
+        if self.consume(sign)? { Ok(()) } else { Err(self.invalid_here(format!("expected {}", char::from(sign)))) }
     }
 
     pub(super) fn word(&mut self) -> Result<&'a str, ParseError> {
@@ -102,7 +102,7 @@ impl<'a> Parser<'a> {
             } else {
                 reserved.numbers.push(self.range()?);
             }
-            if self.takes(b';')? {
+            if self.consume(b';')? {
                 return self.trailing_comment();
             }
             self.require(b',')?;
@@ -112,7 +112,7 @@ impl<'a> Parser<'a> {
     /// The rest of `extensions 100 to 199, 500 [OPTIONS];`.
     pub(super) fn extensions(&mut self, ranges: &mut Vec<(i32, i32)>) -> Result<(), ParseError> {
         ranges.push(self.range()?);
-        while self.takes(b',')? {
+        while self.consume(b',')? {
             ranges.push(self.range()?);
         }
         self.option_list()?;
@@ -158,7 +158,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Names of fields and constants do not start with a digit; all others may.
-    pub(super) fn refuse_digit(&self, at: usize, name: &str) -> Result<(), ParseError> {
+    pub(super) fn reject_digit(&self, at: usize, name: &str) -> Result<(), ParseError> {
         match name.as_bytes() {
             [b'0'..=b'9', ..] => Err(self.invalid_at(at, format!("the name {name} cannot start with a digit"))),
             _ => Ok(()),

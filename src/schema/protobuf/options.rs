@@ -14,7 +14,7 @@ impl<'a> Parser<'a> {
 
     /// `[NAME = VALUE, …]`, where there is one.
     pub(super) fn option_list(&mut self) -> Result<Option<Box<FieldOptions>>, ParseError> {
-        if !self.takes(b'[')? {
+        if !self.consume(b'[')? {
             return Ok(None);
         }
         let mut options = FieldOptions::default();
@@ -25,7 +25,7 @@ impl<'a> Parser<'a> {
                 ("packed", value) => options.packed = Some(value == "true"),
                 _ => {}
             }
-            if self.takes(b']')? {
+            if self.consume(b']')? {
                 break;
             }
             self.require(b',')?;
@@ -45,7 +45,7 @@ impl<'a> Parser<'a> {
     /// The name and the separator after it. In braces, the separator may be left out before another brace.
     fn option_name(&mut self, separator: u8) -> Result<&'a str, ParseError> {
         let name = self.name()?;
-        while self.takes(b'.')? {
+        while self.consume(b'.')? {
             self.name()?;
         }
         match self.peek()? {
@@ -80,17 +80,17 @@ impl<'a> Parser<'a> {
             match open.last() {
                 None => return Ok(true),
                 Some(b'{') => {
-                    if complete && !self.takes(b',')? {
-                        self.takes(b';')?;
+                    if complete && !self.consume(b',')? {
+                        self.consume(b';')?;
                     }
-                    if !self.takes(b'}')? {
+                    if !self.consume(b'}')? {
                         self.option_name(b':')?;
                         return Ok(false);
                     }
                 }
                 Some(_) => {
-                    let more = !complete || self.takes(b',')?;
-                    if !self.takes(b']')? {
+                    let more = !complete || self.consume(b',')?;
+                    if !self.consume(b']')? {
                         return if more { Ok(false) } else { Err(self.invalid_here("expected , or ]")) };
                     }
                 }

@@ -93,7 +93,7 @@ impl<'a> Parser<'a> {
             if open.is_empty() && self.scanner.byte().is_none() {
                 return Ok(());
             }
-            if !open.is_empty() && self.takes(b'}')? {
+            if !open.is_empty() && self.consume(b'}')? {
                 self.close(&mut open);
             } else {
                 self.declaration(&mut open)?;
@@ -104,7 +104,7 @@ impl<'a> Parser<'a> {
     fn declaration(&mut self, open: &mut Vec<Open>) -> Result<(), ParseError> {
         let index = self.declarations;
         self.declarations += 1;
-        if self.takes(b';')? {
+        if self.consume(b';')? {
             return Ok(());
         }
         let at = self.scanner.at();
@@ -198,8 +198,8 @@ impl<'a> Parser<'a> {
         let id = self.define(at, open.last(), Body::Enum(Enum::default()))?;
         self.require(b'{')?;
         let mut read = Enum::default();
-        while !self.takes(b'}')? {
-            if self.takes(b';')? {
+        while !self.consume(b'}')? {
+            if self.consume(b';')? {
                 continue;
             }
             match self.word_at()? {
@@ -213,7 +213,7 @@ impl<'a> Parser<'a> {
     }
 
     fn rest_of_constant(&mut self, at: usize, name: &str) -> Result<Constant, ParseError> {
-        self.refuse_digit(at, name)?;
+        self.reject_digit(at, name)?;
         self.require(b'=')?;
         let number = self.integer()?;
         self.option_list()?;
@@ -262,7 +262,7 @@ impl<'a> Parser<'a> {
         let name = self.name()?;
         self.require(b'{')?;
         let mut fields = Vec::new();
-        while !self.takes(b'}')? {
+        while !self.consume(b'}')? {
             let at = self.scanner.at();
             match self.word()? {
                 "option" => drop(self.option_statement()?),
@@ -320,7 +320,7 @@ impl<'a> Parser<'a> {
         (field_type, type_span): (FieldType, Range<usize>),
     ) -> Result<Field, ParseError> {
         let name = self.name()?;
-        self.refuse_digit(at, name)?;
+        self.reject_digit(at, name)?;
         let is_split =
             name.starts_with('.') || matches!(&field_type, FieldType::Named(named) if named.written.ends_with('.'));
         self.require(b'=').map_err(|error| match is_split {

@@ -135,8 +135,8 @@ fn a_syntax_is_what_its_string_says(#[case] syntax: &str) {
     "a map cannot have a label at line 1, column 13"
 )]
 #[case::no_number("message A { optional int32 a = x; }", "expected a whole number, not \"x\" at line 1, column 32")]
-#[case::string_not_ended("option a = \"b;", "a string that does not end at line 1, column 12")]
-#[case::comment_not_ended("message A {}\n/* b", "a comment that does not end at line 2, column 1")]
+#[case::string_not_ended("option a = \"b;", "an unterminated string at line 1, column 12")]
+#[case::comment_not_ended("message A {}\n/* b", "an unterminated comment at line 2, column 1")]
 #[case::unknown_type("message A { optional strng a = 1; }", "unknown type \"strng\" at line 1, column 13")]
 #[case::unknown_in_a_map("message A { map<string, B> a = 1; }", "unknown type \"B\" at line 1, column 13")]
 #[case::unknown_in_a_group(
@@ -193,14 +193,14 @@ fn means(schema: &Schema, field: &Field) -> Option<String> {
 #[case::nearest_first("Both", "a.b:Outer.Both")]
 #[case::from_a_reference("Far", "a:Far")]
 #[case::well_known("google.protobuf.Any", "google.protobuf:Any")]
-fn a_name_means_the_nearest_type(#[case] written: &str, #[case] meant: &str) {
+fn a_name_means_the_nearest_type(#[case] written: &str, #[case] target_of: &str) {
     let text = format!(
         "syntax = 'proto3'; package a.b; message Outer {{ {written} f = 1; message Inner {{}} message Both {{}} }}
          message Top {{}} message Both {{}}"
     );
     let reference = Reference { name: "far.proto", text: "package a; message Far {}" };
     let schema = parse(&text, &[reference], Reading::New).unwrap();
-    assert_eq!(means(&schema, &first_message(&schema).fields[0]).unwrap(), meant);
+    assert_eq!(means(&schema, &first_message(&schema).fields[0]).unwrap(), target_of);
 }
 
 #[test]

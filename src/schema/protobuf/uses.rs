@@ -15,7 +15,7 @@ impl Parser<'_> {
         // Nothing nests in it, so that no text is read deeper than messages nest.
         self.is_in_group = true;
         let mut fields = Vec::new();
-        while !self.takes(b'}')? {
+        while !self.consume(b'}')? {
             let at = self.scanner.at();
             let word = self.word()?;
             if let Declared::Field(field) = self.field(at, word, inside)? {
@@ -44,8 +44,8 @@ impl Parser<'_> {
         let extended = self.name()?;
         self.other_uses.push(Use { written: extended.into(), at, inside });
         self.require(b'{')?;
-        while !self.takes(b'}')? {
-            if self.takes(b';')? {
+        while !self.consume(b'}')? {
+            if self.consume(b';')? {
                 continue;
             }
             let at = self.scanner.at();
@@ -67,8 +67,8 @@ impl Parser<'_> {
         let name = self.name()?;
         self.take_name("service", name, at)?;
         self.require(b'{')?;
-        while !self.takes(b'}')? {
-            if self.takes(b';')? {
+        while !self.consume(b'}')? {
+            if self.consume(b';')? {
                 continue;
             }
             let at = self.scanner.at();
@@ -90,11 +90,11 @@ impl Parser<'_> {
             return Err(self.invalid_at(at, "expected returns"));
         }
         self.rpc_type()?;
-        if !self.takes(b'{')? {
+        if !self.consume(b'{')? {
             return self.require(b';');
         }
-        while !self.takes(b'}')? {
-            if self.takes(b';')? {
+        while !self.consume(b'}')? {
+            if self.consume(b';')? {
                 continue;
             }
             let at = self.scanner.at();

@@ -88,10 +88,10 @@ pub fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, ver
     };
     let messages = match sent(store, request, subject) {
         Ok((sent, _)) => incompatibilities(store, judge, subject, &sent, &targets),
-        Err(refusal) if verbose && refusal.status == 422 => {
-            vec![refusal.value()["message"].as_str().unwrap_or_default().to_owned()]
+        Err(rejection) if verbose && rejection.status == 422 => {
+            vec![rejection.value()["message"].as_str().unwrap_or_default().to_owned()]
         }
-        Err(refusal) => return Err(refusal),
+        Err(rejection) => return Err(rejection),
     };
     let mut body = json!({"is_compatible": messages.is_empty()});
     if verbose {

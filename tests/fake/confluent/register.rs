@@ -99,8 +99,8 @@ fn may_register(store: &Store, subject: &str, id: Option<i64>) -> Answered<()> {
 }
 
 fn import(store: &mut Store, subject: &str, sent: Sent, id: i64, version: Option<i64>) -> Answered {
-    let taken = store.by_id(id).is_some_and(|(_, entry)| entry.text != sent.canonical.text);
-    if taken {
+    let accepted = store.by_id(id).is_some_and(|(_, entry)| entry.text != sent.canonical.text);
+    if accepted {
         return Err(not_permitted(format!("Overwrite new schema with id {id} in context  is not permitted.")));
     }
     let version = version.unwrap_or_else(|| store.next_version(subject));

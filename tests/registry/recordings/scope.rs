@@ -67,8 +67,8 @@ fn queries(step: &Step) -> Option<&'static str> {
 fn negotiation(step: &Step) -> Option<&'static str> {
     let (asked, answered) = (&step.request, step.answered());
     let odd_body = asked.raw_body.is_some() || asked.body.as_ref().is_some_and(|body| !body.is_object());
-    let refused = matches!(answered.status, 400 | 405 | 406 | 415) || answered.allow.is_some();
-    (asked.headers.is_some() || odd_body || refused).then_some("content types, methods, bodies that are no objects")
+    let rejected = matches!(answered.status, 400 | 405 | 406 | 415) || answered.allow.is_some();
+    (asked.headers.is_some() || odd_body || rejected).then_some("content types, methods, bodies that are no objects")
 }
 
 fn fields(step: &Step) -> Option<&'static str> {
@@ -104,9 +104,9 @@ fn crashes(step: &Step) -> Option<&'static str> {
 pub fn parsers(step: &Step) -> Option<&'static str> {
     let body = step.answered().body.as_ref()?;
     let is_own = |message: &str| message.starts_with("Invalid schema type") || message.contains("not one more than");
-    let refused = body["error_code"] == 42201 && !body["message"].as_str().is_some_and(is_own);
+    let rejected = body["error_code"] == 42201 && !body["message"].as_str().is_some_and(is_own);
     let first = body["messages"][0].as_str().unwrap_or_default();
-    (refused || first.starts_with("Invalid schema")).then_some("the parsers' words about invalid schemas")
+    (rejected || first.starts_with("Invalid schema")).then_some("the parsers' words about invalid schemas")
 }
 
 /// An old schema that was cut in the recordings is not known whole, and so is the verdict on it.

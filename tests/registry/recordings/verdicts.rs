@@ -27,16 +27,16 @@ impl Verdicts {
     /// Every verdict in the recordings of Confluent.
     pub fn collect(scenarios: &[Scenario]) -> Verdicts {
         let mut verdicts = Verdicts::default();
-        let refusals: Vec<Refusal> = scenarios.iter().flat_map(refusals).collect();
-        for refusal in refusals.iter().filter(|refusal| refusal.level != "FULL") {
-            let pair = refusal.pair(refusal.level == "BACKWARD");
-            verdicts.0.insert(pair, refusal.differences.clone());
+        let refusals: Vec<Rejection> = scenarios.iter().flat_map(refusals).collect();
+        for rejection in refusals.iter().filter(|rejection| rejection.level != "FULL") {
+            let pair = rejection.pair(rejection.level == "BACKWARD");
+            verdicts.0.insert(pair, rejection.differences.clone());
         }
         // Under FULL the halves run into each other; only the backward one names the version.
-        for refusal in refusals.iter().filter(|refusal| refusal.level == "FULL") {
-            let (blamed, other) = (refusal.pair(refusal.names_version), refusal.pair(!refusal.names_version));
+        for rejection in refusals.iter().filter(|rejection| rejection.level == "FULL") {
+            let (blamed, other) = (rejection.pair(rejection.names_version), rejection.pair(!rejection.names_version));
             if !verdicts.0.contains_key(&blamed) && !verdicts.0.contains_key(&other) {
-                verdicts.0.insert(blamed, refusal.differences.clone());
+                verdicts.0.insert(blamed, rejection.differences.clone());
                 verdicts.0.insert(other, Vec::new());
             }
         }
@@ -45,7 +45,7 @@ impl Verdicts {
 }
 
 /// A recorded "no".
-struct Refusal {
+struct Rejection {
     old: String,
     new: String,
     /// BACKWARD, FORWARD or FULL.
@@ -54,13 +54,13 @@ struct Refusal {
     differences: Vec<String>,
 }
 
-impl Refusal {
+impl Rejection {
     fn pair(&self, backward: bool) -> Pair {
         (self.old.clone(), self.new.clone(), backward)
     }
 }
 
-fn refusals(scenario: &Scenario) -> Vec<Refusal> {
+fn refusals(scenario: &Scenario) -> Vec<Rejection> {
     let mut refusals = Vec::new();
     // By subject and version.
     let mut kept: BTreeMap<(String, i64), String> = BTreeMap::new();
@@ -73,18 +73,18 @@ fn refusals(scenario: &Scenario) -> Vec<Refusal> {
         if let (Some(version), Some(schema)) = (body["version"].as_i64(), body["schema"].as_str()) {
             kept.insert((subject, version), schema.to_owned());
         } else if let Some((new, _)) = step.schema() {
-            refusals.extend(refusal(&kept, subject, new, items(body)));
+            refusals.extend(rejection(&kept, subject, new, items(body)));
         }
     }
     refusals
 }
 
-fn refusal(
+fn rejection(
     kept: &BTreeMap<(String, i64), String>,
     subject: String,
     new: String,
     items: Vec<String>,
-) -> Option<Refusal> {
+) -> Option<Rejection> {
     let settings = items.last()?.strip_prefix("{validateFields: 'false', compatibility: '")?;
     let level = settings.trim_end_matches("'}").trim_end_matches("_TRANSITIVE").to_owned();
     let named = |item: &String| item.strip_prefix("{oldSchemaVersion: ")?.strip_suffix('}')?.parse().ok();
@@ -93,7 +93,7 @@ fn refusal(
     let old = kept.get(&(subject.clone(), named.or_else(latest)?))?.clone();
     let is_difference = |item: &&String| !item.starts_with("{oldSchema") && !item.starts_with("{validateFields");
     let differences = items.iter().take_while(is_difference).cloned().collect();
-    Some(Refusal { old, new, level, names_version: named.is_some(), differences })
+    Some(Rejection { old, new, level, names_version: named.is_some(), differences })
 }
 
 /// The messages of a check, or those within the message of a refused register.

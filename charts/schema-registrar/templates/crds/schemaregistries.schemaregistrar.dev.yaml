@@ -205,8 +205,8 @@ spec:
               driftCheckSeconds:
                 default: 600
                 description: >-
-                  Seconds between two looks at a subject that is as it should be. Default 600, 5
-                  to 86,400. A tenth more or less, at random.
+                  Seconds between drift checks of a converged subject, with 10% jitter. Default
+                  600, 5 to 86,400.
                 format: int32
                 maximum: 86400
                 minimum: 5
@@ -259,7 +259,7 @@ spec:
                 type: string
               implementation:
                 default: Auto
-                description: "Which product answers: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default): found out by asking. Name it where a gateway hides who answers."
+                description: "The registry product: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default) detects it. Set it if a gateway prevents detection."
                 enum:
                 - Auto
                 - Confluent
@@ -276,21 +276,21 @@ spec:
                 properties:
                   maxInFlight:
                     default: 16
-                    description: Subjects worked on at the same time at most. Default 16, 1 to 1,024.
+                    description: The maximum number of subjects reconciled concurrently. Default 16, 1 to 1,024.
                     format: int32
                     maximum: 1024
                     minimum: 1
                     type: integer
                   requestsPerSecond:
                     default: 100
-                    description: Requests a second at most, on average. Default 100, 1 to 100,000.
+                    description: The maximum average request rate. Default 100, 1 to 100,000.
                     format: int32
                     maximum: 100000
                     minimum: 1
                     type: integer
                   timeoutSeconds:
                     default: 15
-                    description: Seconds that one request may take. Default 15, 1 to 120.
+                    description: The timeout of one request, in seconds. Default 15, 1 to 120.
                     format: int32
                     maximum: 120
                     minimum: 1
@@ -298,7 +298,7 @@ spec:
                 type: object
               management:
                 default: Full
-                description: "Whether the registry is written to. Full (default): it is brought to what the resources say. Observe: what would be written is reported in the column PLAN (-o wide), and nothing is written."
+                description: "Whether the operator writes to the registry. Full (default): it applies the resources. Observe: it only reports planned changes, in the column PLAN (-o wide)."
                 enum:
                 - Full
                 - Observe
@@ -366,18 +366,18 @@ spec:
                   type: string
                   x-kubernetes-validations:
                   - message: >-
-                      a URL starts with http:// or https:// and a host, such as
+                      a URL must start with http:// or https:// and a host, such as
                       http://registry.kafka:8081
                     rule: self.matches(r'^(?i:https?)://[^/?#\s]')
-                  - message: "a URL has no user and password: everyone who may read this resource would see them"
+                  - message: a URL must not contain a user or password; use spec.auth
                     rule: "!self.contains('@')"
                   - message: >-
-                      a URL has no query, no fragment and no white space; write only the base of the
-                      registry's paths
+                      a URL must not contain a query, fragment or whitespace; use the registry's base
+                      URL
                     rule: "!self.matches(r'[?#\\s]')"
-                  - message: this is not a URL; write it like http://registry.kafka:8081
+                  - message: not a valid URL; expected a form like http://registry.kafka:8081
                     rule: isURL(self) && url(self).getHostname() != ''
-                  - message: the port of a URL is a number from 1 to 65535
+                  - message: the port must be a number from 1 to 65535
                     rule: "!isURL(self) || url(self).getPort() == '' || (url(self).getPort().size() <= 5 && int(url(self).getPort()) >= 1 && int(url(self).getPort()) <= 65535)"
                   - message: >-
                       a URL with a context is not supported yet; leave out all from /contexts/ on,
@@ -388,7 +388,7 @@ spec:
                 type: array
               verdict:
                 default: Auto
-                description: "Who has to accept a change. Auto (default): the registry, and the operator's own check too where it knows the registry's rules. Both: both, also where those rules are not known for sure; what the own check cannot tell, the registry decides. Registry: the registry alone; the own check only explains."
+                description: "The checks that a change must pass. Auto (default): the registry's, and the operator's if it knows the registry's rules. Both: the operator's too, even for an unrecognised release. Registry: only the registry's; the operator just explains."
                 enum:
                 - Auto
                 - Both
@@ -400,7 +400,7 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: What was last seen of the registry.
+            description: The observed state of the registry.
             properties:
               compatibility:
                 description: The compatibility level of subjects that have none of their own.
@@ -415,8 +415,8 @@ spec:
                 type: string
               conditions:
                 description: >-
-                  What is true of the connection. Ready is always there once it was tried;
-                  Stalled (only a person can help) and Reconciling (work is under way) while true.
+                  Ready is always present after the first connection attempt. Stalled (a user has
+                  to act) and Reconciling (in progress) are present while true.
                 items:
                   description: One aspect of the resource's state.
                   properties:
@@ -426,16 +426,16 @@ spec:
                       maxLength: 64
                       type: string
                     message:
-                      description: "One line for a person: what is the case, and what to do about it."
+                      description: A one-line explanation, with the action to take.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that the condition speaks of.
+                      description: The generation of the resource that the condition describes.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: One word that says why.
+                      description: The machine-readable reason for the status.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -448,7 +448,7 @@ spec:
                       - Unknown
                       type: string
                     type:
-                      description: The aspect, such as Ready, Compatible, Stalled, Reconciling or Drifted.
+                      description: The condition type, such as Ready, Compatible, Stalled, Reconciling or Drifted.
                       maxLength: 316
                       type: string
                   required:
@@ -464,22 +464,22 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               identity:
-                description: "By what two resources are known to speak of one registry: its cluster id, else its URL."
+                description: "Identifies the registry across resources: spec.identity, else its cluster id, else its URL."
                 maxLength: 2048
                 type: string
               implementation:
-                description: Which product answers, as far as it says.
+                description: The detected registry product.
                 properties:
                   name:
                     description: "The product: Confluent, Karapace, Redpanda, Apicurio or Unknown."
                     maxLength: 64
                     type: string
                   profile:
-                    description: Whose rules the operator's own check goes by.
+                    description: The rule set that the operator's compatibility check uses.
                     maxLength: 64
                     type: string
                   version:
-                    description: The release, where the registry tells it.
+                    description: The release, if the registry reports it.
                     maxLength: 128
                     type: string
                 required:
@@ -495,7 +495,7 @@ spec:
                 - FORWARD
                 type: string
               observedGeneration:
-                description: The generation that the status speaks of; -1 before the first look.
+                description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
                 type: integer
             type: object

@@ -58,15 +58,15 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: What the latest version of one subject of a Kafka Schema Registry is to be.
+        description: The desired latest version of one subject in a Kafka schema registry.
         properties:
           spec:
-            description: What the latest version of one subject of a registry is to be.
+            description: The desired latest version of one subject.
             properties:
               acknowledge:
-                description: Advice of status.advice that was read and accepted, and is not reported again.
+                description: Entries of status.advice to silence.
                 items:
-                  description: Advice that was read and accepted.
+                  description: Advice to silence.
                   properties:
                     code:
                       description: The code of the advice, such as RenameWithoutAlias.
@@ -75,11 +75,11 @@ spec:
                       pattern: ^[A-Z][A-Za-z]*$
                       type: string
                     path:
-                      description: "The path of the advice, such as /fields/1. Unset: wherever it is."
+                      description: "The path of the advice, such as /fields/1. Unset: any path."
                       maxLength: 512
                       type: string
                     reason:
-                      description: Why it is accepted, for those who read this later.
+                      description: Why the risk is acceptable.
                       maxLength: 512
                       minLength: 1
                       type: string
@@ -91,7 +91,7 @@ spec:
                 type: array
               adoption:
                 default: IfLatest
-                description: "What to do with a subject whose versions this resource did not make. IfLatest (default): take it over only if this schema is its latest version. Update: take it over, and make this schema its next version."
+                description: "How to treat a subject that already has versions. IfLatest (default): adopt it only if this schema is its latest version. Update: adopt it and register this schema as the next version."
                 enum:
                 - IfLatest
                 - Update
@@ -109,7 +109,7 @@ spec:
                 type: string
               driftPolicy:
                 default: Report
-                description: "What to do when someone else registers a newer version. Report (default): say so, and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry can do that (Confluent from 7.6.4 on); else as Report. Ignore: accept the newer version."
+                description: "What to do when another client registers a newer version. Report (default): report it and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4 or newer). Ignore: accept the newer version."
                 enum:
                 - Report
                 - Revert
@@ -179,7 +179,7 @@ spec:
                 default:
                   kind: SchemaRegistry
                   name: default
-                description: "The registry that holds the subject. Immutable. Default: the SchemaRegistry named default in the same namespace."
+                description: "The registry of the subject. Immutable. Default: the SchemaRegistry named default in the same namespace."
                 properties:
                   kind:
                     default: SchemaRegistry
@@ -196,7 +196,10 @@ spec:
                     type: string
                 type: object
               schema:
-                description: "The text of the schema, at most 524,288 characters. A changed text becomes a new version only if it is another schema: indentation and the order of keys make none, and comments in Protobuf neither. Above 256 KiB, kubectl apply needs --server-side."
+                description: >-
+                  The schema text, at most 524,288 characters. Changing only indentation, key
+                  order or Protobuf comments registers no version. Above 256 KiB, kubectl apply needs
+                  --server-side.
                 maxLength: 524288
                 type: string
               schemaFrom:
@@ -235,7 +238,7 @@ spec:
                 - PROTOBUF
                 type: string
               subject:
-                description: "The subject, such as orders-value, as the registry spells it. Immutable. Unset: the name of this resource."
+                description: "The subject, such as orders-value. Immutable. Unset: the name of this resource."
                 maxLength: 1024
                 minLength: 1
                 type: string
@@ -252,27 +255,25 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: What the registry holds for the subject, and how the schema stands to it.
+            description: The observed state of the subject, and the verdict on the schema.
             properties:
               advice:
                 description: >-
-                  What is worth knowing about the schema or its last change, though it stops
-                  nothing. A long list is cut.
+                  Warnings about the schema or its last change. They block nothing. A long list
+                  is truncated.
                 items:
-                  description: One thing worth knowing.
+                  description: A warning that blocks nothing.
                   properties:
                     code:
-                      description: One word for it, such as RegistryIgnoredChange.
+                      description: The advice code, such as RegistryIgnoredChange.
                       maxLength: 64
                       type: string
                     message:
-                      description: What it means and what can be done.
+                      description: The risk and the suggested action.
                       maxLength: 1024
                       type: string
                     path:
-                      description: >-
-                        Where in the schema, such as /fields/1. Absent where it is about the schema as
-                        a whole.
+                      description: The location in the schema, such as /fields/1. Absent for the schema as a whole.
                       maxLength: 512
                       type: string
                   required:
@@ -315,7 +316,7 @@ spec:
                 maxLength: 128
                 type: string
               compatibility:
-                description: How the schema stands to the compatibility level in force.
+                description: The compatibility verdict.
                 properties:
                   comparedVersions:
                     description: The versions that the schema was compared with, such as 3, or 1, 2, 3.
@@ -323,14 +324,12 @@ spec:
                     type: string
                   compatible:
                     description: >-
-                      Whether the schema passes the level, as a change of the versions before it.
-                      False for a version that was taken under another level and is known to break this
-                      one. Absent while it is not judged.
+                      Whether the schema passes the level against the earlier versions. False also
+                      for a registered version that violates a level set later. Absent until it is
+                      checked.
                     type: boolean
                   level:
-                    description: >-
-                      The level that the schema is held to. It is in force, unless levelSource says
-                      otherwise.
+                    description: The level that the schema must pass.
                     enum:
                     - NONE
                     - BACKWARD
@@ -341,11 +340,11 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   levelSource:
-                    description: "Where the level comes from: Subject, Global or RegistryDefault. Planned: a SubjectConfig would set it, which management: Observe keeps from being written. SubjectConfig: one demands it, and the registry does not hold it. Schema: spec.compatibility is stricter than the registry. Unknown: the account may not read the level."
+                    description: "The source of the level: Subject, Global or RegistryDefault. Planned: it would be set, but management is Observe. SubjectConfig: declared there, but not enforced by the registry. Schema: spec.compatibility is stricter than the registry. Unknown: the account may not read the level."
                     maxLength: 64
                     type: string
                   levels:
-                    description: What each of the seven levels would say to the last change.
+                    description: The verdict on the last change under each of the seven levels.
                     properties:
                       BACKWARD:
                         description: Readers of the new version read data of the latest.
@@ -417,28 +416,28 @@ spec:
                     maxLength: 1024
                     type: string
                   upgradeOrder:
-                    description: >-
-                      Who is upgraded first. ConsumersFirst, ProducersFirst, AnyOrder or Coordinated,
-                      for the last change.
+                    description: "The rollout order for the last change: ConsumersFirst, ProducersFirst, AnyOrder or Coordinated."
                     maxLength: 64
                     type: string
                   violations:
                     description: >-
-                      What breaks, one entry a violation. A long list is cut; the summary says how
-                      many there are.
+                      The violations of the level. A long list is truncated; the summary has the
+                      count.
                     items:
-                      description: One thing that breaks.
+                      description: One violation of the compatibility level.
                       properties:
                         hint:
-                          description: What would mend it, where a change of the schema does.
+                          description: A verified edit that fixes the violation.
                           maxLength: 512
                           type: string
                         message:
-                          description: "What breaks: in our own words where our own check finds it too, else in the registry's."
+                          description: >-
+                            The change and its consequence, as found by the operator or quoted from the
+                            registry.
                           maxLength: 1024
                           type: string
                         path:
-                          description: Where in the schema, such as /fields/2.
+                          description: The location in the schema, such as /fields/2.
                           maxLength: 512
                           type: string
                         rule:
@@ -457,9 +456,9 @@ spec:
                 type: object
               conditions:
                 description: >-
-                  What is true of the resource. Ready and Compatible are always there once it was
-                  looked at; Stalled (only a person can help), Reconciling (work is under way) and
-                  Drifted (someone else registered a version) while true.
+                  Ready and Compatible are always present after the first reconcile. Stalled (a
+                  user has to act), Reconciling (in progress) and Drifted (another client registered
+                  a version) are present while true.
                 items:
                   description: One aspect of the resource's state.
                   properties:
@@ -469,16 +468,16 @@ spec:
                       maxLength: 64
                       type: string
                     message:
-                      description: "One line for a person: what is the case, and what to do about it."
+                      description: A one-line explanation, with the action to take.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: The generation of the resource that the condition speaks of.
+                      description: The generation of the resource that the condition describes.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: One word that says why.
+                      description: The machine-readable reason for the status.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -491,7 +490,7 @@ spec:
                       - Unknown
                       type: string
                     type:
-                      description: The aspect, such as Ready, Compatible, Stalled, Reconciling or Drifted.
+                      description: The condition type, such as Ready, Compatible, Stalled, Reconciling or Drifted.
                       maxLength: 316
                       type: string
                   required:
@@ -529,11 +528,11 @@ spec:
                 type: array
               lastApplied:
                 description: >-
-                  The version that this resource last registered, or found to be its schema. It
-                  stays while a change is refused.
+                  The version that this resource last registered or adopted. It is kept while a
+                  change is rejected.
                 properties:
                   fingerprint:
-                    description: The same for every text of the same schema, however it is formatted.
+                    description: A hash of the schema that ignores formatting.
                     maxLength: 128
                     type: string
                   id:
@@ -541,7 +540,7 @@ spec:
                     format: int64
                     type: integer
                   stored:
-                    description: The fingerprint of what the registry keeps for it, where that is another text.
+                    description: The fingerprint of the text that the registry stored, if that differs.
                     maxLength: 128
                     type: string
                   version:
@@ -558,7 +557,7 @@ spec:
                 format: int64
                 type: integer
               observedGeneration:
-                description: The generation that the status speaks of; -1 before the first look.
+                description: The generation that the status describes; -1 before the first reconcile.
                 format: int64
                 type: integer
               observedUid:
@@ -568,7 +567,7 @@ spec:
                 maxLength: 64
                 type: string
               plan:
-                description: "What would be written, where the registry has management: Observe."
+                description: "The pending change, if the registry has management: Observe."
                 maxLength: 1024
                 type: string
               references:
@@ -605,18 +604,16 @@ spec:
                 maxLength: 128
                 type: string
               reverts:
-                description: >-
-                  When the operator put its version back over someone else's, within the last
-                  hour.
+                description: The times at which an external version was reverted, within the last hour.
                 items:
-                  description: One such moment.
+                  description: A timestamp.
                   format: date-time
                   maxLength: 64
                   type: string
                 maxItems: 8
                 type: array
               subject:
-                description: The subject that was looked at in the registry.
+                description: The resolved subject.
                 maxLength: 1024
                 type: string
             type: object

@@ -4,16 +4,16 @@
 use std::collections::{HashMap, HashSet};
 
 use super::lint::MAX_STEPS;
-use super::logical::{Relabelled, logical_words, relabelled};
+use super::logical::{LogicalTypeChange, describe_logical_type, logical_type_change};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
-use crate::compat::advice::collector::{Given, Told};
+use crate::compat::advice::collector::{Collector, Measured};
 use crate::compat::check::avro::fast_path;
-use crate::compat::check::avro::findings::{Findings, Place, PlaceId, Step};
+use crate::compat::check::avro::findings::{Findings, Path, PathId, Step};
 use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::explain::avro::renames::{Renamed, renamed};
 use crate::compat::explain::avro::{describe, element};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::{DefaultFit, Enum, Field, Kind, Name, Primitive, Record, Schema, TypeId};
@@ -21,21 +21,21 @@ use crate::schema::json_text::equal_value;
 
 /// A risky change, before rendering.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Noted {
+pub(super) struct Risk {
     /// The advice code.
     pub(super) code: Code,
     /// Path in the new schema, in the Avro library's notation.
     pub(super) path: String,
     /// The affected element, its new value (`reader`) and its old value (`writer`). Values are field names, symbols,
     /// defaults or types.
-    pub(super) facts: Operands,
+    pub(super) operands: Operands,
     /// Additional data for the message.
-    pub(super) detail: Detail,
+    pub(super) detail: RiskDetail,
 }
 
 /// Data about a risk that its operands cannot express.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Detail {
+pub(super) enum RiskDetail {
     /// No additional data.
     Plain,
     /// The number of other types that moved between the same two namespaces.
@@ -44,11 +44,11 @@ pub(super) enum Detail {
     /// `reader` operand.
     NameUnknown,
     /// A logical type changed.
-    LogicalType(Relabelled),
+    LogicalType(LogicalTypeChange),
     /// Promoting a primitive may lose data in this direction.
     Loss(Direction),
     /// In this direction the writer lacks a field, and the reader's default for it is invalid.
-    DefaultFails(Direction),
+    InvalidDefault(Direction),
     /// A suspected field rename.
     Rename {
         /// Whether the similarity of the names indicates a rename.
@@ -56,13 +56,13 @@ pub(super) enum Detail {
         /// Whether an alias alone would make the old field readable.
         is_readable: bool,
         /// Directions in which the registry rejects the change because the field is missing.
-        refused: Breaks,
+        rejected: Breaks,
     },
 }
 
-impl Told for Noted {
+impl Measured for Risk {
     fn bytes(&self) -> usize {
-        self.path.len() + self.facts.bytes()
+        self.path.len() + self.operands.bytes()
     }
 }
 
@@ -71,46 +71,46 @@ const MAX_PAIRS: usize = 100_000;
 /// Maximum number of union branch pairs to compare.
 const MAX_BRANCH_PAIRS: usize = 1_000_000;
 /// Size of the largest union that is searched for a renamed branch.
-const MAX_RENAMED: usize = 8;
+const MAX_RENAME_BRANCHES: usize = 8;
 
 /// Returns the risks of a change, in the order of the new schema.
-pub(super) fn noted(new: &Schema, old: &Schema) -> Vec<Noted> {
-    let (places, seen, given) = (Findings::default(), HashSet::new(), Given::new());
+pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
+    let (paths, seen, collector) = (Findings::default(), HashSet::new(), Collector::new());
     // `missed_breaks` reports alias conflicts.
     let renamed = old.seen_by(new, true).ok().flatten();
     let (old_as_read, names, old_names) = (renamed.as_ref().unwrap_or(old), new.full_names(), old.full_names());
-    let (branch_pairs, effort, steps_left) = (0, Effort::default(), MAX_STEPS);
-    let mut adviser =
-        Adviser { new, old, old_as_read, names, old_names, places, seen, branch_pairs, effort, steps_left, given };
-    let mut next = vec![(new.root(), old.root(), Place::START, Breaks::BOTH)];
+    let (branch_pairs, budget, steps_left) = (0, Budget::default(), MAX_STEPS);
+    let mut detector =
+        RiskDetector { new, old, old_as_read, names, old_names, paths, seen, branch_pairs, budget, steps_left, collector };
+    let mut next = vec![(new.root(), old.root(), Path::START, Breaks::BOTH)];
     while let Some((new, old, place, readers)) = next.pop() {
-        if adviser.seen.len() == MAX_PAIRS || adviser.given.is_full() {
+        if detector.seen.len() == MAX_PAIRS || detector.collector.is_full() {
             break;
         }
-        if adviser.seen.insert((new, old)) {
+        if detector.seen.insert((new, old)) {
             let found = next.len();
-            adviser.look((new, old), place, readers, &mut next);
+            detector.visit((new, old), place, readers, &mut next);
             next[found..].reverse();
         }
     }
-    moved_together(adviser.given.into_vec())
+    merge_namespace_moves(detector.collector.into_vec())
 }
 
 /// Merges the risks of types that moved between the same namespaces into the first one.
-fn moved_together(all: Vec<Noted>) -> Vec<Noted> {
+fn merge_namespace_moves(all: Vec<Risk>) -> Vec<Risk> {
     let mut first = HashMap::new();
-    let mut told: Vec<Noted> = Vec::new();
-    for noted in all {
-        let moved = (noted.code == Code::FullNameChanged).then(|| namespaces(&noted.facts)).flatten();
+    let mut merged: Vec<Risk> = Vec::new();
+    for risks in all {
+        let moved = (risks.code == Code::FullNameChanged).then(|| namespaces(&risks.operands)).flatten();
         let Some(&at) = moved.as_ref().and_then(|moved| first.get(moved)) else {
-            first.extend(moved.map(|moved| (moved, told.len())));
-            told.push(noted);
+            first.extend(moved.map(|moved| (moved, merged.len())));
+            merged.push(risks);
             continue;
         };
-        let Noted { detail, .. } = &mut told[at];
-        *detail = Detail::Moved(if let Detail::Moved(others) = *detail { others + 1 } else { 1 });
+        let Risk { detail, .. } = &mut merged[at];
+        *detail = RiskDetail::Moved(if let RiskDetail::Moved(others) = *detail { others + 1 } else { 1 });
     }
-    told
+    merged
 }
 
 /// Returns a type's new and old namespace, if its short name is unchanged.
@@ -119,7 +119,7 @@ fn namespaces(Operands { reader, writer, .. }: &Operands) -> Option<(String, Str
     (now.short() == before.short()).then(|| (now.namespace().to_owned(), before.namespace().to_owned()))
 }
 
-struct Adviser<'s> {
+struct RiskDetector<'s> {
     new: &'s Schema,
     old: &'s Schema,
     /// The old schema with the new schema's aliases applied.
@@ -127,25 +127,25 @@ struct Adviser<'s> {
     /// Full names of the types in the new schema.
     names: HashSet<&'s str>,
     old_names: HashSet<&'s str>,
-    places: Findings,
+    paths: Findings,
     seen: HashSet<(TypeId, TypeId)>,
     branch_pairs: usize,
     /// Work budget for rename detection and readability checks.
-    effort: Effort,
+    budget: Budget,
     /// Remaining budget for validating defaults.
     steps_left: u32,
-    given: Given<Noted>,
+    collector: Collector<Risk>,
 }
 
 /// Pairs to visit: new type, old type, path, and the directions in which one is read as the other.
-type Next = Vec<(TypeId, TypeId, Place, Breaks)>;
+type PendingPairs = Vec<(TypeId, TypeId, Path, Breaks)>;
 
-impl<'s> Adviser<'s> {
-    fn look(&mut self, (new, old): (TypeId, TypeId), place: Place, readers: Breaks, next: &mut Next) {
-        let here = self.places.keep(place);
+impl<'s> RiskDetector<'s> {
+    fn visit(&mut self, (new, old): (TypeId, TypeId), place: Path, readers: Breaks, next: &mut PendingPairs) {
+        let here = self.paths.keep(place);
         self.logical_type(new, old, here);
         match (self.new.kind(new), self.old.kind(old)) {
-            (kind, other) if rules::are_strangers(kind, other) => {}
+            (kind, other) if rules::are_unrelated(kind, other) => {}
             (Kind::Primitive(reader), Kind::Primitive(writer)) => self.promotion(*reader, *writer, readers, here),
             (Kind::Array(new), Kind::Array(old)) => next.push((*new, *old, here.then(Step::Items), Breaks::BOTH)),
             (Kind::Map(new), Kind::Map(old)) => next.push((*new, *old, here.then(Step::Values), Breaks::BOTH)),
@@ -167,65 +167,65 @@ impl<'s> Adviser<'s> {
         &mut self,
         (id, new): (TypeId, &'s Record),
         (old_id, old): (TypeId, &'s Record),
-        here: PlaceId,
-        next: &mut Next,
+        here: PathId,
+        next: &mut PendingPairs,
     ) {
         for (at, field) in new.fields.iter().enumerate() {
-            if self.given.is_full() {
+            if self.collector.is_full() {
                 return;
             }
             match rules::source(field, old, at) {
                 Source::At(found) => {
                     let old_field = &old.fields[found];
-                    self.default(field, old_field, new, here, at);
+                    self.compare_defaults(field, old_field, new, here, at);
                     let (is_read, is_renamed) = (self.is_read(field, old_id, found), field.name != old_field.name);
                     if is_renamed && is_read {
-                        self.give(Code::NeedsAlias, here, at, self.facts(field, new, &field.name, &old_field.name));
+                        self.report_field(Code::NeedsAlias, here, at, self.operands(field, new, &field.name, &old_field.name));
                     }
                     if is_renamed {
-                        self.name_unknown((new, at), (old, found), here);
+                        self.check_unknown_name((new, at), (old, found), here);
                     }
                     // The new schema's aliases do not apply to old readers.
                     let mut is_read_by_old = || {
                         let (one, other) = ((self.old, old_field.kind), (self.new, field.kind));
-                        !is_renamed && !self.effort.is_spent() && fast_path::reads_type(one, other, &mut self.effort)
+                        !is_renamed && !self.budget.is_spent() && fast_path::reads_type(one, other, &mut self.budget)
                     };
                     if is_read || is_read_by_old() {
                         let place = here.then(Step::Field { record: id, at: at as u32 });
                         next.push((field.kind, old_field.kind, place, Breaks::BOTH));
                     }
                 }
-                Source::Missing => self.default_fails(Direction::Backward, (self.new, new, field), here),
+                Source::Missing => self.check_invalid_default(Direction::Backward, (self.new, new, field), here),
                 Source::Ambiguous(_) => {}
             }
         }
         for (at, field) in old.fields.iter().enumerate() {
             if matches!(rules::source(field, new, at), Source::Missing) {
-                self.default_fails(Direction::Forward, (self.old, old, field), here);
+                self.check_invalid_default(Direction::Forward, (self.old, old, field), here);
             }
         }
-        let all = renamed((self.new, new), (self.old, old), &mut self.effort);
-        let needed = if all.is_empty() { String::new() } else { self.alias_of_record(id, old_id) };
+        let all = renamed((self.new, new), (self.old, old), &mut self.budget);
+        let needed = if all.is_empty() { String::new() } else { self.required_record_alias(id, old_id) };
         for found in all.chunk_by(|one, next| one.at == next.at) {
             let Renamed { at, was, by_name, .. } = found[0];
             let is_readable = found.iter().all(|renamed| renamed.is_readable);
             let (field, before) = (&new.fields[at], &old.fields[was]);
-            let refused = Breaks { backward: field.default.is_none(), forward: before.default.is_none() };
-            let detail = Detail::Rename { by_name, is_readable, refused };
+            let rejected = Breaks { backward: field.default.is_none(), forward: before.default.is_none() };
+            let detail = RiskDetail::Rename { by_name, is_readable, rejected };
             let path = self.path_of_field(here, at);
             let former: Vec<&str> = found.iter().map(|renamed| &*old.fields[renamed.was].name).collect();
-            let facts = Operands::new(
+            let operands = Operands::new(
                 element::of_field(self.new, field, new),
                 Operand::prose(&needed),
                 Operand::of_names(&former, usize::MAX),
             );
-            self.given.push(Noted { code: Code::RenameWithoutAlias, path, facts, detail });
+            self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail });
         }
     }
 
     /// Describes the record alias that field aliases need to take effect: `alias "a.P" to record "b.P"`. Empty if none
     /// is needed.
-    fn alias_of_record(&self, new: TypeId, old: TypeId) -> String {
+    fn required_record_alias(&self, new: TypeId, old: TypeId) -> String {
         let (kind, was) = (self.new.kind(new), self.old.kind(old));
         match (kind.names(), was.names()) {
             (Some((name, aliases)), Some((was, _)))
@@ -245,96 +245,96 @@ impl<'s> Adviser<'s> {
         }
     }
 
-    fn name_unknown(&mut self, (new, at): (&Record, usize), (old, was): (&Record, usize), here: PlaceId) {
+    fn check_unknown_name(&mut self, (new, at): (&Record, usize), (old, was): (&Record, usize), here: PathId) {
         let (field, old_field) = (&new.fields[at], &old.fields[was]);
         let is_found = !matches!(rules::source(old_field, new, was), Source::Missing);
         if let (Some(default), false) = (old_field.default.as_deref(), is_found) {
-            let facts = self.facts(field, new, default, &old_field.name);
+            let operands = self.operands(field, new, default, &old_field.name);
             let path = self.path_of_field(here, at);
-            self.given.push(Noted { code: Code::RenameWithoutAlias, path, facts, detail: Detail::NameUnknown });
+            self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail: RiskDetail::NameUnknown });
         }
     }
 
     /// Detects a default that the registry accepts but readers cannot use.
-    fn default_fails(&mut self, to: Direction, (schema, record, field): (&Schema, &Record, &Field), here: PlaceId) {
+    fn check_invalid_default(&mut self, to: Direction, (schema, record, field): (&Schema, &Record, &Field), here: PathId) {
         let fit = schema.default_fit(field, &mut self.steps_left);
         if let Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) = fit {
             let (subject, default) = (element::of_field(schema, field, record), field.default.as_deref());
-            let facts = Operands::new(subject, Operand::None, default.unwrap_or_default().to_owned());
-            let path = describe::path(&self.places.steps(here), None);
-            let detail = Detail::DefaultFails(to);
-            self.given.push(Noted { code: Code::AcceptedThoughUnreadable, path, facts, detail });
+            let operands = Operands::new(subject, Operand::None, default.unwrap_or_default().to_owned());
+            let path = describe::path(&self.paths.steps(here), None);
+            let detail = RiskDetail::InvalidDefault(to);
+            self.collector.push(Risk { code: Code::AcceptedThoughUnreadable, path, operands, detail });
         }
     }
 
     /// Detects `Code::DefaultChanged` and `Code::DefaultRemoved`.
-    fn default(&mut self, field: &Field, old: &Field, record: &Record, here: PlaceId, at: usize) {
+    fn compare_defaults(&mut self, field: &Field, old: &Field, record: &Record, here: PathId, at: usize) {
         match (field.default.as_deref(), old.default.as_deref()) {
             (Some(new), Some(old)) if !equal_value(new, old) => {
-                self.give(Code::DefaultChanged, here, at, self.facts(field, record, new, old));
+                self.report_field(Code::DefaultChanged, here, at, self.operands(field, record, new, old));
             }
-            (None, Some(old)) => self.give(Code::DefaultRemoved, here, at, self.facts(field, record, "", old)),
+            (None, Some(old)) => self.report_field(Code::DefaultRemoved, here, at, self.operands(field, record, "", old)),
             _ => {}
         }
     }
 
     /// Detects `Code::NeedsAlias` and `Code::FullNameChanged` for a named type.
-    fn names(&mut self, new: &Kind, old: &Kind, here: PlaceId) {
+    fn names(&mut self, new: &Kind, old: &Kind, here: PathId) {
         let (Some((new_name, aliases)), Some((old_name, _))) = (new.names(), old.names()) else { return };
         if new_name.full() == old_name.full() {
             return;
         }
-        let facts = Operands::new(element::of_type(self.new, new), new_name.to_string(), old_name.to_string());
+        let operands = Operands::new(element::of_type(self.new, new), new_name.to_string(), old_name.to_string());
         if new_name.short() != old_name.short() && rules::names_match(new, old) {
-            self.give_at(Code::NeedsAlias, here, facts.clone());
+            self.report(Code::NeedsAlias, here, operands.clone());
         }
         // If either name exists in both schemas, the type was replaced rather than renamed.
         let was_there = self.old_names.contains(new_name.full()) && !aliases.hold(old_name.full());
         if !was_there && !self.names.contains(old_name.full()) {
-            self.give_at(Code::FullNameChanged, here, facts);
+            self.report(Code::FullNameChanged, here, operands);
         }
     }
 
     /// Detects `Code::EnumGrew` and `Code::EnumDefaultHides`.
-    fn symbols(&mut self, kind: &Kind, new: &Enum, old: &Enum, here: PlaceId) {
+    fn symbols(&mut self, kind: &Kind, new: &Enum, old: &Enum, here: PathId) {
         let grown = describe::listed_symbols(rules::missing_symbols(old, new));
         if !grown.is_none() {
             let default = old.default.as_deref().unwrap_or_default().to_owned();
-            self.give_at(Code::EnumGrew, here, Operands::new(element::of_type(self.new, kind), grown, default));
+            self.report(Code::EnumGrew, here, Operands::new(element::of_type(self.new, kind), grown, default));
         }
-        let lost = describe::listed_symbols(rules::missing_symbols(new, old));
-        if let Some(default) = new.default.as_deref().filter(|_| !lost.is_none()) {
-            let facts = Operands::new(element::of_type(self.new, kind), default.to_owned(), lost);
-            self.give_at(Code::EnumDefaultHides, here, facts);
+        let promotion_loss = describe::listed_symbols(rules::missing_symbols(new, old));
+        if let Some(default) = new.default.as_deref().filter(|_| !promotion_loss.is_none()) {
+            let operands = Operands::new(element::of_type(self.new, kind), default.to_owned(), promotion_loss);
+            self.report(Code::EnumDefaultHides, here, operands);
         }
     }
 
     /// Detects `Code::LogicalTypeChanged`.
-    fn logical_type(&mut self, new: TypeId, old: TypeId, here: PlaceId) {
-        if let Some(relabelled) = relabelled((self.new, new), (self.old, old)) {
-            let (reader, writer) = (logical_words(self.new, new), logical_words(self.old, old));
-            let facts = Operands::new(element::at(self.new, &self.places.steps(here)), reader, writer);
-            let path = describe::path(&self.places.steps(here), None);
-            let detail = Detail::LogicalType(relabelled);
-            self.given.push(Noted { code: Code::LogicalTypeChanged, path, facts, detail });
+    fn logical_type(&mut self, new: TypeId, old: TypeId, here: PathId) {
+        if let Some(relabelled) = logical_type_change((self.new, new), (self.old, old)) {
+            let (reader, writer) = (describe_logical_type(self.new, new), describe_logical_type(self.old, old));
+            let operands = Operands::new(element::at(self.new, &self.paths.steps(here)), reader, writer);
+            let path = describe::path(&self.paths.steps(here), None);
+            let detail = RiskDetail::LogicalType(relabelled);
+            self.collector.push(Risk { code: Code::LogicalTypeChanged, path, operands, detail });
         }
     }
 
     /// Detects `Code::PrecisionLost`, and `Code::ValuesMayNotFit` for bytes that are read as a string.
-    fn promotion(&mut self, new: Primitive, old: Primitive, readers: Breaks, here: PlaceId) {
-        let (code, direction) = match (lost(new, old), lost(old, new)) {
+    fn promotion(&mut self, new: Primitive, old: Primitive, readers: Breaks, here: PathId) {
+        let (code, direction) = match (promotion_loss(new, old), promotion_loss(old, new)) {
             (Some(code), _) if readers.backward => (code, Direction::Backward),
             (_, Some(code)) if readers.forward => (code, Direction::Forward),
             _ => return,
         };
-        let subject = element::at(self.new, &self.places.steps(here));
-        let facts = Operands::new(subject, new.to_string(), old.to_string());
-        let path = describe::path(&self.places.steps(here), None);
-        self.given.push(Noted { code, path, facts, detail: Detail::Loss(direction) });
+        let subject = element::at(self.new, &self.paths.steps(here));
+        let operands = Operands::new(subject, new.to_string(), old.to_string());
+        let path = describe::path(&self.paths.steps(here), None);
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Loss(direction) });
     }
 
     /// Queues corresponding branches for comparison and detects `Code::AmbiguousUnion`.
-    fn union(&mut self, new: TypeId, old: TypeId, here: PlaceId, next: &mut Next) {
+    fn union(&mut self, new: TypeId, old: TypeId, here: PathId, next: &mut PendingPairs) {
         let (new_branches, old_branches) = (branches(self.new, &new), branches(self.old, &old));
         self.branch_pairs += new_branches.len() * old_branches.len();
         if self.branch_pairs > MAX_BRANCH_PAIRS {
@@ -349,28 +349,28 @@ impl<'s> Adviser<'s> {
             forward: !known.contains(new_schema.kind(new).branch_name()),
         };
         // For each new branch, the number of old branches that match it with and without aliases.
-        let mut meant: HashMap<TypeId, (usize, usize)> = HashMap::new();
+        let mut matching_branches: HashMap<TypeId, (usize, usize)> = HashMap::new();
         for (index, &old) in (0..).zip(old_branches) {
-            if self.given.is_full() {
+            if self.collector.is_full() {
                 return;
             }
             let kind = self.old.kind(old);
-            let found = self.meant(new_branches, &known, kind);
+            let found = self.matching_branches(new_branches, &known, kind);
             for &new in &found {
-                let (all, by_name) = meant.entry(new).or_default();
+                let (all, by_name) = matching_branches.entry(new).or_default();
                 *all += 1;
-                *by_name += usize::from(self.is_now(new, old));
+                *by_name += usize::from(self.maps_by_name(new, old));
             }
             if found.len() > 1 {
-                let subject = element::at(self.new, &self.places.steps(here));
-                let writer = describe::words(self.old, old);
-                self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, Operand::None, writer));
+                let subject = element::at(self.new, &self.paths.steps(here));
+                let writer = describe::describe(self.old, old);
+                self.report(Code::AmbiguousUnion, here, Operands::new(subject, Operand::None, writer));
             }
             let promoted = |&&new: &&TypeId| promoted(self.new.kind(new), kind);
             // An existing type with the same short name is not a rename of this one.
             let is_another = |new: &Kind| {
-                let is_namesake = new.names().is_some_and(|(name, _)| is_called(kind, name));
-                is_namesake && !new.is_same_branch(kind) && known.contains(new.branch_name())
+                let same_short_name = new.names().is_some_and(|(name, _)| has_short_name(kind, name));
+                same_short_name && !new.is_same_branch(kind) && known.contains(new.branch_name())
             };
             let own = found.iter().find(|&&new| !is_another(self.new.kind(new)));
             let first = own.or_else(|| new_branches.iter().find(promoted)).copied();
@@ -379,55 +379,55 @@ impl<'s> Adviser<'s> {
             }
         }
         for &new in new_branches {
-            if self.given.is_full() {
+            if self.collector.is_full() {
                 return;
             }
-            let (kind, (all, by_name)) = (self.new.kind(new), meant.get(&new).copied().unwrap_or_default());
+            let (kind, (all, by_name)) = (self.new.kind(new), matching_branches.get(&new).copied().unwrap_or_default());
             if all == 0 {
                 // Old readers may promote the new branch to one of theirs.
                 let promoting = (0..).zip(old_branches).find(|(_, old)| promoted(self.old.kind(**old), kind));
                 next.extend(
                     promoting.map(|(index, old)| (new, *old, here.then(Step::Branch(index)), readers(new, *old))),
                 );
-                self.taken_for_another(new, old_branches, here);
+                self.check_mistaken_branch(new, old_branches, here);
             }
             // Branches merged by an alias make every read fail in Java; `missed_breaks` reports that.
             if by_name > 1 {
-                let subject = element::at(self.new, &self.places.steps(here));
-                let reader = describe::words(self.new, new);
-                self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, reader, Operand::None));
+                let subject = element::at(self.new, &self.paths.steps(here));
+                let reader = describe::describe(self.new, new);
+                self.report(Code::AmbiguousUnion, here, Operands::new(subject, reader, Operand::None));
             }
         }
     }
 
     /// Whether an old branch maps to a new one by name. If only the short name matches, it must also be readable;
     /// otherwise it counts as removed.
-    fn is_now(&mut self, new: TypeId, old: TypeId) -> bool {
+    fn maps_by_name(&mut self, new: TypeId, old: TypeId) -> bool {
         let (kind, was) = (self.new.kind(new), self.old.kind(old));
         kind.is_same_branch(was)
-            || kind.names().is_none_or(|(name, _)| is_called(was, name)) && self.reads((self.new, new), (self.old, old))
+            || kind.names().is_none_or(|(name, _)| has_short_name(was, name)) && self.reads((self.new, new), (self.old, old))
     }
 
     fn reads(&mut self, reader: (&Schema, TypeId), writer: (&Schema, TypeId)) -> bool {
-        !self.effort.is_spent() && fast_path::reads_type(reader, writer, &mut self.effort)
+        !self.budget.is_spent() && fast_path::reads_type(reader, writer, &mut self.budget)
     }
 
     /// Detects a new record that old readers decode as another record with the same short name.
-    fn taken_for_another(&mut self, new: TypeId, old_branches: &[TypeId], here: PlaceId) {
+    fn check_mistaken_branch(&mut self, new: TypeId, old_branches: &[TypeId], here: PathId) {
         let Kind::Record(record) = self.new.kind(new) else { return };
         let (new_schema, old_schema) = (self.new, self.old);
-        let mut namesakes = old_branches.iter().filter(|old| is_called(old_schema.kind(**old), &record.name));
-        if let Some(&old) = namesakes.find(|old| self.reads((old_schema, **old), (new_schema, new))) {
-            let subject = element::at(self.new, &self.places.steps(here));
+        let mut same_named = old_branches.iter().filter(|old| has_short_name(old_schema.kind(**old), &record.name));
+        if let Some(&old) = same_named.find(|old| self.reads((old_schema, **old), (new_schema, new))) {
+            let subject = element::at(self.new, &self.paths.steps(here));
             let full = |kind: &Kind| format!("{} \"{}\"", kind.word(), kind.branch_name());
             let (reader, writer) = (full(self.new.kind(new)), full(self.old.kind(old)));
-            self.give_at(Code::AmbiguousUnion, here, Operands::new(subject, reader, writer));
+            self.report(Code::AmbiguousUnion, here, Operands::new(subject, reader, writer));
         }
     }
 
     /// Returns the new branches that match an old one: by full name, or else by short name or alias, preferring
     /// branches that were just added.
-    fn meant(&self, new: &[TypeId], known: &HashSet<&str>, old: &Kind) -> Vec<TypeId> {
+    fn matching_branches(&self, new: &[TypeId], known: &HashSet<&str>, old: &Kind) -> Vec<TypeId> {
         let kind = |id: &TypeId| self.new.kind(*id);
         if let Some(same) = new.iter().find(|new| kind(new).is_same_branch(old)) {
             return vec![*same];
@@ -440,35 +440,35 @@ impl<'s> Adviser<'s> {
     /// Finds the only added branch with the same members as `was`, which suggests a rename.
     fn renamed_branch(&mut self, new: &[TypeId], old: &[TypeId], was: TypeId) -> Option<TypeId> {
         let was = self.old.kind(was);
-        self.effort.spend(new.iter().map(|&new| parts(self.new.kind(new)) + parts(was)).sum());
-        if was.names().is_none() || new.len().max(old.len()) > MAX_RENAMED || self.effort.is_spent() {
+        self.budget.spend(new.iter().map(|&new| member_count(self.new.kind(new)) + member_count(was)).sum());
+        if was.names().is_none() || new.len().max(old.len()) > MAX_RENAME_BRANCHES || self.budget.is_spent() {
             return None;
         }
         let is_new = |kind: &Kind| !old.iter().any(|&old| alike(kind, self.old.kind(old)));
         let mut found = new.iter().copied().filter(|&new| {
             let kind = self.new.kind(new);
-            made_of_the_same(kind, was) && is_new(kind)
+            has_same_members(kind, was) && is_new(kind)
         });
         found.next().filter(|_| found.next().is_none())
     }
 
-    fn facts(&self, field: &Field, record: &Record, reader: &str, writer: &str) -> Operands {
+    fn operands(&self, field: &Field, record: &Record, reader: &str, writer: &str) -> Operands {
         let subject = element::of_field(self.new, field, record);
         Operands::new(subject, reader.to_owned(), writer.to_owned())
     }
 
-    fn give(&mut self, code: Code, here: PlaceId, at: usize, facts: Operands) {
+    fn report_field(&mut self, code: Code, here: PathId, at: usize, operands: Operands) {
         let path = self.path_of_field(here, at);
-        self.given.push(Noted { code, path, facts, detail: Detail::Plain });
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain });
     }
 
-    fn path_of_field(&self, here: PlaceId, at: usize) -> String {
-        describe::path(&self.places.steps(here), Some(format!("fields/{at}")))
+    fn path_of_field(&self, here: PathId, at: usize) -> String {
+        describe::path(&self.paths.steps(here), Some(format!("fields/{at}")))
     }
 
-    fn give_at(&mut self, code: Code, here: PlaceId, facts: Operands) {
-        let path = describe::path(&self.places.steps(here), None);
-        self.given.push(Noted { code, path, facts, detail: Detail::Plain });
+    fn report(&mut self, code: Code, here: PathId, operands: Operands) {
+        let path = describe::path(&self.paths.steps(here), None);
+        self.collector.push(Risk { code, path, operands, detail: RiskDetail::Plain });
     }
 }
 
@@ -489,12 +489,12 @@ fn alike(new: &Kind, old: &Kind) -> bool {
 }
 
 /// Whether a type has this name, ignoring namespaces.
-fn is_called(kind: &Kind, name: &Name) -> bool {
+fn has_short_name(kind: &Kind, name: &Name) -> bool {
     kind.names().is_some_and(|(other, _)| other.short() == name.short())
 }
 
 /// Counts the fields or symbols of a type.
-fn parts(kind: &Kind) -> usize {
+fn member_count(kind: &Kind) -> usize {
     match kind {
         Kind::Record(record) => record.fields.len(),
         Kind::Enum(symbols) => symbols.symbols.len(),
@@ -503,7 +503,7 @@ fn parts(kind: &Kind) -> usize {
 }
 
 /// Whether one type's fields or symbols are a subset of the other's. Fixed types must have the same size.
-fn made_of_the_same(new: &Kind, old: &Kind) -> bool {
+fn has_same_members(new: &Kind, old: &Kind) -> bool {
     match (new, old) {
         (Kind::Record(new), Kind::Record(old)) => {
             let (few, many) = if new.fields.len() < old.fields.len() { (new, old) } else { (old, new) };
@@ -518,7 +518,7 @@ fn made_of_the_same(new: &Kind, old: &Kind) -> bool {
 }
 
 /// Returns the advice code if reading `writer` as `reader` can lose data.
-fn lost(reader: Primitive, writer: Primitive) -> Option<Code> {
+fn promotion_loss(reader: Primitive, writer: Primitive) -> Option<Code> {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     match (writer, reader) {
         (Int | Long, Float) | (Long, Double) => Some(Code::PrecisionLost),

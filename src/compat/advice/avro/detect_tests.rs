@@ -2,21 +2,21 @@
 
 use rstest::rstest;
 
-use super::detect::{Noted, noted};
+use super::detect::{Risk, risks};
 use crate::compat::advice::code::Code;
 use crate::compat::explain::avro::notation::*;
 use crate::compat::explain::avro::renames::renamed;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::operands::Operands;
 use crate::schema::avro::Kind;
 
 /// Formats each risk as `code path element: new ← old`.
-fn given(old: &str, new: &str) -> Vec<String> {
-    let line = |advice: Noted| {
-        let facts = advice.facts;
-        format!("{} {} {}: {} ← {}", advice.code, advice.path, facts.subject, facts.reader, facts.writer)
+fn risk_lines(old: &str, new: &str) -> Vec<String> {
+    let line = |advice: Risk| {
+        let operands = advice.operands;
+        format!("{} {} {}: {} ← {}", advice.code, advice.path, operands.subject, operands.reader, operands.writer)
     };
-    noted(&schema(new), &schema(old)).into_iter().map(line).collect()
+    risks(&schema(new), &schema(old)).into_iter().map(line).collect()
 }
 
 fn order(fields: &[&str]) -> String {
@@ -108,17 +108,17 @@ fn order(fields: &[&str]) -> String {
 fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     let expected: Vec<&str> = expected.split(", ").filter(|line| !line.is_empty()).collect();
     // Compare the joined lines, because `decimal(10, 2)` also contains a comma.
-    assert_eq!(given(&old, &new).join(", "), expected.join(", "));
+    assert_eq!(risk_lines(&old, &new).join(", "), expected.join(", "));
 }
 
 /// Lists the suspected field renames: `orderId ← order_id, …`.
 fn renames(old: &[&str], new: &[&str]) -> String {
-    let all = noted(&schema(&order(new)), &schema(&order(old))).into_iter();
+    let all = risks(&schema(&order(new)), &schema(&order(old))).into_iter();
     let renames = all.filter(|advice| advice.code == Code::RenameWithoutAlias);
-    let told = |Operands { subject, writer, .. }: Operands| {
+    let render = |Operands { subject, writer, .. }: Operands| {
         format!("{} ← {writer}", subject.to_string().replace("field ", ""))
     };
-    renames.map(|advice| told(advice.facts)).collect::<Vec<_>>().join(", ")
+    renames.map(|advice| render(advice.operands)).collect::<Vec<_>>().join(", ")
 }
 
 #[rstest]
@@ -161,7 +161,7 @@ fn advice_on_many_changes_is_bounded() {
         let fields = fields(default);
         order(&fields.iter().map(String::as_str).collect::<Vec<_>>())
     };
-    assert_eq!(given(&whole(1), &whole(2)).len(), 1000);
+    assert_eq!(risk_lines(&whole(1), &whole(2)).len(), 1000);
 }
 
 /// Comparing all pairs of fields would take 100 million steps.
@@ -175,9 +175,9 @@ fn ten_thousand_fields_under_new_names_are_little_work() {
     let (Kind::Record(was), Kind::Record(is)) = (old.kind(old.root()), new.kind(new.root())) else {
         panic!("both are records")
     };
-    let mut effort = Effort::default();
-    assert_eq!(renamed((&new, is), (&old, was), &mut effort).len(), 10_000);
-    let mut little = Effort::default();
+    let mut budget = Budget::default();
+    assert_eq!(renamed((&new, is), (&old, was), &mut budget).len(), 10_000);
+    let mut little = Budget::default();
     little.spend(1_000_000);
-    assert!(effort > little, "{effort:?}");
+    assert!(budget > little, "{budget:?}");
 }

@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 
 use crate::compat::advice::code::Code;
-use crate::compat::advice::collector::Given;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
-use crate::compat::check::avro::findings::{Findings, Place, PlaceId, Step};
+use crate::compat::check::avro::findings::{Findings, Path, PathId, Step};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::model::element::{Element, Segment};
 use crate::schema::avro::{DefaultFit, Kind, Name, Record, Schema, TypeId, is_plain};
@@ -14,7 +14,7 @@ use crate::schema::json_text::same_value;
 
 /// A portability problem in a schema element.
 #[derive(Clone, Copy)]
-enum Fault {
+enum LintProblem {
     /// A name that other clients reject.
     Name,
     /// A type is defined more than once.
@@ -30,42 +30,42 @@ pub(super) const MAX_STEPS: u32 = 1_000_000;
 
 /// Reports constructs that other clients reject.
 pub(super) fn lint(schema: &Schema) -> Vec<Advice> {
-    let (places, given, defined) = (Findings::default(), Given::new(), HashSet::new());
-    let mut linter = Linter { schema, places, given, defined, steps_left: MAX_STEPS };
+    let (paths, collector, defined) = (Findings::default(), Collector::new(), HashSet::new());
+    let mut linter = Linter { schema, paths, collector, defined, steps_left: MAX_STEPS };
     let mut seen = HashSet::new();
-    let mut next = vec![(schema.root(), Place::START)];
+    let mut next = vec![(schema.root(), Path::START)];
     while let Some((id, place)) = next.pop() {
-        if linter.given.is_full() {
+        if linter.collector.is_full() {
             break;
         }
         if seen.insert(id) {
             let found = next.len();
-            linter.look(id, place, &mut next);
+            linter.visit(id, place, &mut next);
             next[found..].reverse();
         }
     }
-    linter.given.into_vec()
+    linter.collector.into_vec()
 }
 
 struct Linter<'s> {
     schema: &'s Schema,
     /// Full names of the types visited so far.
     defined: HashSet<&'s str>,
-    places: Findings,
-    given: Given<Advice>,
+    paths: Findings,
+    collector: Collector<Advice>,
     steps_left: u32,
 }
 
 impl<'s> Linter<'s> {
-    fn look(&mut self, id: TypeId, place: Place, next: &mut Vec<(TypeId, Place)>) {
-        let here = self.places.keep(place);
+    fn visit(&mut self, id: TypeId, place: Path, next: &mut Vec<(TypeId, Path)>) {
+        let here = self.paths.keep(place);
         let kind = self.schema.kind(id);
         if let Some((name, _)) = kind.names() {
-            if !all_plain(name) {
-                self.note(here, None, element::of_type(self.schema, kind), name.full(), Fault::Name);
+            if !is_portable_name(name) {
+                self.report(here, None, element::of_type(self.schema, kind), name.full(), LintProblem::Name);
             }
             if !self.defined.insert(name.full()) {
-                self.note(here, None, element::of_type(self.schema, kind), name.full(), Fault::Repeated);
+                self.report(here, None, element::of_type(self.schema, kind), name.full(), LintProblem::Repeated);
             }
         }
         match kind {
@@ -76,12 +76,12 @@ impl<'s> Linter<'s> {
             }
             Kind::Enum(symbols) => {
                 if let Some(symbol) = symbols.symbols.iter().find(|symbol| !is_plain(symbol)) {
-                    self.note(
+                    self.report(
                         here,
                         None,
                         Element([vec![Segment::Symbol], element::of_type(self.schema, kind).0].concat()),
                         symbol,
-                        Fault::Name,
+                        LintProblem::Name,
                     );
                 }
             }
@@ -90,10 +90,10 @@ impl<'s> Linter<'s> {
         }
     }
 
-    fn fields(&mut self, id: TypeId, record: &'s Record, here: PlaceId, next: &mut Vec<(TypeId, Place)>) {
+    fn fields(&mut self, id: TypeId, record: &'s Record, here: PathId, next: &mut Vec<(TypeId, Path)>) {
         let schema = self.schema;
         for (at, field) in (0..).zip(&record.fields) {
-            if self.given.is_full() {
+            if self.collector.is_full() {
                 return;
             }
             let subject = || element::of_field(schema, field, record);
@@ -101,51 +101,51 @@ impl<'s> Linter<'s> {
             if let Some(fit) = fit {
                 let default = field.default.as_deref().unwrap_or_default();
                 let is_of_union = matches!(schema.kind(field.kind), Kind::Union(_));
-                let fault = match fit {
-                    DefaultFit::Fits if is_of_union && same_value(default, "[]") => Fault::EmptyArray,
-                    fit => Fault::Default(fit),
+                let problem = match fit {
+                    DefaultFit::Fits if is_of_union && same_value(default, "[]") => LintProblem::EmptyArray,
+                    fit => LintProblem::Default(fit),
                 };
-                self.note(here, Some(at), subject(), default, fault);
+                self.report(here, Some(at), subject(), default, problem);
             }
             if !is_plain(&field.name) {
-                self.note(here, Some(at), subject(), &field.name, Fault::Name);
+                self.report(here, Some(at), subject(), &field.name, LintProblem::Name);
             }
             next.push((field.kind, here.then(Step::Field { record: id, at })));
         }
     }
 
-    fn note(&mut self, here: PlaceId, field: Option<u32>, subject: Element, what: &str, fault: Fault) {
-        let path = describe::path(&self.places.steps(here), field.map(|at| format!("fields/{at}")));
-        if let Some((message, remedy)) = sentence(fault, &subject, what) {
-            self.given.push(advice(Code::InvalidElsewhere, path, message, remedy));
+    fn report(&mut self, here: PathId, field: Option<u32>, subject: Element, what: &str, problem: LintProblem) {
+        let path = describe::path(&self.paths.steps(here), field.map(|at| format!("fields/{at}")));
+        if let Some((message, remedy)) = message_and_remedy(problem, &subject, what) {
+            self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy));
         }
     }
 }
 
 /// Returns the message and remedy for a problem. `what` is the offending name or default.
-fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, String)> {
-    Some(match fault {
-        Fault::Name => (
+fn message_and_remedy(problem: LintProblem, subject: &Element, what: &str) -> Option<(String, String)> {
+    Some(match problem {
+        LintProblem::Name => (
             format!("{subject} has the name \"{what}\", which other Avro clients reject"),
             "use only letters, digits and underscores, and do not start with a digit".to_owned(),
         ),
-        Fault::Repeated => (
+        LintProblem::Repeated => (
             format!("{subject} is defined more than once, which clients and registries before Avro 1.12 reject"),
             format!("define it once and refer to it as \"{what}\" elsewhere"),
         ),
-        Fault::EmptyArray => (
+        LintProblem::EmptyArray => (
             format!("{subject} is a union with the default {what}; Java Avro 1.12.1 fails on data without the field"),
             format!("make {} default to null, or use an array without a union", subject),
         ),
-        Fault::Default(DefaultFit::Fits) => return None,
-        Fault::Default(DefaultFit::OtherBranch) => (
+        LintProblem::Default(DefaultFit::Fits) => return None,
+        LintProblem::Default(DefaultFit::OtherBranch) => (
             format!(
                 "the default {what} of {subject} does not match the first union branch; clients before Avro 1.12 \
                  reject the schema or misread old data"
             ),
             format!("put the branch that matches {what} first"),
         ),
-        Fault::Default(DefaultFit::Quoted) => {
+        LintProblem::Default(DefaultFit::Quoted) => {
             let value = what.trim_matches('"');
             (
                 format!(
@@ -155,19 +155,19 @@ fn sentence(fault: Fault, subject: &Element, what: &str) -> Option<(String, Stri
                 format!("write {value} without quotes"),
             )
         }
-        Fault::Default(DefaultFit::NoSymbol) => (
+        LintProblem::Default(DefaultFit::NoSymbol) => (
             format!(
                 "the default {what} of {subject} is not a symbol of its enum; data without the field cannot be read"
             ),
             format!("set the default of {} to an existing symbol, or add {what} to the enum", subject),
         ),
-        Fault::Default(DefaultFit::Misfit) => (
+        LintProblem::Default(DefaultFit::Misfit) => (
             format!("the default {what} of {subject} is invalid for its type; data without the field cannot be read"),
             format!("set the default of {} to a value of its type", subject),
         ),
     })
 }
 
-fn all_plain(name: &Name) -> bool {
+fn is_portable_name(name: &Name) -> bool {
     name.full().split('.').all(is_plain)
 }

@@ -8,63 +8,63 @@ use crate::schema::json_text::{Json, same_value};
 
 /// A logical type change whose underlying types are compatible in at least one direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Relabelled {
+pub(super) struct LogicalTypeChange {
     /// The effect on values.
-    pub(super) meaning: Meaning,
+    pub(super) effect: LogicalEffect,
     /// Directions in which the registry already rejects the change, because the underlying types are incompatible.
-    pub(super) refused: Breaks,
+    pub(super) rejected: Breaks,
 }
 
 /// The effect of a logical type change on values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Meaning {
+pub(super) enum LogicalEffect {
     /// The same bytes have a different meaning.
-    Another,
+    Reinterpreted,
     /// A plain type gained a logical type.
-    Told,
+    Added,
     /// The logical type was removed.
-    Untold,
+    Removed,
     /// Decimal precision increased.
     MoreDigits,
     /// Decimal precision decreased.
     FewerDigits,
 }
 
-impl Meaning {
+impl LogicalEffect {
     /// Returns the directions in which readers misread values or receive unexpected ones.
     pub(super) fn breaks(self) -> Breaks {
         match self {
-            Meaning::Another => Breaks::BOTH,
-            Meaning::MoreDigits => Direction::Forward.into(),
-            Meaning::FewerDigits => Direction::Backward.into(),
-            Meaning::Told | Meaning::Untold => Breaks::NOBODY,
+            LogicalEffect::Reinterpreted => Breaks::BOTH,
+            LogicalEffect::MoreDigits => Direction::Forward.into(),
+            LogicalEffect::FewerDigits => Direction::Backward.into(),
+            LogicalEffect::Added | LogicalEffect::Removed => Breaks::NOBODY,
         }
     }
 }
 
 /// Compares the logical types of a new type and its old counterpart.
-pub(super) fn relabelled((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<Relabelled> {
+pub(super) fn logical_type_change((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<LogicalTypeChange> {
     let (now, before) = (new.property(one, "logicalType"), old.property(other, "logicalType"));
     if now.is_none() && before.is_none() {
         return None;
     }
     let (kind, old_kind) = (new.kind(one), old.kind(other));
-    let refused = Breaks { backward: !stores_alike(kind, old_kind), forward: !stores_alike(old_kind, kind) };
-    let meaning = match (now, before) {
-        _ if refused == Breaks::BOTH => return None,
-        (Some(now), Some(before)) if same_value(now, before) => digits((new, one), (old, other))?,
-        (Some(_), Some(_)) => Meaning::Another,
+    let rejected = Breaks { backward: !reads_underlying_type(kind, old_kind), forward: !reads_underlying_type(old_kind, kind) };
+    let effect = match (now, before) {
+        _ if rejected == Breaks::BOTH => return None,
+        (Some(now), Some(before)) if same_value(now, before) => compare_decimals((new, one), (old, other))?,
+        (Some(_), Some(_)) => LogicalEffect::Reinterpreted,
         // The underlying type changed too, so assume that the encoding or the unit did.
-        (Some(now), None) if kind.word() != old_kind.word() && !is_text(now) => Meaning::Another,
-        (None, Some(before)) if is_text_and_bytes(kind, old_kind) && !is_text(before) => Meaning::Another,
-        (Some(_), None) => Meaning::Told,
-        (None, _) => Meaning::Untold,
+        (Some(now), None) if kind.word() != old_kind.word() && !is_text(now) => LogicalEffect::Reinterpreted,
+        (None, Some(before)) if is_text_and_bytes(kind, old_kind) && !is_text(before) => LogicalEffect::Reinterpreted,
+        (Some(_), None) => LogicalEffect::Added,
+        (None, _) => LogicalEffect::Removed,
     };
-    Some(Relabelled { meaning, refused })
+    Some(LogicalTypeChange { effect, rejected })
 }
 
 /// Whether the reader can read the writer's underlying type.
-fn stores_alike(reader: &Kind, writer: &Kind) -> bool {
+fn reads_underlying_type(reader: &Kind, writer: &Kind) -> bool {
     match (reader, writer) {
         (Kind::Primitive(reader), Kind::Primitive(writer)) => rules::reads_primitive(*reader, *writer),
         (Kind::Union(_), _) | (_, Kind::Union(_)) => false,
@@ -86,29 +86,29 @@ fn is_text_and_bytes(one: &Kind, other: &Kind) -> bool {
 }
 
 /// Compares two decimals. A new scale changes every value; a new precision changes only the range.
-fn digits((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<Meaning> {
+fn compare_decimals((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<LogicalEffect> {
     let scale = |schema: &Schema, id| schema.property(id, "scale").unwrap_or("0").to_owned();
     if !same_value(&scale(new, one), &scale(old, other)) {
-        return Some(Meaning::Another);
+        return Some(LogicalEffect::Reinterpreted);
     }
     let precision = |schema: &Schema, id| Json::read(schema.property(id, "precision")?).ok()?.as_whole_number();
     match precision(new, one)?.cmp(&precision(old, other)?) {
-        std::cmp::Ordering::Greater => Some(Meaning::MoreDigits),
-        std::cmp::Ordering::Less => Some(Meaning::FewerDigits),
+        std::cmp::Ordering::Greater => Some(LogicalEffect::MoreDigits),
+        std::cmp::Ordering::Less => Some(LogicalEffect::FewerDigits),
         std::cmp::Ordering::Equal => None,
     }
 }
 
 /// Describes a type with its logical type: `bytes decimal(10, 2)`, `long timestamp-millis`, `int`.
-pub(super) fn logical_words(schema: &Schema, id: TypeId) -> String {
+pub(super) fn describe_logical_type(schema: &Schema, id: TypeId) -> String {
     let value = |key| schema.property(id, key).map(|value| value.trim_matches('"'));
-    let mut words = schema.kind(id).word().to_owned();
-    let Some(logical) = value("logicalType") else { return words };
-    words.push(' ');
-    words.push_str(logical);
+    let mut description = schema.kind(id).word().to_owned();
+    let Some(logical) = value("logicalType") else { return description };
+    description.push(' ');
+    description.push_str(logical);
     match (value("precision"), value("scale")) {
-        (Some(precision), Some(scale)) => words + &format!("({precision}, {scale})"),
-        (Some(precision), None) => words + &format!("({precision})"),
-        _ => words,
+        (Some(precision), Some(scale)) => description + &format!("({precision}, {scale})"),
+        (Some(precision), None) => description + &format!("({precision})"),
+        _ => description,
     }
 }

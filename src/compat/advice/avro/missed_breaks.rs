@@ -4,21 +4,21 @@
 
 use std::collections::HashSet;
 
-use super::resolution::{Found, Resolved, Trouble, resolve};
+use super::resolution::{ReadProblem, Resolution, ReadProblemKind, resolve};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::check::avro::findings::{Findings, RawFinding};
 use crate::compat::explain::avro::{describe, element};
 use crate::compat::formats;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
 use crate::schema::avro::{Clash, Kind, Library, Name, Record, Schema, TypeId};
 
 /// Returns advice for the first `most` problems in reading `writer` data with `reader`.
-pub(in crate::compat::advice) fn unreadable(
+pub(in crate::compat::advice) fn find_missed_breaks(
     change: &Change<'_>,
     direction: Direction,
     (reader, writer): (&Schema, &Schema),
@@ -26,55 +26,55 @@ pub(in crate::compat::advice) fn unreadable(
 ) -> Vec<Advice> {
     let any_branch = change.profile.avro.is_none_or(|rules| rules.parsing.library != Library::Java1_11);
     let resolved = resolve(reader, writer, any_branch);
-    let (old, effort) = (change.old_name, Effort::default());
-    let mut teller = Teller { direction, old, reader, writer, effort };
-    let Resolved { troubles, places } = match resolved {
+    let (old, budget) = (change.old_name, Budget::default());
+    let mut reporter = BreakReporter { direction, old, reader, writer, budget };
+    let Resolution { problems: troubles, paths: places } = match resolved {
         Ok(Some(resolved)) => resolved,
         Ok(None) => return Vec::new(),
-        Err(clash) => return teller.clash(clash).into_iter().collect(),
+        Err(clash) => return reporter.clash(clash).into_iter().collect(),
     };
-    let mut told = HashSet::new();
-    let all = troubles.into_iter().filter_map(|found| teller.tell(found, &places));
-    all.filter(|advice| told.insert(advice.message.clone())).take(most).collect()
+    let mut reported = HashSet::new();
+    let all = troubles.into_iter().filter_map(|found| reporter.report(found, &places));
+    all.filter(|advice| reported.insert(advice.message.clone())).take(most).collect()
 }
 
 /// Renders the read problems of one direction as advice.
-struct Teller<'c> {
+struct BreakReporter<'c> {
     direction: Direction,
     /// Display name of the old schema.
     old: &'c str,
     reader: &'c Schema,
     writer: &'c Schema,
-    effort: Effort,
+    budget: Budget,
 }
 
 /// A message, and the remedy that applies when the new schema is the reader.
-type Told = (String, String);
+type MessageAndRemedy = (String, String);
 
-impl Teller<'_> {
-    fn tell(&mut self, found: Found, places: &Findings) -> Option<Advice> {
-        let Found { place, reader, writer, trouble } = found;
+impl BreakReporter<'_> {
+    fn report(&mut self, found: ReadProblem, places: &Findings) -> Option<Advice> {
+        let ReadProblem { place, reader, writer, problem: failure } = found;
         let steps = places.steps(place);
         let path = |field: Option<usize>| describe::path(&steps, field.map(|at| format!("fields/{at}")));
-        Some(match trouble {
-            Trouble::Breach(breach) => {
+        Some(match failure {
+            ReadProblemKind::Violation(breach) => {
                 let finding = RawFinding { breach, place, reader, writer };
-                let found = describe::difference(self.reader, self.writer, places, &finding, &mut self.effort);
+                let found = describe::difference(self.reader, self.writer, places, &finding, &mut self.budget);
                 self.difference(found)
             }
-            Trouble::FieldTaken { at, was, by } => {
-                self.advised(path(Some(at)), self.field_taken(self.record(reader)?, at, &was, &by)?)
+            ReadProblemKind::FieldCaptured { at, was, by } => {
+                self.alias_advice(path(Some(at)), self.field_captured(self.record(reader)?, at, &was, &by)?)
             }
-            Trouble::AliasUnseen { at, was } => {
+            ReadProblemKind::AliasIgnored { at, was } => {
                 let (written, _) = self.writer.kind(writer).names()?;
-                self.advised(path(Some(at)), self.alias_unseen(self.record(reader)?, at, &was, written))
+                self.alias_advice(path(Some(at)), self.alias_ignored(self.record(reader)?, at, &was, written))
             }
-            Trouble::TypeTaken { by } => self.advised(path(None), self.type_taken(writer, &by)?),
+            ReadProblemKind::TypeCaptured { by } => self.alias_advice(path(None), self.type_captured(writer, &by)?),
         })
     }
 
     fn difference(&self, found: Finding) -> Advice {
-        let what = formats::sentence_about(&found, self.direction, self.old);
+        let what = formats::render_against(&found, self.direction, self.old);
         let keep = || format!("revert {} to its definition in {}", &found.facts.subject, self.old);
         let remedy = crate::compat::hint::avro::messages::remedy(&found, self.direction).unwrap_or_else(keep);
         advised(found.path, &what, remedy)
@@ -82,7 +82,7 @@ impl Teller<'_> {
 
     /// Builds advice for a problem caused by the reader's aliases. An old schema cannot be edited, so the forward
     /// remedy is to upgrade.
-    fn advised(&self, path: String, (what, remedy): Told) -> Advice {
+    fn alias_advice(&self, path: String, (what, remedy): MessageAndRemedy) -> Advice {
         let remedy = match self.direction {
             Direction::Backward => remedy,
             Direction::Forward => "upgrade all readers before writing with this schema".to_owned(),
@@ -91,28 +91,28 @@ impl Teller<'_> {
     }
 
     /// Describes a field whose data another field captures through an alias.
-    fn field_taken(&self, record: &Record, at: usize, was: &str, by: &str) -> Option<Told> {
+    fn field_captured(&self, record: &Record, at: usize, was: &str, by: &str) -> Option<MessageAndRemedy> {
         let field = &record.fields[at];
         let subject = element::of_field(self.reader, field, record);
-        let taker = record.field(by)?;
-        let alias = taker.aliases.iter().find(|alias| ***alias == *was).map_or(&*field.name, |alias| alias);
+        let captor = record.field(by)?;
+        let alias = captor.aliases.iter().find(|alias| ***alias == *was).map_or(&*field.name, |alias| alias);
         let what = format!(
             "field \"{was}\" of {} is read as field \"{by}\" because of alias \"{alias}\", and {}",
             self.writer_name(),
-            self.left(&subject, field.default.as_deref())
+            self.missing_data_effect(&subject, field.default.as_deref())
         );
-        let and = if taker.default.is_none() { " and give it a default" } else { "" };
+        let and = if captor.default.is_none() { " and give it a default" } else { "" };
         Some((what, format!("remove alias \"{alias}\" from field \"{by}\"{and}")))
     }
 
     /// Describes an ignored field alias. Field aliases apply only if the record keeps its name or has an alias for it.
-    fn alias_unseen(&self, record: &Record, at: usize, was: &str, written: &Name) -> Told {
+    fn alias_ignored(&self, record: &Record, at: usize, was: &str, written: &Name) -> MessageAndRemedy {
         let field = &record.fields[at];
         let subject = element::of_field(self.reader, field, record);
         let what = format!(
             "alias \"{was}\" of {subject} is ignored because record \"{}\" has no alias \"{written}\", and {}",
             record.name,
-            self.left(&subject, field.default.as_deref())
+            self.missing_data_effect(&subject, field.default.as_deref())
         );
         let remedy = match self.reader.named(written.full()) {
             Some(_) => format!("rename {subject} back to \"{was}\""),
@@ -121,7 +121,7 @@ impl Teller<'_> {
         (what, remedy)
     }
 
-    fn type_taken(&self, written: TypeId, by: &Name) -> Option<Told> {
+    fn type_captured(&self, written: TypeId, by: &Name) -> Option<MessageAndRemedy> {
         let (was, _) = self.writer.kind(written).names()?;
         let word = self.writer.kind(written).word();
         let what =
@@ -161,7 +161,7 @@ impl Teller<'_> {
                 )
             }
         };
-        Some(self.advised(String::new(), (format!("{what}, {}", self.nothing_is_read()), remedy)))
+        Some(self.alias_advice(String::new(), (format!("{what}, {}", self.unreadable_clause()), remedy)))
     }
 
     fn record(&self, id: TypeId) -> Option<&Record> {
@@ -172,14 +172,14 @@ impl Teller<'_> {
     }
 
     /// Describes the consequence for a field that receives no data.
-    fn left(&self, subject: &Element, default: Option<&str>) -> String {
+    fn missing_data_effect(&self, subject: &Element, default: Option<&str>) -> String {
         match default {
             Some(default) => format!("{subject} falls back to its default {default}"),
-            None => format!("{subject} has no default, {}", self.nothing_is_read()),
+            None => format!("{subject} has no default, {}", self.unreadable_clause()),
         }
     }
 
-    fn nothing_is_read(&self) -> String {
+    fn unreadable_clause(&self) -> String {
         match self.direction {
             Direction::Backward => format!("so data written with {} cannot be read", self.old),
             Direction::Forward => format!("so readers using {} cannot read new data", self.old),

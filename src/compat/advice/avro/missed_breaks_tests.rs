@@ -10,14 +10,14 @@ use crate::compat::advice::of_change;
 use crate::compat::model::direction::UpgradeOrder;
 
 /// Returns each `AcceptedThoughUnreadable` advice as `message: remedy`, without the common prefix.
-fn told(old: &str, new: &str, level: Level) -> Vec<String> {
+fn messages(old: &str, new: &str, level: Level) -> Vec<String> {
     let case = Case::of(SchemaType::Avro, old, new).at(level);
-    let given = case.given().into_iter().filter(|advice| advice.code == Code::AcceptedThoughUnreadable);
+    let collected = case.collected().into_iter().filter(|advice| advice.code == Code::AcceptedThoughUnreadable);
     let start = "the registry accepts this schema because its check misses this case, but ";
     let line = |message: &str, remedy: Option<String>| {
         format!("{}: {}", message.strip_prefix(start).unwrap_or(message), remedy.unwrap_or_default())
     };
-    given.map(|advice| line(&advice.message, advice.remedy)).collect()
+    collected.map(|advice| line(&advice.message, advice.remedy)).collect()
 }
 
 fn user(fields: &str) -> String {
@@ -88,7 +88,7 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
     r#"aliases in this schema invalidate the default {"x":1} of field "at" in version 3, so data written with version 3 cannot be read: revert field "at" to its definition in version 3, including nested names"#
 )]
 fn reports_java_read_failures(#[case] old: String, #[case] new: String, #[case] expected: &str) {
-    assert_eq!(told(&old, &new, Level::Backward), [expected]);
+    assert_eq!(messages(&old, &new, Level::Backward), [expected]);
     // The upgrade order must reflect the break too.
     let order = of_change(&Case::of(SchemaType::Avro, &old, &new).change()).order;
     assert!(matches!(order, Some(UpgradeOrder::ProducersFirst | UpgradeOrder::Coordinated)), "{order:?}");
@@ -98,9 +98,9 @@ fn reports_java_read_failures(#[case] old: String, #[case] new: String, #[case] 
 fn aliases_of_the_old_schema_are_those_of_its_readers() {
     let old = user(r#"{"name":"mail","type":"string","default":"","aliases":["email"]}"#);
     let new = user(&format!(r#"{{"name":"mail","type":"string"}},{EMAIL}"#));
-    assert_eq!(told(&old, &new, Level::Forward), [""; 0], "the registry rejects this change");
+    assert_eq!(messages(&old, &new, Level::Forward), [""; 0], "the registry rejects this change");
     let old = user(&format!(r#"{EMAIL},{{"name":"mail","type":"string","default":"","aliases":["email"]}}"#));
-    let found = told(&old, &user(EMAIL), Level::Forward);
+    let found = messages(&old, &user(EMAIL), Level::Forward);
     assert_eq!(
         found,
         [
@@ -135,8 +135,8 @@ fn namespace_move_is_reported_once() {
             1,
         )
     };
-    let given = Case::of(SchemaType::Avro, &all("shop"), &all("store")).given();
-    let messages: Vec<&str> = given.iter().map(|advice| &*advice.message).collect();
+    let collected = Case::of(SchemaType::Avro, &all("shop"), &all("store")).collected();
+    let messages: Vec<&str> = collected.iter().map(|advice| &*advice.message).collect();
     let expected = r#"record "shop.User" of version 3 was renamed to "store.User", and 2 more types moved with it; generated classes and record-named subjects depend on the full name"#;
     assert_eq!(messages, [expected]);
 }

@@ -8,30 +8,30 @@ mod resolution;
 
 use super::breaks::Breaks;
 use super::code::Code;
-use super::collector::Given;
+use super::collector::Collector;
 use super::messages::advice;
 use super::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::Schema;
-use detect::{Detail, Noted, noted};
+use detect::{RiskDetail, Risk, risks};
 use lint::lint;
-use logical::Meaning;
+use logical::LogicalEffect;
 
-pub(super) use missed_breaks::unreadable;
+pub(super) use missed_breaks::find_missed_breaks;
 
 /// Returns the advice for a change, including standing advice, and the directions that it breaks.
 pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
-    let noted = noted(new, old);
+    let risk = risks(new, old);
     let mut breaks = Breaks::NOBODY;
-    noted.iter().for_each(|noted| breaks.add(breaks_for(noted)));
-    let changed = noted.into_iter().filter(|noted| matters(change, noted));
-    let mut given = Given::of(changed.filter_map(|noted| told(change, noted))).into_vec();
+    risk.iter().for_each(|risk| breaks.add(broken_directions(risk)));
+    let changed = risk.into_iter().filter(|risk| is_relevant(change, risk));
+    let mut collected = Collector::of(changed.filter_map(|risk| render(change, risk))).into_vec();
     let before = lint(old);
     let is_new = |advice: &Advice| !before.iter().any(|other| other.message == advice.message);
-    given.extend(lint(new).into_iter().filter(is_new));
-    (given, breaks)
+    collected.extend(lint(new).into_iter().filter(is_new));
+    (collected, breaks)
 }
 
 /// Lints a single schema.
@@ -40,52 +40,52 @@ pub(super) fn of_schema(schema: &Schema) -> Vec<Advice> {
 }
 
 /// Whether a risk adds to the verdict, in a direction that the level guarantees.
-fn matters(change: &Change<'_>, noted: &Noted) -> bool {
-    let is_refused = |breaks: Breaks| directions(change.level).iter().any(|one| breaks.has(*one));
-    match noted.detail {
-        Detail::LogicalType(relabelled) => !is_refused(relabelled.refused),
+fn is_relevant(change: &Change<'_>, risk: &Risk) -> bool {
+    let is_rejected = |breaks: Breaks| directions(change.level).iter().any(|one| breaks.has(*one));
+    match risk.detail {
+        RiskDetail::LogicalType(type_change) => !is_rejected(type_change.rejected),
         // If the rename is rejected, the hint already suggests the alias or the old name.
-        Detail::Rename { by_name, is_readable, refused } => !(by_name && is_readable && is_refused(refused)),
-        Detail::NameUnknown => change.promises(Direction::Forward),
-        Detail::Loss(direction) => change.promises(direction),
+        RiskDetail::Rename { by_name, is_readable, rejected } => !(by_name && is_readable && is_rejected(rejected)),
+        RiskDetail::NameUnknown => change.promises(Direction::Forward),
+        RiskDetail::Loss(direction) => change.promises(direction),
         // The linter reports invalid defaults in the new schema.
-        Detail::DefaultFails(direction) => direction == Direction::Forward && change.promises(direction),
+        RiskDetail::InvalidDefault(direction) => direction == Direction::Forward && change.promises(direction),
         // A transitive level already checks a removed default against earlier versions.
-        Detail::Moved(_) => true,
-        Detail::Plain => noted.code != Code::DefaultRemoved || !change.level.is_transitive(),
+        RiskDetail::Moved(_) => true,
+        RiskDetail::Plain => risk.code != Code::DefaultRemoved || !change.level.is_transitive(),
     }
 }
 
 /// Returns the directions in which a risk makes readers fail or misread data.
-fn breaks_for(noted: &Noted) -> Breaks {
-    match (noted.code, noted.detail) {
-        (_, Detail::LogicalType(relabelled)) => relabelled.meaning.breaks(),
+fn broken_directions(risk: &Risk) -> Breaks {
+    match (risk.code, risk.detail) {
+        (_, RiskDetail::LogicalType(type_change)) => type_change.effect.breaks(),
         (Code::EnumDefaultHides, _) => Direction::Backward.into(),
-        (Code::EnumGrew, _) | (_, Detail::NameUnknown) => Direction::Forward.into(),
-        (Code::ValuesMayNotFit, Detail::Loss(direction)) | (_, Detail::DefaultFails(direction)) => direction.into(),
+        (Code::EnumGrew, _) | (_, RiskDetail::NameUnknown) => Direction::Forward.into(),
+        (Code::ValuesMayNotFit, RiskDetail::Loss(direction)) | (_, RiskDetail::InvalidDefault(direction)) => direction.into(),
         // Merged records break backward; a new record that old readers mistake for another breaks forward.
-        (Code::AmbiguousUnion, _) if noted.facts.writer.is_none() => Direction::Backward.into(),
-        (Code::AmbiguousUnion, _) if !noted.facts.reader.is_none() => Direction::Forward.into(),
+        (Code::AmbiguousUnion, _) if risk.operands.writer.is_none() => Direction::Backward.into(),
+        (Code::AmbiguousUnion, _) if !risk.operands.reader.is_none() => Direction::Forward.into(),
         _ => Breaks::NOBODY,
     }
 }
 
-fn told(change: &Change<'_>, noted: Noted) -> Option<Advice> {
-    let Noted { code, path, facts, detail } = noted;
+fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
+    let Risk { code, path, operands, detail } = risk;
     let (message, remedy) = match detail {
-        Detail::LogicalType(relabelled) => relabelled_type(relabelled.meaning, &facts, change.old_name),
-        Detail::NameUnknown => name_unknown(&facts, change.old_name),
-        Detail::Moved(others) => moved(&facts, others, change.old_name),
-        Detail::Rename { by_name, is_readable, .. } => renamed(by_name, is_readable, &facts, change),
-        Detail::DefaultFails(_) => default_fails(&facts, change.old_name),
-        Detail::Loss(_) | Detail::Plain => sentence(code, &facts, change)?,
+        RiskDetail::LogicalType(type_change) => logical_type_message(type_change.effect, &operands, change.old_name),
+        RiskDetail::NameUnknown => unknown_name_message(&operands, change.old_name),
+        RiskDetail::Moved(others) => namespace_move_message(&operands, others, change.old_name),
+        RiskDetail::Rename { by_name, is_readable, .. } => rename_message(by_name, is_readable, &operands, change),
+        RiskDetail::InvalidDefault(_) => invalid_default_message(&operands, change.old_name),
+        RiskDetail::Loss(_) | RiskDetail::Plain => message_and_remedy(code, &operands, change)?,
     };
     Some(advice(code, path, message, remedy))
 }
 
 /// Returns the message and remedy for a risk that its code and operands fully describe.
-fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String, String)> {
-    let Operands { subject, reader, writer } = facts;
+fn message_and_remedy(code: Code, operands: &Operands, change: &Change<'_>) -> Option<(String, String)> {
+    let Operands { subject, reader, writer } = operands;
     let old = change.old_name;
     let (subject, name) = (subject, subject);
     Some(match code {
@@ -112,12 +112,12 @@ fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String
             format!(
                 "upgrade all readers before {reader} {} written; a default on {subject} only covers later \
                  additions",
-                are(reader)
+                is_or_are(reader)
             ),
         ),
         Code::EnumGrew => (
             format!("{subject} gained {reader}, which readers using {old} read as the default \"{writer}\""),
-            format!("upgrade all readers before {reader} {} written", are(reader)),
+            format!("upgrade all readers before {reader} {} written", is_or_are(reader)),
         ),
         Code::EnumDefaultHides => (
             format!(
@@ -180,20 +180,20 @@ fn sentence(code: Code, facts: &Operands, change: &Change<'_>) -> Option<(String
 }
 
 /// Returns "is" for one symbol and "are" for several.
-fn are(symbols: &Operand) -> &'static str {
+fn is_or_are(symbols: &Operand) -> &'static str {
     if symbols.names().len() > 1 { "are" } else { "is" }
 }
 
 /// Returns the message and remedy for `Code::RenameWithoutAlias`.
-fn renamed(by_name: bool, is_readable: bool, facts: &Operands, change: &Change<'_>) -> (String, String) {
-    let (Operands { subject, reader, writer }, old) = (facts, change.old_name);
-    let gone = match writer.names().len() > 1 {
+fn rename_message(by_name: bool, is_readable: bool, operands: &Operands, change: &Change<'_>) -> (String, String) {
+    let (Operands { subject, reader, writer }, old) = (operands, change.old_name);
+    let removed = match writer.names().len() > 1 {
         true => format!("fields {writer} were removed"),
         false => format!("field {writer} was removed"),
     };
     let writer = writer.names().join("\" or \"");
     let message = format!(
-        "{subject} was added and {gone}; if this is a rename, values of \"{writer}\" written with {old} are lost"
+        "{subject} was added and {removed}; if this is a rename, values of \"{writer}\" written with {old} are lost"
     );
     let remedy = match change.promises(Direction::Forward) {
         // An alias in the new schema does not help old readers.
@@ -211,7 +211,7 @@ fn renamed(by_name: bool, is_readable: bool, facts: &Operands, change: &Change<'
 }
 
 /// Describes `Code::FullNameChanged` for several types that changed namespace together.
-fn moved(Operands { subject, reader, writer }: &Operands, others: usize, old: &str) -> (String, String) {
+fn namespace_move_message(Operands { subject, reader, writer }: &Operands, others: usize, old: &str) -> (String, String) {
     let others = if others == 1 { "1 more type".to_owned() } else { format!("{others} more types") };
     (
         format!(
@@ -224,7 +224,7 @@ fn moved(Operands { subject, reader, writer }: &Operands, others: usize, old: &s
 }
 
 /// Describes the effect of an aliased rename on old readers, which do not have the alias.
-fn name_unknown(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
+fn unknown_name_message(Operands { subject, reader, writer }: &Operands, old: &str) -> (String, String) {
     (
         format!(
             "field \"{writer}\" was renamed to {subject}; readers using {old} do not know the new name and use the \
@@ -235,7 +235,7 @@ fn name_unknown(Operands { subject, reader, writer }: &Operands, old: &str) -> (
 }
 
 /// Describes a removed field whose default in the old schema is invalid.
-fn default_fails(Operands { subject, writer, .. }: &Operands, old: &str) -> (String, String) {
+fn invalid_default_message(Operands { subject, writer, .. }: &Operands, old: &str) -> (String, String) {
     (
         format!(
             "{subject} was removed and its default {writer} is invalid for its type; readers using {old} may fail \
@@ -246,34 +246,34 @@ fn default_fails(Operands { subject, writer, .. }: &Operands, old: &str) -> (Str
 }
 
 /// Returns the message and remedy for `Code::LogicalTypeChanged`.
-fn relabelled_type(meaning: Meaning, facts: &Operands, old: &str) -> (String, String) {
-    let Operands { subject, reader, writer } = facts;
+fn logical_type_message(meaning: LogicalEffect, operands: &Operands, old: &str) -> (String, String) {
+    let Operands { subject, reader, writer } = operands;
     let what = format!("{subject} changed from {writer} to {reader}");
 
     match meaning {
-        Meaning::Another => (
+        LogicalEffect::Reinterpreted => (
             format!("{what}; the registry ignores logical types, but values written with {old} change meaning"),
             match subject.is_root() {
                 true => format!("keep {writer}"),
                 _ => format!("keep type {writer} for {subject} and add a new field for {reader}"),
             },
         ),
-        Meaning::Told => {
+        LogicalEffect::Added => {
             let logical = reader;
             (
                 format!("{what}; all values written with {old} are now read as {logical}"),
                 format!("check that all existing values are valid as {logical}"),
             )
         }
-        Meaning::Untold => (
+        LogicalEffect::Removed => (
             format!("{what}; the values are unchanged, but the schema no longer states their meaning"),
             format!("keep {writer}, unless all readers know how to interpret the values"),
         ),
-        Meaning::MoreDigits => (
+        LogicalEffect::MoreDigits => (
             format!("{what}; readers using {old} may receive more digits than they expect"),
             "upgrade all readers before writing values with more digits".to_owned(),
         ),
-        Meaning::FewerDigits => (
+        LogicalEffect::FewerDigits => (
             format!("{what}; readers using this schema may receive more digits than they expect"),
             format!("keep {writer}, unless all values written with {old} fit"),
         ),

@@ -5,15 +5,15 @@ use std::collections::{HashMap, HashSet};
 use super::{declared, vocabulary};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
-use crate::compat::advice::collector::Given;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
-use crate::schema::json::{Dialect, Part, Patterns, Value, Written};
+use crate::schema::json::{Dialect, Subschema, Patterns, Value, RawSchema};
 
 /// The code and the data path of an advice.
-pub(crate) fn told_of(advice: &Advice) -> (Code, String) {
+pub(crate) fn covered(advice: &Advice) -> (Code, String) {
     (advice.code, place_in_data(&advice.path))
 }
 
@@ -64,8 +64,8 @@ pub(super) enum Side {
 /// Corresponding subschemas of the new and the old schema.
 #[derive(Clone, Copy)]
 pub(super) struct Pair<'v> {
-    pub(super) new: Part<'v>,
-    pub(super) old: Part<'v>,
+    pub(super) new: Subschema<'v>,
+    pub(super) old: Subschema<'v>,
     /// Where, in [`Adviser::places`].
     pub(super) place: usize,
     /// At least one of them is a branch of a combination.
@@ -83,7 +83,7 @@ pub(super) enum Segment<'v> {
 
 /// A path node: its parent, its last segment and the approximate path length.
 #[derive(Clone, Copy)]
-pub(super) struct Around<'v> {
+pub(super) struct PathNode<'v> {
     pub(super) place: usize,
     pub(super) segment: Segment<'v>,
     pub(super) length: usize,
@@ -93,40 +93,40 @@ pub(super) struct Adviser<'a, 'v> {
     pub(super) change: &'a Change<'a>,
     /// `version 3`
     pub(super) version: String,
-    pub(super) new: Written<'v>,
-    pub(super) old: Written<'v>,
+    pub(super) new: RawSchema<'v>,
+    pub(super) old: RawSchema<'v>,
     pub(super) seen: HashSet<(*const Value<'v>, *const Value<'v>, bool)>,
     /// The arena of path nodes.
-    pub(super) places: Vec<Around<'v>>,
-    pub(super) given: Given<Advice>,
+    pub(super) places: Vec<PathNode<'v>>,
+    pub(super) collected: Collector<Advice>,
     pub(super) steps_left: usize,
     /// Cached results of equivalence checks.
     pub(super) known_same: HashMap<Ids<'v>, bool>,
     pub(super) patterns: Patterns<'v>,
     /// The data paths that already have advice, with its code.
-    pub(super) told_of: Vec<(Code, String)>,
+    pub(super) covered: Vec<(Code, String)>,
     /// The data paths where the registry already reports a type change.
-    pub(super) refused: HashSet<(Direction, String)>,
+    pub(super) rejected: HashSet<(Direction, String)>,
     /// A changed `$schema` has been reported.
-    pub(super) is_draft_told: bool,
+    pub(super) is_draft_reported: bool,
     /// The registry accepts the change.
-    pub(super) is_taken: bool,
+    pub(super) is_accepted: bool,
     /// Directions that are proven compatible.
-    pub(super) shown: Breaks,
+    pub(super) proven: Breaks,
     /// Directions that may fail although the registry accepts them, including those that the level does not guarantee.
     pub(super) breaks: Breaks,
 }
 
 impl<'v> Adviser<'_, 'v> {
     /// Follows `$ref`s that have no effective siblings.
-    pub(super) fn followed(&mut self, side: Side, part: Part<'v>) -> Part<'v> {
+    pub(super) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
         let mut part = part;
         for _ in 0..MAX_CHAIN {
             let counts_alone = part.dialect() != Dialect::Later
                 || part
                     .value
                     .as_object()
-                    .is_some_and(|object| !object.iter().any(|(name, _)| vocabulary::demands(name)));
+                    .is_some_and(|object| !object.iter().any(|(name, _)| vocabulary::constrains(name)));
             if !counts_alone {
                 break;
             }
@@ -139,12 +139,12 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// The target of a `$ref` whose siblings also apply.
-    pub(super) fn beside(&mut self, side: Side, part: Part<'v>) -> Option<(Side, Part<'v>)> {
+    pub(super) fn beside(&mut self, side: Side, part: Subschema<'v>) -> Option<(Side, Subschema<'v>)> {
         let counts = part.dialect() == Dialect::Later;
         counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
     }
 
-    pub(super) fn written(&mut self, side: Side) -> &mut Written<'v> {
+    pub(super) fn written(&mut self, side: Side) -> &mut RawSchema<'v> {
         match side {
             Side::New => &mut self.new,
             Side::Old => &mut self.old,
@@ -157,7 +157,7 @@ impl<'v> Adviser<'_, 'v> {
             Segment::Index(_) => 1,
         };
         let length = self.places[from].length + 1 + name;
-        self.places.push(Around { place: from, segment, length });
+        self.places.push(PathNode { place: from, segment, length });
         self.places.len() - 1
     }
 
@@ -199,11 +199,11 @@ impl<'v> Adviser<'_, 'v> {
     /// A guaranteed direction that breaks and that the registry does not report itself.
     pub(super) fn broken(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Option<Direction> {
         let mut breaks = self.failing(pair, breaks);
-        if !self.refused.is_empty() {
+        if !self.rejected.is_empty() {
             let place = place_in_data(&self.path(pair.place, ""));
-            let is_refused = |direction| self.refused.contains(&(direction, place.clone()));
-            let told = Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
-            breaks = breaks.without(told);
+            let is_refused = |direction| self.rejected.contains(&(direction, place.clone()));
+            let reported = Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
+            breaks = breaks.without(reported);
         }
         self.promised(breaks)
     }
@@ -211,7 +211,7 @@ impl<'v> Adviser<'_, 'v> {
     /// Removes the directions that are proven compatible.
     pub(super) fn failing(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Breaks {
         let breaks = if pair.is_negated && breaks != Breaks::NOBODY { Breaks::BOTH } else { breaks };
-        let breaks = breaks.without(self.shown);
+        let breaks = breaks.without(self.proven);
         self.breaks.add(breaks);
         breaks
     }
@@ -227,9 +227,9 @@ impl<'v> Adviser<'_, 'v> {
     /// Reports `Code::IgnoredKeyword` if the change breaks a guaranteed direction.
     pub(super) fn ignored(&mut self, pair: &Pair<'_>, last: &str, keyword: &str, breaks: Breaks, what: &str) {
         let Some(direction) = self.broken(pair, breaks) else { return };
-        let so = self.refused(direction);
+        let so = self.rejected(direction);
         let message = format!("{what}; the registry ignores {keyword}, but {so}");
-        let has = |part: Part<'_>, keyword: &str| part.value.as_object().is_some_and(|object| object.has(keyword));
+        let has = |part: Subschema<'_>, keyword: &str| part.value.as_object().is_some_and(|object| object.has(keyword));
         let subject = if pair.is_branch { "that branch".to_owned() } else { self.subject(pair.place) };
         let kept = match self.keyword_at(pair.place, last) {
             Some(keyword) if has(pair.new, keyword) && !has(pair.old, keyword) => {
@@ -243,14 +243,14 @@ impl<'v> Adviser<'_, 'v> {
             Direction::Backward => format!("{kept}, unless all data written with {} is still valid", self.version),
             Direction::Forward => format!("{kept} until no reader uses {}", self.version),
         };
-        self.give(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
+        self.add_advice(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
     }
 
     /// The keyword at the end of a path, if it ends in one.
     pub(super) fn keyword_at<'p>(&self, place: usize, last: &'p str) -> Option<&'p str> {
         match self.places[place].segment {
             Segment::Key("patternProperties") => Some("patternProperties"),
-            _ => last.split('/').next().filter(|word| vocabulary::demands(word)),
+            _ => last.split('/').next().filter(|word| vocabulary::constrains(word)),
         }
     }
 
@@ -261,25 +261,25 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// The consequence for readers, for a message.
-    pub(super) fn refused(&self, direction: Direction) -> String {
+    pub(super) fn rejected(&self, direction: Direction) -> String {
         match direction {
             Direction::Backward => format!("readers of this schema may reject data written with {}", self.version),
             Direction::Forward => format!("readers with {} may reject new data", self.version),
         }
     }
 
-    pub(super) fn give(&mut self, code: Code, path: String, message: String, remedy: String) {
-        self.given.push(advice(code, path, message, remedy));
+    pub(super) fn add_advice(&mut self, code: Code, path: String, message: String, remedy: String) {
+        self.collected.push(advice(code, path, message, remedy));
     }
 
     /// Reports a changed `$schema` once, for the first keyword whose meaning it changes.
     pub(super) fn of_draft(&mut self, pair: &Pair<'_>, keyword: &str, direction: Direction, what: &str) {
-        self.told_of.push((Code::IgnoredKeyword, place_in_data(&self.path(pair.place, keyword))));
-        if std::mem::replace(&mut self.is_draft_told, true) {
+        self.covered.push((Code::IgnoredKeyword, place_in_data(&self.path(pair.place, keyword))));
+        if std::mem::replace(&mut self.is_draft_reported, true) {
             return;
         }
         let (is, was) = (pair.new.dialect(), pair.old.dialect());
-        let (version, so) = (&self.version, self.refused(direction));
+        let (version, so) = (&self.version, self.rejected(direction));
         let message = format!(
             "$schema changed from {was} to {is} since {version}, which changes the meaning of {what}; the \
              registry ignores $schema, but {so}"
@@ -290,6 +290,6 @@ impl<'v> Adviser<'_, 'v> {
             Direction::Forward => format!("express the constraint without {what}"),
         };
         let remedy = format!("keep $schema as in {version}, or {otherwise}");
-        self.give(Code::IgnoredKeyword, self.path(0, "$schema"), message, remedy);
+        self.add_advice(Code::IgnoredKeyword, self.path(0, "$schema"), message, remedy);
     }
 }

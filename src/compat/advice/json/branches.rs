@@ -9,7 +9,7 @@ use super::vocabulary;
 use crate::compat::advice::code::Code;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::COMBINATIONS;
-use crate::schema::json::{Object, Part, Value};
+use crate::schema::json::{Object, Subschema, Value};
 
 /// Above this many branch pairs, branches are paired by position.
 const MAX_TRIED: usize = 40_000;
@@ -39,13 +39,13 @@ pub(super) struct Counterpart {
 
 /// Pairs a single branch with each unmatched branch of the other side, because the registry unwraps it.
 fn left_to_one<'v>(
-    new: &[Part<'v>],
-    old: &[Part<'v>],
+    new: &[Subschema<'v>],
+    old: &[Subschema<'v>],
     counterparts: &[Option<Counterpart>],
-) -> Vec<(usize, Part<'v>, Part<'v>)> {
-    let is_taken = |at: usize| counterparts.iter().flatten().any(|counterpart| counterpart.at == at);
+) -> Vec<(usize, Subschema<'v>, Subschema<'v>)> {
+    let is_accepted = |at: usize| counterparts.iter().flatten().any(|counterpart| counterpart.at == at);
     match (new, old) {
-        ([new], _) => (0..old.len()).filter(|at| !is_taken(*at)).map(|at| (at, *new, old[at])).collect(),
+        ([new], _) => (0..old.len()).filter(|at| !is_accepted(*at)).map(|at| (at, *new, old[at])).collect(),
         (_, [old]) => {
             let left = (0..new.len()).filter(|at| counterparts[*at].is_none());
             left.map(|at| (0, new[at], *old)).collect()
@@ -79,7 +79,7 @@ impl<'v> Adviser<'_, 'v> {
         self.overlaps(pair, (Side::Old, old), (Side::New, new));
     }
 
-    pub(super) fn parts(&mut self, side: Side, of: Part<'v>, values: &'v [Value<'v>]) -> Vec<Part<'v>> {
+    pub(super) fn parts(&mut self, side: Side, of: Subschema<'v>, values: &'v [Value<'v>]) -> Vec<Subschema<'v>> {
         values.iter().map(|value| self.written(side).child(of, value)).collect()
     }
 
@@ -87,8 +87,8 @@ impl<'v> Adviser<'_, 'v> {
         &mut self,
         pair: &Pair<'v>,
         keyword: &'static str,
-        new: &[Part<'v>],
-        old: &[Part<'v>],
+        new: &[Subschema<'v>],
+        old: &[Subschema<'v>],
         next: &mut Vec<Pair<'v>>,
     ) {
         let around = self.step(pair.place, Segment::Key(keyword));
@@ -133,7 +133,7 @@ impl<'v> Adviser<'_, 'v> {
     /// Selects the branches to compare with a plain subschema. In order of preference: the only branch; a similar one
     /// that accepts all its data; those that the registry may have matched; the first similar one and any nested
     /// combinations.
-    fn like(&mut self, (side, branches): (Side, &[Part<'v>]), other: (Side, Part<'v>)) -> Vec<Part<'v>> {
+    fn like(&mut self, (side, branches): (Side, &[Subschema<'v>]), other: (Side, Subschema<'v>)) -> Vec<Subschema<'v>> {
         if let [only] = branches {
             return vec![*only];
         }
@@ -144,7 +144,7 @@ impl<'v> Adviser<'_, 'v> {
         };
         let lists_values = !object.has("type") && (object.has("enum") || object.has("const"));
         let (of_types, rest) = (types(object), Rest::of(object));
-        let (mut like, mut taking) = (Vec::new(), Vec::new());
+        let (mut like, mut subsumption) = (Vec::new(), Vec::new());
         for branch in branches {
             if self.spent(1) {
                 break;
@@ -165,19 +165,19 @@ impl<'v> Adviser<'_, 'v> {
             let is_seen_to_come = rest != Rest::Refused && !object.has("patternProperties");
             let is_more_demanding = is_closed || is_limited || is_seen_to_come && asks_for_more_properties(it, object);
             if of_types & !types(it) == 0 && !is_more_demanding {
-                if !self.may_take_more(other, (side, *branch)) {
+                if !self.may_accept_more(other, (side, *branch)) {
                     return vec![*branch];
                 }
-                taking.push(*branch);
+                subsumption.push(*branch);
             }
             if like.is_empty() || self.is_combined((side, *branch)) {
                 like.push(*branch);
             }
         }
-        if taking.is_empty() { like } else { taking }
+        if subsumption.is_empty() { like } else { subsumption }
     }
 
-    fn is_combined(&mut self, (side, part): (Side, Part<'v>)) -> bool {
+    fn is_combined(&mut self, (side, part): (Side, Subschema<'v>)) -> bool {
         let object = self.followed(side, part).value.as_object();
         object.is_some_and(|object| COMBINATIONS.into_iter().any(|keyword| object.has(keyword)))
     }
@@ -185,8 +185,8 @@ impl<'v> Adviser<'_, 'v> {
     /// Pairs each branch with an equivalent one, else a similar one, else by position if the counts match.
     pub(super) fn counterparts(
         &mut self,
-        (side, branches): (Side, &[Part<'v>]),
-        (other_side, others): (Side, &[Part<'v>]),
+        (side, branches): (Side, &[Subschema<'v>]),
+        (other_side, others): (Side, &[Subschema<'v>]),
     ) -> Vec<Option<Counterpart>> {
         let mut found: Vec<Option<Counterpart>> = vec![None; branches.len()];
         let mut taken = vec![false; others.len()];
@@ -232,14 +232,14 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// Whether two subschemas share a type (or have none) and, if they declare properties, a property.
-    fn is_like(&mut self, one: (Side, Part<'v>), other: (Side, Part<'v>)) -> bool {
+    fn is_like(&mut self, one: (Side, Subschema<'v>), other: (Side, Subschema<'v>)) -> bool {
         let (families, others) = (self.families_of(one, 0), self.families_of(other, 0));
         let says_nothing = families.is_empty() && others.is_empty();
         if !says_nothing && !families.iter().any(|family| others.contains(family)) {
             return false;
         }
         let (one, other) = (self.followed(one.0, one.1), self.followed(other.0, other.1));
-        let listed = |part: Part<'v>| part.value.as_object().and_then(|object| members(object, "properties"));
+        let listed = |part: Subschema<'v>| part.value.as_object().and_then(|object| members(object, "properties"));
         match (listed(one), listed(other)) {
             (Some(one), Some(other)) if one.len() > 0 && other.len() > 0 => one.iter().any(|(name, _)| other.has(name)),
             _ => true,
@@ -247,7 +247,7 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// The types that a subschema or its branches require or constrain.
-    pub(super) fn families_of(&mut self, (side, part): (Side, Part<'v>), depth: usize) -> Vec<&'v str> {
+    pub(super) fn families_of(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> Vec<&'v str> {
         let part = self.followed(side, part);
         let Some(object) = part.value.as_object() else { return Vec::new() };
         let mut found = families(object);
@@ -272,7 +272,7 @@ impl<'v> Adviser<'_, 'v> {
         // Inside `not`, the direction is reversed.
         let is_for_old_readers = (side == Side::Old) != pair.is_negated;
         let direction = if is_for_old_readers { Direction::Forward } else { Direction::Backward };
-        if !reader.has("oneOf") || !self.change.promises(direction) || self.shown.has(direction) {
+        if !reader.has("oneOf") || !self.change.promises(direction) || self.proven.has(direction) {
             return;
         }
         let (of, other_of) = match side {
@@ -299,7 +299,7 @@ impl<'v> Adviser<'_, 'v> {
             }
         };
         let path = self.path(pair.place, &format!("oneOf/{other}"));
-        self.give(Code::BranchesOverlap, path, message, remedy);
+        self.add_advice(Code::BranchesOverlap, path, message, remedy);
     }
 
     fn overlap_words(&self, pair: &Pair<'v>, direction: Direction, (one, other): (String, String)) -> String {
@@ -308,7 +308,7 @@ impl<'v> Adviser<'_, 'v> {
             _ if pair.is_negated => format!(
                 "data that matches {one} of the oneOf in {subject} may also match {other}, and then fails the \
                  oneOf; inside not, {}",
-                self.refused(direction)
+                self.rejected(direction)
             ),
             Direction::Backward => format!(
                 "data written with {version} that matches {one} of the oneOf in {subject} may now also match \
@@ -324,8 +324,8 @@ impl<'v> Adviser<'_, 'v> {
     /// Finds an existing branch whose data may also match a new or widened branch.
     fn overlapping(
         &mut self,
-        (side, branches): (Side, &[Part<'v>]),
-        (other_side, others): (Side, &[Part<'v>]),
+        (side, branches): (Side, &[Subschema<'v>]),
+        (other_side, others): (Side, &[Subschema<'v>]),
         counterparts: &[Option<Counterpart>],
     ) -> Option<(usize, usize)> {
         // An unmatched branch may correspond to an unmatched one on the other side.
@@ -334,7 +334,7 @@ impl<'v> Adviser<'_, 'v> {
             let grew = match counterparts[other] {
                 None => true,
                 Some(Counterpart { is_same: true, .. }) => false,
-                Some(Counterpart { at, .. }) => self.may_take_more((side, *candidate), (other_side, others[at])),
+                Some(Counterpart { at, .. }) => self.may_accept_more((side, *candidate), (other_side, others[at])),
             };
             if !grew || self.steps_left == 0 {
                 continue;
@@ -351,7 +351,7 @@ impl<'v> Adviser<'_, 'v> {
 }
 
 /// Names a branch by its `$ref`, its title, or its position from 1.
-fn branch_name(branch: Part<'_>, at: usize) -> String {
+fn branch_name(branch: Subschema<'_>, at: usize) -> String {
     let text = |keyword| branch.value.as_object().and_then(|object| object.get(keyword)).and_then(Value::as_str);
     let of_reference = text("$ref").and_then(|reference| reference.rsplit(['/', '#']).find(|part| !part.is_empty()));
     of_reference.or_else(|| text("title")).map_or_else(|| format!("branch {}", at + 1), str::to_owned)

@@ -1,7 +1,7 @@
 //! `Code::OpenModel` and `Code::RequiredWithDefault`, derived from the checker's findings.
 
 use crate::compat::advice::code::Code;
-use crate::compat::advice::collector::Given;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::comparison::{BOTH, Compared};
 use crate::compat::advice::messages::{advice, listed};
 use crate::compat::advice::model::{Advice, Change};
@@ -11,22 +11,22 @@ use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
 
 pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
-    let mut given = Given::of(open_model(change, compared));
+    let mut collected = Collector::of(open_model(change, compared));
     for direction in BOTH {
         let is_by_default = |one: &&Finding| !one.breaks && one.rule.of_json().is_some_and(Rule::counts_on_default);
         let by_default: Vec<&Finding> = compared.differences(direction).iter().filter(is_by_default).collect();
         if by_default.is_empty() {
             continue;
         }
-        for one in by_default.into_iter().filter(|one| change.promises(direction) && !one.is_told_elsewhere()) {
-            if given.is_full() {
+        for one in by_default.into_iter().filter(|one| change.promises(direction) && !one.is_duplicate()) {
+            if collected.is_full() {
                 break;
             }
-            given.push(required_with_default(change, direction, one));
+            collected.push(required_with_default(change, direction, one));
         }
         compared.deny(direction.into());
     }
-    given.into_vec()
+    collected.into_vec()
 }
 
 /// Reported once for all properties.
@@ -34,10 +34,10 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !directions(change.level).contains(&Direction::Backward) {
         return None;
     }
-    let is_refused = |one: &&Finding| one.breaks && !one.is_told_elsewhere() && is_added_to_open(one);
-    let refused: Vec<&Finding> = compared.differences(Direction::Backward).iter().filter(is_refused).collect();
-    let subjects: Vec<String> = refused.iter().map(|one| one.facts.subject.to_string()).collect();
-    let first = refused.first()?;
+    let is_refused = |one: &&Finding| one.breaks && !one.is_duplicate() && is_added_to_open(one);
+    let rejected: Vec<&Finding> = compared.differences(Direction::Backward).iter().filter(is_refused).collect();
+    let subjects: Vec<String> = rejected.iter().map(|one| one.facts.subject.to_string()).collect();
+    let first = rejected.first()?;
     let message = format!(
         "{} rejects every new typed property, such as {}, because {} allows undeclared properties (an open \
          content model)",

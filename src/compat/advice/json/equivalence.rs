@@ -4,8 +4,8 @@ use std::collections::{HashSet, VecDeque};
 
 use super::adviser::{Adviser, Ids, Side};
 use super::drafts;
-use super::vocabulary::{Holds, demands, keyword};
-use crate::schema::json::{Dialect, Number, Object, Part, Value, canonical};
+use super::vocabulary::{Holds, constrains, keyword};
+use crate::schema::json::{Dialect, Number, Object, Subschema, Value, canonical};
 
 /// The options of an equivalence check.
 #[derive(Clone, Copy)]
@@ -17,26 +17,26 @@ struct Sides {
 }
 
 impl Sides {
-    fn ids<'v>(self, one: Part<'v>, other: Part<'v>) -> Ids<'v> {
+    fn ids<'v>(self, one: Subschema<'v>, other: Subschema<'v>) -> Ids<'v> {
         (one.value, other.value, self.by_draft)
     }
 }
 
-type Pairs<'v> = VecDeque<(Part<'v>, Part<'v>)>;
+type Pairs<'v> = VecDeque<(Subschema<'v>, Subschema<'v>)>;
 
 impl<'v> Adviser<'_, 'v> {
     /// Whether a new and an old subschema are equivalent, ignoring their drafts.
-    pub(super) fn say_the_same(&mut self, new: Part<'v>, old: Part<'v>) -> bool {
+    pub(super) fn say_the_same(&mut self, new: Subschema<'v>, old: Subschema<'v>) -> bool {
         self.are_same(Sides { one: Side::New, other: Side::Old, by_draft: false }, new, old)
     }
 
     /// Whether two subschemas are equivalent.
-    pub(super) fn same_in(&mut self, one: (Side, Part<'v>), other: (Side, Part<'v>)) -> bool {
+    pub(super) fn same_in(&mut self, one: (Side, Subschema<'v>), other: (Side, Subschema<'v>)) -> bool {
         self.are_same(Sides { one: one.0, other: other.0, by_draft: true }, one.1, other.1)
     }
 
     /// Returns true if the work limit is reached.
-    fn are_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>) -> bool {
+    fn are_same(&mut self, sides: Sides, one: Subschema<'v>, other: Subschema<'v>) -> bool {
         let pair = sides.ids(one, other);
         let mut seen = HashSet::new();
         // Breadth first, because most differences are shallow.
@@ -49,7 +49,7 @@ impl<'v> Adviser<'_, 'v> {
             let (one, other) = (self.followed(sides.one, one), self.followed(sides.other, other));
             let is_same = match self.known_same.get(&sides.ids(one, other)) {
                 Some(known) => *known,
-                None => !seen.insert(sides.ids(one, other)) || self.demand_the_same(sides, one, other, &mut next),
+                None => !seen.insert(sides.ids(one, other)) || self.keywords_match(sides, one, other, &mut next),
             };
             if !is_same {
                 self.known_same.insert(pair, false);
@@ -62,7 +62,7 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// Compares the keywords of two subschemas, and queues their children.
-    fn demand_the_same(&mut self, sides: Sides, one: Part<'v>, other: Part<'v>, next: &mut Pairs<'v>) -> bool {
+    fn keywords_match(&mut self, sides: Sides, one: Subschema<'v>, other: Subschema<'v>, next: &mut Pairs<'v>) -> bool {
         let (object, other_object) = match (one.value, other.value) {
             (Value::Object(object), Value::Object(other)) => (object, other),
             (Value::Bool(one), Value::Bool(other)) => return one == other,
@@ -73,7 +73,7 @@ impl<'v> Adviser<'_, 'v> {
         if sides.by_draft && !objects.all(|object| drafts::mean_the_same(draft, other_draft, object)) {
             return false;
         }
-        let count = |object: &Object<'v>| object.iter().filter(|(name, _)| demands(name)).count();
+        let count = |object: &Object<'v>| object.iter().filter(|(name, _)| constrains(name)).count();
         if count(object) != count(other_object) {
             return false;
         }
@@ -92,7 +92,7 @@ impl<'v> Adviser<'_, 'v> {
             }
         }
         // A `$ref` remains here only if it has siblings in a later draft.
-        let behind = |adviser: &mut Self, side, part: Part<'v>| {
+        let behind = |adviser: &mut Self, side, part: Subschema<'v>| {
             if part.dialect() == Dialect::Later { adviser.written(side).behind(part) } else { None }
         };
         match (behind(self, sides.one, one), behind(self, sides.other, other)) {
@@ -106,8 +106,8 @@ impl<'v> Adviser<'_, 'v> {
     fn children_of(
         &mut self,
         sides: Sides,
-        (one, value): (Part<'v>, &'v Value<'v>),
-        (other, other_value): (Part<'v>, &'v Value<'v>),
+        (one, value): (Subschema<'v>, &'v Value<'v>),
+        (other, other_value): (Subschema<'v>, &'v Value<'v>),
         next: &mut Pairs<'v>,
     ) -> bool {
         let pairs: Vec<(&'v Value<'v>, &'v Value<'v>)> = match (value, other_value) {
@@ -128,8 +128,8 @@ impl<'v> Adviser<'_, 'v> {
     fn named_children(
         &mut self,
         sides: Sides,
-        (one, value): (Part<'v>, &'v Value<'v>),
-        (other, other_value): (Part<'v>, &'v Value<'v>),
+        (one, value): (Subschema<'v>, &'v Value<'v>),
+        (other, other_value): (Subschema<'v>, &'v Value<'v>),
         next: &mut Pairs<'v>,
     ) -> bool {
         let (Some(members), Some(others)) = (value.as_object(), other_value.as_object()) else { return false };
@@ -156,7 +156,7 @@ impl<'v> Adviser<'_, 'v> {
 pub(super) fn is_anything(value: &Value<'_>) -> bool {
     match value {
         Value::Bool(is) => *is,
-        Value::Object(object) => !object.iter().any(|(name, _)| demands(name) || name == "$ref"),
+        Value::Object(object) => !object.iter().any(|(name, _)| constrains(name) || name == "$ref"),
         _ => false,
     }
 }

@@ -4,13 +4,13 @@ use super::access::list;
 use super::adviser::{Adviser, BESIDE_REFERENCE, MAX_COMBINED, Pair, Side};
 use super::drafts;
 use super::equivalence::{is_anything, key};
-use super::types::{families_in, family, type_of, type_words, types_in};
-use super::vocabulary::demands;
+use super::types::{families_in, family, type_of, describe_types, types_in};
+use super::vocabulary::constrains;
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::explain::json::types::ALL;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::COMBINATIONS;
-use crate::schema::json::{Dialect, Object, Part, Value};
+use crate::schema::json::{Dialect, Object, Subschema, Value};
 
 impl<'v> Adviser<'_, 'v> {
     pub(super) fn keywords(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
@@ -32,10 +32,10 @@ impl<'v> Adviser<'_, 'v> {
             return;
         }
         // Siblings of `$ref` are ignored before 2019-09.
-        let heeds = |part: Part<'v>, object: &Object<'v>, keyword: &str, value: &Value<'v>| {
+        let heeds = |part: Subschema<'v>, object: &Object<'v>, keyword: &str, value: &Value<'v>| {
             drafts::counts(part.dialect(), keyword, value) && (part.dialect() == Dialect::Later || !object.has("$ref"))
         };
-        for (keyword, value) in new.iter().filter(|(keyword, _)| demands(keyword)) {
+        for (keyword, value) in new.iter().filter(|(keyword, _)| constrains(keyword)) {
             let Some(before) = old.get(keyword) else { continue };
             let breaks = match (heeds(pair.new, new, keyword, value), heeds(pair.old, old, keyword, before)) {
                 (true, false) => Breaks::ADDED,
@@ -111,7 +111,7 @@ impl<'v> Adviser<'_, 'v> {
     fn schema_keyword(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, keyword: &str) {
         let (breaks, what) = match (new.get(keyword), old.get(keyword)) {
             (Some(after), Some(before)) if !self.same_children(pair, after, before) => (
-                self.taking_less(pair, after, before, new.has("maxContains") || old.has("maxContains")),
+                self.narrowing(pair, after, before, new.has("maxContains") || old.has("maxContains")),
                 "changed since",
             ),
             (Some(_), None) => (Breaks::ADDED, "was added since"),
@@ -123,13 +123,13 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// The directions that a keyword's changed subschema breaks. With a maximum count, widening it breaks too.
-    fn taking_less(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>, has_most: bool) -> Breaks {
+    fn narrowing(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>, has_most: bool) -> Breaks {
         if has_most {
             return Breaks::BOTH;
         }
         let new = (Side::New, self.written(Side::New).child(pair.new, new));
         let old = (Side::Old, self.written(Side::Old).child(pair.old, old));
-        Breaks { backward: self.may_take_more(old, new), forward: self.may_take_more(new, old) }
+        Breaks { backward: self.may_accept_more(old, new), forward: self.may_accept_more(new, old) }
     }
 
     /// Releases that compare `minContains` notice an added `contains`.
@@ -153,7 +153,7 @@ impl<'v> Adviser<'_, 'v> {
                     self.version
                 );
                 let remedy = format!("agree on {keyword} with the producers and consumers");
-                self.give(
+                self.add_advice(
                     crate::compat::advice::json::Code::IgnoredKeyword,
                     self.path(pair.place, keyword),
                     message,
@@ -172,7 +172,7 @@ impl<'v> Adviser<'_, 'v> {
         if !is_asked && !was_asked {
             return;
         }
-        let (is, was) = (self.room(is_part, 0), self.room(was_part, 0));
+        let (is, was) = (self.allowed_types(is_part, 0), self.allowed_types(was_part, 0));
         let breaks = match (is_asked && was & !is != 0, was_asked && is & !was != 0) {
             (true, _) => Breaks::ADDED,
             (_, true) => Breaks::REMOVED,
@@ -181,15 +181,15 @@ impl<'v> Adviser<'_, 'v> {
         let (subject, version) = (self.named(pair), &self.version);
         let what = match breaks {
             Breaks::ADDED => {
-                format!("{subject} must be {}, but could be {} in {version}", type_words(is), type_words(was))
+                format!("{subject} must be {}, but could be {} in {version}", describe_types(is), describe_types(was))
             }
-            _ => format!("{subject} may be {}, but had to be {} in {version}", type_words(is), type_words(was)),
+            _ => format!("{subject} may be {}, but had to be {} in {version}", describe_types(is), describe_types(was)),
         };
         self.ignored(pair, "type", "a type beside keywords of that type", breaks, &what);
     }
 
     /// Whether a subschema requires a type that the other only has keywords for.
-    fn is_like_what_is_untyped(&mut self, one: (Side, Part<'v>), other: &Object<'_>) -> bool {
+    fn is_like_what_is_untyped(&mut self, one: (Side, Subschema<'v>), other: &Object<'_>) -> bool {
         let asked = other.get("type").map(families_in).unwrap_or_default();
         let of_keywords = other.iter().filter_map(|(keyword, _)| type_of(keyword));
         let untyped: Vec<_> = of_keywords.filter(|family| !asked.contains(family)).collect();
@@ -197,25 +197,25 @@ impl<'v> Adviser<'_, 'v> {
     }
 
     /// The types that a subschema and its branches allow.
-    pub(super) fn room(&mut self, (side, part): (Side, Part<'v>), depth: usize) -> u8 {
+    pub(super) fn allowed_types(&mut self, (side, part): (Side, Subschema<'v>), depth: usize) -> u8 {
         let part = self.followed(side, part);
         let Some(object) = part.value.as_object() else { return if is_anything(part.value) { ALL } else { 0 } };
-        let mut room = types_in(part.dialect(), object);
+        let mut allowed_types = types_in(part.dialect(), object);
         if depth == MAX_COMBINED || self.spent(1) {
-            return room;
+            return allowed_types;
         }
         if let Some(target) = self.beside(side, part) {
-            room &= self.room(target, depth + 1);
+            allowed_types &= self.allowed_types(target, depth + 1);
         }
         for keyword in COMBINATIONS.into_iter().filter(|keyword| object.has(keyword)) {
             let branches = self.parts(side, part, list(object, keyword));
-            let rooms = branches.into_iter().map(|branch| self.room((side, branch), depth + 1));
-            room &= match keyword {
-                "allOf" => rooms.fold(ALL, |all, room| all & room),
-                _ => rooms.fold(0, |any, room| any | room),
+            let rooms = branches.into_iter().map(|branch| self.allowed_types((side, branch), depth + 1));
+            allowed_types &= match keyword {
+                "allOf" => rooms.fold(ALL, |all, allowed_types| all & allowed_types),
+                _ => rooms.fold(0, |any, allowed_types| any | allowed_types),
             };
         }
-        room
+        allowed_types
     }
 
     /// `connect.type: bytes` on both sides is enough for the registry.
@@ -240,7 +240,7 @@ impl<'v> Adviser<'_, 'v> {
         }
         let is_new = |keyword: &str, value: &Value<'_>| {
             let before = old.get(keyword).filter(|_| old.has("$ref"));
-            demands(keyword) && before.is_none_or(|before| key(before) != key(value))
+            constrains(keyword) && before.is_none_or(|before| key(before) != key(value))
         };
         for (keyword, _) in new.iter().filter(|(keyword, value)| is_new(keyword, value)) {
             if self.spent_at(pair.place) {
@@ -251,7 +251,7 @@ impl<'v> Adviser<'_, 'v> {
                 self.named(pair)
             );
             let remedy = format!("put $ref and {keyword} into an allOf, as two branches");
-            self.give(
+            self.add_advice(
                 crate::compat::advice::json::Code::IgnoredKeyword,
                 self.path(pair.place, keyword),
                 message,

@@ -9,8 +9,8 @@ use crate::compat::model::profile::Policy;
 
 /// The messages and remedies, except `LatestClients`.
 fn said(case: &Case) -> Vec<(String, String)> {
-    let given = case.given().into_iter().filter(|advice| advice.code != Code::LatestClients);
-    given.map(|advice| (advice.message, advice.remedy.unwrap_or_default())).collect()
+    let collected = case.collected().into_iter().filter(|advice| advice.code != Code::LatestClients);
+    collected.map(|advice| (advice.message, advice.remedy.unwrap_or_default())).collect()
 }
 
 fn json(old: &str, new: &str) -> Case {
@@ -25,9 +25,8 @@ fn contacts(branches: &str) -> String {
 #[test]
 fn what_a_branch_requires_is_not_said_of_the_whole() {
     let of = |other: &str| contacts(&format!(r#","anyOf":[{{"required":["mail"]}},{{"required":["{other}"]}}]"#));
-    let message = "a branch of the schema requires fax: the registry does not look at required properties that a branch \
-                   does not list itself, and readers of this schema may refuse data of version 3";
-    let remedy = "keep required of that branch as in version 3, unless all data of version 3 fits";
+    let message = "a branch of the schema requires fax; the registry ignores required properties that a branch does not declare itself, but readers of this schema may reject data written with version 3";
+    let remedy = "keep required of that branch as in version 3, unless all data written with version 3 is still valid";
     assert_eq!(said(&json(&of("phone"), &of("fax"))), [(message.to_owned(), remedy.to_owned())]);
 }
 
@@ -39,25 +38,25 @@ fn what_the_registry_refuses_as_a_whole_it_explains_itself() {
 }
 
 #[rstest]
-#[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type out of property b")]
-#[case::others(r#""additionalProperties":false"#, "additionalProperties out of the schema")]
+#[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type from property \"b\"")]
+#[case::others(r#""additionalProperties":false"#, "additionalProperties from the schema")]
 fn nobody_is_told_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out: &str) {
     let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));
     let remedies: Vec<String> =
         said(&Case { policy: Policy::Lenient, ..case }).into_iter().map(|said| said.1).collect();
-    assert_eq!(remedies, [format!("try it on data of version 3, or leave {left_out}")]);
+    assert_eq!(remedies, [format!("test it on data written with version 3, or remove {left_out}")]);
 }
 
 #[rstest]
 #[case::beside_patterns(
     r#""patternProperties":{"^x":{}}"#,
     r#""patternProperties":{"^x":{}},"properties":{"b":{"type":"integer"}}"#,
-    "leave property b out"
+    "remove property \"b\""
 )]
 #[case::all_patterns(
     r#""minProperties":0"#,
     r#""patternProperties":{"^x":{"type":"integer"}}"#,
-    "leave patternProperties out of the schema"
+    "remove patternProperties from the schema"
 )]
 #[case::one_more_pattern(
     r#""patternProperties":{"^y":{}}"#,
@@ -67,7 +66,7 @@ fn nobody_is_told_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out
 fn what_was_not_there_is_left_out(#[case] old: &str, #[case] new: &str, #[case] what: &str) {
     let of = |rest: &str| format!(r#"{{"type":"object",{rest}}}"#);
     let remedies: Vec<String> = said(&json(&of(old), &of(new))).into_iter().map(|said| said.1).collect();
-    assert_eq!(remedies, [format!("{what}, unless all data of version 3 fits")]);
+    assert_eq!(remedies, [format!("{what}, unless all data written with version 3 is still valid")]);
 }
 
 #[rstest]
@@ -75,26 +74,26 @@ fn what_was_not_there_is_left_out(#[case] old: &str, #[case] new: &str, #[case] 
 #[case::shorter("phone_number", "phone", true)]
 #[case::the_same_thing("customer_mail", "mail", true)]
 #[case::two_things("note", "total", false)]
-fn a_property_may_have_another_name(#[case] was: &str, #[case] is: &str, #[case] is_told: bool) {
+fn a_property_may_have_another_name(#[case] was: &str, #[case] is: &str, #[case] is_reported: bool) {
     let of = |name: &str| {
         format!(
             r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}},"additionalProperties":{{"type":"string"}}}}"#
         )
     };
     let message = format!(
-        "property {is} is new and property {was} of version 3 is gone: if that is a rename, readers of this schema do not \
-         find what version 3 wrote as {was}"
+        "property {is:?} was added and property {was:?} of version 3 was removed; if this is a rename, readers of this schema do not \
+         find the values that version 3 wrote as {was:?}"
     );
-    let remedy = format!("keep the name {was}, or acknowledge this if they are two things");
-    let expected = if is_told { vec![(message, remedy)] } else { Vec::new() };
+    let remedy = format!("keep the name {was:?}, or acknowledge this advice if the properties are unrelated");
+    let expected = if is_reported { vec![(message, remedy)] } else { Vec::new() };
     assert_eq!(said(&json(&of(was), &of(is)).at(Level::Full)), expected);
 }
 
 #[test]
 fn another_name_does_not_hide_that_data_may_not_fit() {
     let of = |name: &str| format!(r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}}}}"#);
-    let given = Case { policy: Policy::Lenient, ..json(&of("user_id"), &of("userId")) }.given();
-    let codes: Vec<Code> = given.iter().map(|advice| advice.code).collect();
+    let collected = Case { policy: Policy::Lenient, ..json(&of("user_id"), &of("userId")) }.collected();
+    let codes: Vec<Code> = collected.iter().map(|advice| advice.code).collect();
     assert!(codes.contains(&Code::RenameWithoutAlias) && codes.contains(&Code::AcceptedThoughUnreadable), "{codes:?}");
 }
 
@@ -107,12 +106,12 @@ fn a_part_that_stands_in_two_places_is_named_once() {
         )
     };
     let said = said(&json(&of(""), &of(r#""x":{"type":"string"}"#)));
-    assert!(said[0].0.contains("such as property a.x, since"), "{said:?}");
+    assert!(said[0].0.contains("such as property \"a.x\", because"), "{said:?}");
 }
 
 #[rstest]
-#[case::counts_now("07", "2020-12", Level::Backward, "leave what stands beside $ref out")]
-#[case::counts_no_more("2020-12", "07", Level::Forward, "move what stands beside $ref into an allOf")]
+#[case::counts_now("07", "2020-12", Level::Backward, "remove a keyword beside $ref")]
+#[case::counts_no_more("2020-12", "07", Level::Forward, "move a keyword beside $ref into an allOf")]
 fn what_only_one_draft_heeds_is_left_out_or_moved(
     #[case] was: &str,
     #[case] is: &str,
@@ -143,6 +142,6 @@ fn clients_of_the_latest_version_matter_also_where_the_registry_does_not_look(
         let value = value.replace("VALUES", &format!(r#"{{"enum":{values}}}"#));
         format!(r#"{{"type":"object","{keyword}":{value}}}"#)
     };
-    let given = json(&of(r#"["x"]"#), &of(r#"["x","y"]"#)).given();
-    assert_eq!(given.iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::LatestClients]);
+    let collected = json(&of(r#"["x"]"#), &of(r#"["x","y"]"#)).collected();
+    assert_eq!(collected.iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::LatestClients]);
 }

@@ -26,80 +26,80 @@ use std::collections::{HashMap, HashSet};
 
 use super::breaks::Breaks;
 use super::code::Code;
-use super::collector::Given;
+use super::collector::Collector;
 use super::comparison::{BOTH, Compared};
 use super::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Object, Patterns, Schema, Value, Written};
+use crate::schema::json::{Object, Patterns, Schema, Value, RawSchema};
 use access::{in_both, list, members};
-use adviser::{Adviser, Around, MAX_STEPS, Pair, Segment, Side, place_in_data, told_of};
+use adviser::{Adviser, PathNode, MAX_STEPS, Pair, Segment, Side, place_in_data, covered};
 
 pub(super) fn of_change(
     change: &Change<'_>,
     compared: &mut Compared,
     new: &Schema,
     old: &Schema,
-    told: &[Advice],
+    reported: &[Advice],
 ) -> Vec<Advice> {
-    let mut given = content_model::of_differences(change, compared);
-    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return given };
-    let (Some(new), Some(old)) = (Written::open(&new), Written::open(&old)) else { return given };
+    let mut collected = content_model::of_differences(change, compared);
+    let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return collected };
+    let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return collected };
     let mut adviser = Adviser {
         change,
         version: change.old_name.to_owned(),
         new,
         old,
         seen: HashSet::new(),
-        places: vec![Around { place: 0, segment: Segment::Key("#"), length: 0 }],
-        given: Given::new(),
+        places: vec![PathNode { place: 0, segment: Segment::Key("#"), length: 0 }],
+        collected: Collector::new(),
         steps_left: MAX_STEPS,
         known_same: HashMap::new(),
         patterns: Patterns::default(),
-        told_of: told.iter().chain(&given).map(told_of).collect(),
-        refused: refused(compared),
-        is_draft_told: false,
-        is_taken: !directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)),
-        shown: Breaks::NOBODY,
+        covered: reported.iter().chain(&collected).map(covered).collect(),
+        rejected: rejected(compared),
+        is_draft_reported: false,
+        is_accepted: !directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)),
+        proven: Breaks::NOBODY,
         breaks: Breaks::NOBODY,
     };
     for direction in BOTH {
-        let is_shown = adviser.is_shown(direction);
-        compared.show(direction, is_shown);
-        if is_shown == Some(true) {
-            adviser.shown.add(direction.into());
+        let is_proven = adviser.is_proven(direction);
+        compared.record_proof(direction, is_proven);
+        if is_proven == Some(true) {
+            adviser.proven.add(direction.into());
         }
     }
     adviser.steps_left = MAX_STEPS;
     adviser.walk();
     // Rename advice does not cover the property's values.
-    let of_data = adviser.given.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
-    adviser.told_of.extend(of_data.map(told_of));
+    let of_data = adviser.collected.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
+    adviser.covered.extend(of_data.map(covered));
     for direction in BOTH {
-        let is_taken = change.promises(direction) && compared.holds(direction) == Some(true);
-        if is_taken && !adviser.shown.has(direction) {
-            adviser.not_shown(direction);
+        let is_accepted = change.promises(direction) && compared.holds(direction) == Some(true);
+        if is_accepted && !adviser.proven.has(direction) {
+            adviser.report_unproven(direction);
         }
     }
     // If the prover ran out of budget, a rule may still have found invalid data.
     for direction in BOTH {
         if adviser.breaks.has(direction) {
-            compared.show(direction, Some(false));
+            compared.record_proof(direction, Some(false));
         }
     }
-    given.extend(adviser.given.into_vec());
-    given
+    collected.extend(adviser.collected.into_vec());
+    collected
 }
 
 /// The data paths where the registry reports a different kind of schema.
-fn refused(compared: &Compared) -> HashSet<(Direction, String)> {
+fn rejected(compared: &Compared) -> HashSet<(Direction, String)> {
     let is_whole = |one: &&Finding| {
         let is_about_a_whole =
             matches!(one.rule.of_json(), Some(Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged));
-        one.breaks && one.harm != Harm::None && is_about_a_whole
+        one.breaks && one.harm != Impact::None && is_about_a_whole
     };
     let all = BOTH.into_iter().flat_map(|direction| {
         let wholes = compared.differences(direction).iter().filter(is_whole);
@@ -113,7 +113,7 @@ impl<'v> Adviser<'_, 'v> {
         let (new, old) = (self.new.root(), self.old.root());
         let mut next = vec![Pair { new, old, place: 0, is_branch: false, is_negated: false }];
         while let Some(pair) = next.pop() {
-            if self.given.is_full() || self.steps_left == 0 {
+            if self.collected.is_full() || self.steps_left == 0 {
                 return;
             }
             if self.seen.insert((pair.new.value, pair.old.value, pair.is_negated)) {

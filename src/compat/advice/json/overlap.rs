@@ -8,18 +8,18 @@ use super::declared::Rest;
 use super::equivalence::key;
 use super::types::{listed, types};
 use crate::compat::explain::json::types::{ARRAY, NUMBER, OBJECT, STRING};
-use crate::schema::json::{Dialect, Object, Part, Value};
+use crate::schema::json::{Dialect, Object, Subschema, Value};
 
 /// The depth limit for nested properties.
 const MAX_DEPTH: usize = 6;
 
 impl<'v> Adviser<'_, 'v> {
     /// Whether no value matches both subschemas of one schema.
-    pub(super) fn are_disjoint(&mut self, side: Side, one: Part<'v>, other: Part<'v>) -> bool {
+    pub(super) fn are_disjoint(&mut self, side: Side, one: Subschema<'v>, other: Subschema<'v>) -> bool {
         self.no_common(side, one, other, 0)
     }
 
-    fn no_common(&mut self, side: Side, one: Part<'v>, other: Part<'v>, depth: usize) -> bool {
+    fn no_common(&mut self, side: Side, one: Subschema<'v>, other: Subschema<'v>, depth: usize) -> bool {
         if depth > MAX_DEPTH {
             return false;
         }
@@ -47,8 +47,8 @@ impl<'v> Adviser<'_, 'v> {
     fn no_common_property(
         &mut self,
         side: Side,
-        (one, object): (Part<'v>, &'v Object<'v>),
-        (other, other_object): (Part<'v>, &'v Object<'v>),
+        (one, object): (Subschema<'v>, &'v Object<'v>),
+        (other, other_object): (Subschema<'v>, &'v Object<'v>),
         depth: usize,
     ) -> bool {
         if types(object) & types(other_object) != OBJECT {
@@ -78,8 +78,8 @@ impl<'v> Adviser<'_, 'v> {
     fn combination_excludes(
         &mut self,
         side: Side,
-        (one, object): (Part<'v>, &'v Object<'v>),
-        other: Part<'v>,
+        (one, object): (Subschema<'v>, &'v Object<'v>),
+        other: Subschema<'v>,
         depth: usize,
     ) -> bool {
         let all = self.parts(side, one, list(object, "allOf"));

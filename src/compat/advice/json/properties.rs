@@ -155,14 +155,14 @@ impl<'v> Adviser<'_, 'v> {
         if self.spent(1) {
             return None;
         }
-        let (found, work) = self.patterns.look_in(pattern, name);
+        let (found, work) = self.patterns.search(pattern, name);
         self.spent(work / WORK_OF_STEP);
         found
     }
 
     /// Charges for reporting at a path. Returns true if the budget is spent or the list is full.
     pub(super) fn spent_at(&mut self, place: usize) -> bool {
-        self.spent(self.places[place].length / BYTES_OF_STEP) || self.given.is_full()
+        self.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_full()
     }
 
     /// Charges steps. Returns true if the budget is spent.

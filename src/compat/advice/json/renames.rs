@@ -6,7 +6,7 @@ use super::access::members;
 use super::adviser::{Adviser, Pair, Segment, Side};
 use crate::compat::advice::code::Code;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::names::{likeness, words};
+use crate::compat::model::names::{likeness, describe};
 use crate::schema::json::{Object, Value};
 
 /// If more properties were added and removed, only similar names count as renames.
@@ -18,19 +18,19 @@ type Listed<'v> = (&'v str, &'v Value<'v>);
 impl<'v> Adviser<'_, 'v> {
     /// Only for an accepted change; a rejection already names the property.
     pub(super) fn renames(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
-        if !self.is_taken || pair.is_negated {
+        if !self.is_accepted || pair.is_negated {
             return;
         }
-        let (came, gone) = (only_in(new, old), only_in(old, new));
-        if came.is_empty() || gone.is_empty() || self.spent(came.len() + gone.len()) {
+        let (added, removed) = (only_in(new, old), only_in(old, new));
+        if added.is_empty() || removed.is_empty() || self.spent(added.len() + removed.len()) {
             return;
         }
         let mut spelled: HashMap<String, Listed<'v>> =
-            gone.iter().map(|gone| (words(gone.0).concat(), *gone)).collect();
-        for one in &came {
-            let is_alone = came.len().max(gone.len()) <= MAX_LEFT;
-            let guessed = || gone.iter().copied().find(|gone| is_alone && likeness(&words(one.0), &words(gone.0)) > 0);
-            let was = spelled.remove(&words(one.0).concat()).or_else(guessed);
+            removed.iter().map(|removed| (describe(removed.0).concat(), *removed)).collect();
+        for one in &added {
+            let is_alone = added.len().max(removed.len()) <= MAX_LEFT;
+            let guessed = || removed.iter().copied().find(|removed| is_alone && likeness(&describe(one.0), &describe(removed.0)) > 0);
+            let was = spelled.remove(&describe(one.0).concat()).or_else(guessed);
             if let Some(was) = was.filter(|was| self.may_be_one(pair, *one, *was)) {
                 self.rename(pair, one.0, was.0);
             }
@@ -40,7 +40,7 @@ impl<'v> Adviser<'_, 'v> {
     /// Whether they allow a common type.
     fn may_be_one(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> bool {
         let (is, was) = (self.new.child(pair.new, is), self.old.child(pair.old, was));
-        self.room((Side::New, is), 0) & self.room((Side::Old, was), 0) != 0
+        self.allowed_types((Side::New, is), 0) & self.allowed_types((Side::Old, was), 0) != 0
     }
 
     fn rename(&mut self, pair: &Pair<'v>, is: &'v str, was: &'v str) {
@@ -56,7 +56,7 @@ impl<'v> Adviser<'_, 'v> {
         };
         let message = format!("{subject} was added and {before} of {version} was removed; if this is a rename, {so}");
         let remedy = format!("keep the name \"{was}\", or acknowledge this advice if the properties are unrelated");
-        self.give(Code::RenameWithoutAlias, self.path(place, ""), message, remedy);
+        self.add_advice(Code::RenameWithoutAlias, self.path(place, ""), message, remedy);
     }
 }
 

@@ -24,10 +24,10 @@ fn of_draft(draft: &str, body: &str) -> String {
 }
 
 /// Lists codes and paths, except `LatestClients`.
-fn told(case: &Case) -> String {
-    let mut given = case.given();
-    given.retain(|advice| advice.code != Code::LatestClients);
-    places(&given)
+fn reported(case: &Case) -> String {
+    let mut collected = case.collected();
+    collected.retain(|advice| advice.code != Code::LatestClients);
+    places(&collected)
 }
 
 const FORMAT: &str = r#"{"properties":{"a":{"type":"string"}}}"#;
@@ -451,7 +451,7 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     "RegistryFails "
 )]
 fn changes(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] expected: &str) {
-    assert_eq!(told(&case("7", old, new).at(level)), expected);
+    assert_eq!(reported(&case("7", old, new).at(level)), expected);
 }
 
 #[rstest]
@@ -494,15 +494,15 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] e
     ""
 )]
 fn changes_of_other_drafts(#[case] draft: &str, #[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    assert_eq!(told(&case(draft, old, new)), expected);
+    assert_eq!(reported(&case(draft, old, new)), expected);
 }
 
 #[test]
 fn lenient_is_advised_where_the_registry_knows_it() {
     let remedy = |profile| {
         let case = case("7", r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#);
-        let given = Case { profile, ..case }.given();
-        let open = given.into_iter().find(|advice| advice.code == Code::OpenModel).expect("the model is open");
+        let collected = Case { profile, ..case }.collected();
+        let open = collected.into_iter().find(|advice| advice.code == Code::OpenModel).expect("the model is open");
         open.remedy.expect("there is something to do")
     };
     assert!(remedy(&CONFLUENT_8_3).contains("LENIENT"));
@@ -542,7 +542,7 @@ fn lenient_is_advised_where_the_registry_knows_it() {
     ""
 )]
 fn what_lenient_lets_pass(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    assert_eq!(told(&Case { policy: Policy::Lenient, ..case("7", old, new) }), expected);
+    assert_eq!(reported(&Case { policy: Policy::Lenient, ..case("7", old, new) }), expected);
 }
 
 /// The advice and upgrade order for a changed `$schema`, which the registry ignores.
@@ -606,7 +606,7 @@ fn changes_of_the_draft(
     #[case] order: UpgradeOrder,
 ) {
     let case = Case::of(SchemaType::Json, &of_draft(was, old), &of_draft(is, new));
-    assert_eq!((&*told(&case), of_change(&case.change()).order), (expected, Some(order)));
+    assert_eq!((&*reported(&case), of_change(&case.change()).order), (expected, Some(order)));
 }
 
 const CONDITION: &str = r#"{"if":{"type":"string"},"then":{"maxLength":1}}"#;
@@ -637,8 +637,8 @@ pub(in crate::compat::advice) fn mutual(types: usize) -> String {
 #[test]
 fn what_takes_the_registry_seconds_is_told() {
     let (quick, slow) = (mutual(3), mutual(4));
-    assert_eq!(told(&case("7", &quick, &quick)), "");
-    assert_eq!(told(&case("7", &slow, &slow)), "RegistrySlow ");
+    assert_eq!(reported(&case("7", &quick, &quick)), "");
+    assert_eq!(reported(&case("7", &slow, &slow)), "RegistrySlow ");
     let next = Case { profile: &crate::compat::model::profile::CONFLUENT_NEXT, ..case("7", &slow, &slow) };
-    assert_eq!(told(&next), "");
+    assert_eq!(reported(&next), "");
 }

@@ -71,7 +71,7 @@ fn type_of_number(text: &str) -> Types {
 }
 
 /// `string`, `string or null`, `of any type`
-pub(super) fn type_words(types: Types) -> String {
+pub(super) fn describe_types(types: Types) -> String {
     const NAMES: [(Types, &str); 7] = [
         (STRING, "string"),
         (FRACTION, "number"),
@@ -81,12 +81,12 @@ pub(super) fn type_words(types: Types) -> String {
         (OBJECT, "object"),
         (NULL, "null"),
     ];
-    let is_told = |of: Types| types & of != 0 && !(of == INTEGER && types & FRACTION != 0);
-    let words: Vec<&str> = NAMES.into_iter().filter(|(of, _)| is_told(*of)).map(|(_, name)| name).collect();
+    let is_reported = |of: Types| types & of != 0 && !(of == INTEGER && types & FRACTION != 0);
+    let describe: Vec<&str> = NAMES.into_iter().filter(|(of, _)| is_reported(*of)).map(|(_, name)| name).collect();
     match types {
         ALL => "of any type".to_owned(),
         0 => "of no type".to_owned(),
-        _ => words.join(" or "),
+        _ => describe.join(" or "),
     }
 }
 

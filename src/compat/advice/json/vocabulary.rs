@@ -61,6 +61,6 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
     Some(Keyword { of, since, holds, is_seen })
 }
 
-pub(super) fn demands(name: &str) -> bool {
+pub(super) fn constrains(name: &str) -> bool {
     keyword(name).is_some()
 }

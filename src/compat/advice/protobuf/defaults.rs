@@ -1,13 +1,13 @@
 //! Detects changes to proto2 field defaults (`Code::DefaultChanged`).
 
 use super::Adviser;
-use super::fields::Pair;
-use super::types::Held;
+use super::fields::FieldPair;
+use super::types::ResolvedType;
 use crate::compat::advice::code::Code;
 use crate::schema::protobuf::{Field, Label, Scalar, Schema};
 
 /// The value that readers use for an unset field.
-struct Unset<'a> {
+struct EffectiveDefault<'a> {
     /// The default as spelled in the schema. An enum field without one uses the first value.
     written: Option<&'a str>,
     /// The normalized value, or `None` for zero, false and empty.
@@ -16,52 +16,52 @@ struct Unset<'a> {
 
 impl Adviser<'_> {
     /// Reports a changed default. Defaults are not serialized, so the change affects existing data.
-    pub(super) fn default(&mut self, pair: &Pair<'_>) {
-        let Pair { path, subject, new, old, .. } = pair;
+    pub(super) fn compare_defaults(&mut self, pair: &FieldPair<'_>) {
+        let FieldPair { path, element: subject, new, old, .. } = pair;
         let is_ever_unset = |field: &Field| !matches!(field.label, Some(Label::Repeated | Label::Required));
         if !is_ever_unset(new) || !is_ever_unset(old) {
             return;
         }
-        let (is, was) = (Unset::of(new, self.new), Unset::of(old, self.old));
+        let (is, was) = (EffectiveDefault::of(new, self.new), EffectiveDefault::of(old, self.old));
         // Renamed and renumbered enum values are reported separately.
         if is.value == was.value || is.written == was.written {
             return;
         }
-        let shown = |default: Option<&str>| {
+        let describe = |default: Option<&str>| {
             default.map_or_else(|| "no default".to_owned(), |default| format!("the default {default}"))
         };
         let message = format!(
             "{subject} had {} in {} and now has {}; data without the field is read differently",
-            shown(was.written),
+            describe(was.written),
             self.version,
-            shown(is.written)
+            describe(is.written)
         );
         let keep = match was.written {
             Some(_) if self.new.main().proto3 => "stay on proto2, which supports defaults".to_owned(),
-            Some(_) => format!("keep {}", shown(was.written)),
+            Some(_) => format!("keep {}", describe(was.written)),
             None => "remove the default".to_owned(),
         };
         let remedy = format!("{keep}, unless data without the field should change");
-        self.give(Code::DefaultChanged, path.clone(), message, remedy);
+        self.report(Code::DefaultChanged, path.clone(), message, remedy);
     }
 }
 
-impl<'a> Unset<'a> {
-    fn of(field: &'a Field, schema: &'a Schema) -> Unset<'a> {
+impl<'a> EffectiveDefault<'a> {
+    fn of(field: &'a Field, schema: &'a Schema) -> EffectiveDefault<'a> {
         let written = field.default();
-        let constants = match Held::of(&field.field_type, schema) {
-            Held::Enum(_, of) => &of.constants,
-            Held::Scalar(Scalar::String | Scalar::Bytes) => {
-                return Unset { written, value: written.filter(|text| !text.is_empty()).map(str::to_owned) };
+        let constants = match ResolvedType::of(&field.field_type, schema) {
+            ResolvedType::Enum(_, of) => &of.constants,
+            ResolvedType::Scalar(Scalar::String | Scalar::Bytes) => {
+                return EffectiveDefault { written, value: written.filter(|text| !text.is_empty()).map(str::to_owned) };
             }
-            _ => return Unset { written, value: written.and_then(number) },
+            _ => return EffectiveDefault { written, value: written.and_then(number) },
         };
         let constant = match written {
             Some(name) => constants.iter().find(|constant| *constant.name == *name),
             None => constants.first(),
         };
         let number = constant.map(|constant| constant.number).filter(|number| *number != 0);
-        Unset {
+        EffectiveDefault {
             written: written.or(constant.map(|constant| &*constant.name)),
             value: number.map(|number| number.to_string()),
         }

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::types::{Held, lost};
+use super::types::{ResolvedType, data_loss};
 use super::{Adviser, Slot, Slots};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
@@ -11,10 +11,10 @@ use crate::compat::model::direction::Direction;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Oneof};
 
 /// The new and old field with one number.
-pub(super) struct Pair<'a> {
+pub(super) struct FieldPair<'a> {
     pub path: String,
     /// The field's description, such as `field "M.x"`.
-    pub subject: String,
+    pub element: String,
     pub new: &'a Field,
     pub old: &'a Field,
     new_oneof: Option<&'a Oneof>,
@@ -24,59 +24,59 @@ pub(super) struct Pair<'a> {
 }
 
 impl<'a> Adviser<'a> {
-    pub(super) fn fields(&mut self, path: &str, message: &str, new: &Slots<'a>, old: &Slots<'a>) {
+    pub(super) fn compare_fields(&mut self, path: &str, message: &str, new: &Slots<'a>, old: &Slots<'a>) {
         let mut numbers: Vec<i32> = new.keys().filter(|number| old.contains_key(number)).copied().collect();
         numbers.sort_unstable();
         let names = |slots: &Slots<'a>| slots.values().map(Slot::name).collect::<HashSet<&str>>();
         let (names, old_names) = (names(new), names(old));
         for number in numbers {
-            if self.named_in(path, message) {
+            if self.charge_name(path, message) {
                 return;
             }
             let path = format!("{path}/{number}");
             match (&new[&number], &old[&number]) {
                 (Slot::Field { field, oneof }, Slot::Field { field: before, oneof: old_oneof }) => {
-                    let subject = format!("field \"{message}.{}\"", field.name);
+                    let element = format!("field \"{message}.{}\"", field.name);
                     let (new_oneof, old_oneof) = (*oneof, *old_oneof);
                     let is_reused = false;
-                    let mut pair = Pair { path, subject, new: field, old: before, new_oneof, old_oneof, is_reused };
+                    let mut pair = FieldPair { path, element, new: field, old: before, new_oneof, old_oneof, is_reused };
                     // A name that both schemas have is either unchanged or renumbered, which is reported separately.
                     if !names.contains(&*before.name) && !old_names.contains(&*field.name) {
-                        pair.is_reused = !self.is_renamed(message, &pair);
+                        pair.is_reused = !self.report_name_change(message, &pair);
                     }
                     self.json_name(&pair);
-                    self.pair(&pair);
+                    self.compare_field(&pair);
                 }
-                (after, before) => self.groups(&path, message, after, before),
+                (after, before) => self.compare_groups(&path, message, after, before),
             }
         }
     }
 
-    fn pair(&mut self, pair: &Pair<'_>) {
-        let (is, was) = (Held::of(&pair.new.field_type, self.new), Held::of(&pair.old.field_type, self.old));
+    fn compare_field(&mut self, pair: &FieldPair<'_>) {
+        let (is, was) = (ResolvedType::of(&pair.new.field_type, self.new), ResolvedType::of(&pair.old.field_type, self.old));
         // Cardinality, presence and defaults matter only between wire-compatible types.
-        if is.shares_bytes(&was) {
+        if is.is_wire_compatible(&was) {
             self.cardinality(pair);
             self.presence(pair);
-            self.default(pair);
+            self.compare_defaults(pair);
         }
         self.required(pair);
-        self.types(pair, &pair.subject, &pair.new.field_type, &pair.old.field_type);
-        self.namesake(&pair.path, &pair.subject, &pair.new.field_type, &pair.old.field_type);
+        self.compare_types(pair, &pair.element, &pair.new.field_type, &pair.old.field_type);
+        self.check_same_named_type(&pair.path, &pair.element, &pair.new.field_type, &pair.old.field_type);
     }
 
     /// Reports a changed field name. Returns true for `Code::Renamed`: the types are compatible, and the names are
     /// similar or the JSON name is unchanged. Anything else is `Code::NumberReused`.
-    fn is_renamed(&mut self, message: &str, pair: &Pair<'_>) -> bool {
-        let Pair { path, subject, new, old, .. } = pair;
+    fn report_name_change(&mut self, message: &str, pair: &FieldPair<'_>) -> bool {
+        let FieldPair { path, element, new, old, .. } = pair;
         let version = &self.version;
-        let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
+        let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let keeps_json = json_name(new) == json_name(old);
-        if !is.is_alike(&was) || !keeps_json && !is_same_name(&new.name, &old.name) {
+        if !is.is_readable_as(&was) || !keeps_json && !is_similar_name(&new.name, &old.name) {
             let (now, before) =
-                (format!("{} \"{}\"", is.words(), new.name), format!("{} \"{}\"", was.words(), old.name));
-            if is.shares_bytes(&was) {
-                self.reused(
+                (format!("{} \"{}\"", is.describe(), new.name), format!("{} \"{}\"", was.describe(), old.name));
+            if is.is_wire_compatible(&was) {
+                self.report_number_reused(
                     path.clone(),
                     (new.number, &format!("message \"{message}\"")),
                     [&now, &before],
@@ -84,14 +84,14 @@ impl<'a> Adviser<'a> {
                 );
                 return false;
             }
-            let told = format!(
+            let text = format!(
                 "number {} of message \"{message}\" changed from {before} to {now} since {version}; the wire \
                  formats differ",
                 new.number
             );
             let remedy =
                 format!("give \"{}\" an unused number, and reserve {} and \"{}\"", new.name, new.number, old.name);
-            self.give(Code::NumberReused, path.clone(), told, remedy);
+            self.report(Code::NumberReused, path.clone(), text, remedy);
             return false;
         }
         let (json, set) = match keeps_json {
@@ -99,17 +99,17 @@ impl<'a> Adviser<'a> {
             false => ("JSON, ", format!("set json_name = \"{}\" and ", json_name(old))),
         };
         let message = format!(
-            "{subject} was renamed from \"{}\" since {version}; the wire format is unchanged, but {json}field \
+            "{element} was renamed from \"{}\" since {version}; the wire format is unchanged, but {json}field \
              masks and generated code depend on the name",
             old.name
         );
         let remedy = format!("keep the name \"{}\", or {set}update the code with this schema", old.name);
-        self.give(Code::Renamed, path.clone(), message, remedy);
+        self.report(Code::Renamed, path.clone(), message, remedy);
         true
     }
 
     /// Reports `Code::NumberReused` for a number whose new name may have a different meaning.
-    pub(super) fn reused(
+    pub(super) fn report_number_reused(
         &mut self,
         path: String,
         (number, inside): (i32, &str),
@@ -131,12 +131,12 @@ impl<'a> Adviser<'a> {
             "if they are unrelated, give \"{name}\" an unused number and {rest}; otherwise keep the name \
              \"{old_name}\" or update the code with this schema"
         );
-        self.give(Code::NumberReused, path, message, remedy);
+        self.report(Code::NumberReused, path, message, remedy);
     }
 
     /// Reports a changed JSON name on a field that was not renamed. JSON parsers also accept the field name.
-    fn json_name(&mut self, pair: &Pair<'_>) {
-        let Pair { path, subject, new, old, .. } = pair;
+    fn json_name(&mut self, pair: &FieldPair<'_>) {
+        let FieldPair { path, element, new, old, .. } = pair;
         let (is, was, version) = (json_name(new), json_name(old), &self.version);
         if new.name != old.name || is == was {
             return;
@@ -146,67 +146,67 @@ impl<'a> Adviser<'a> {
             (_, true) => format!("new readers do not find it in JSON written with {version}"),
             _ => "neither version finds it in the other's JSON".to_owned(),
         };
-        let message = format!("the JSON name of {subject} changed from \"{was}\" to \"{is}\"; {who}");
+        let message = format!("the JSON name of {element} changed from \"{was}\" to \"{is}\"; {who}");
         let remedy = match old.json_name() {
             Some(written) => format!("keep json_name = \"{written}\""),
             None => "remove json_name".to_owned(),
         };
-        self.give(Code::Renamed, path.clone(), message, remedy);
+        self.report(Code::Renamed, path.clone(), message, remedy);
     }
 
     /// Whether the registry compares the labels. It does only for numeric fields with explicit labels on both sides.
-    fn labels_are_seen(&self, pair: &Pair<'_>) -> bool {
-        let held = Held::of(&pair.new.field_type, self.new);
-        pair.new.label.is_some() && pair.old.label.is_some() && held.is_number()
+    fn registry_compares_labels(&self, pair: &FieldPair<'_>) -> bool {
+        let resolved = ResolvedType::of(&pair.new.field_type, self.new);
+        pair.new.label.is_some() && pair.old.label.is_some() && resolved.is_number()
     }
 
     /// Reports `Code::CardinalityChanged`. The registry ignores labels on message fields and labels that only one side
     /// has.
-    fn cardinality(&mut self, pair: &Pair<'_>) {
-        let Pair { path, subject, new, old, .. } = pair;
+    fn cardinality(&mut self, pair: &FieldPair<'_>) {
+        let FieldPair { path, element, new, old, .. } = pair;
         let is_map = |field: &Field| matches!(field.field_type, FieldType::Map(_));
         let (is, was) = (new.label == Some(Label::Repeated), old.label == Some(Label::Repeated));
-        if is == was || is_map(new) || is_map(old) || self.labels_are_seen(pair) {
+        if is == was || is_map(new) || is_map(old) || self.registry_compares_labels(pair) {
             return;
         }
-        let (message, remedy) = self.one_of_many(subject, new, old);
-        self.give(Code::CardinalityChanged, path.clone(), message, remedy);
+        let (message, remedy) = self.cardinality_message(element, new, old);
+        self.report(Code::CardinalityChanged, path.clone(), message, remedy);
     }
 
     /// Returns the message and remedy for a change between singular and repeated, and records the broken direction.
-    pub(super) fn one_of_many(&mut self, subject: &str, new: &Field, old: &Field) -> (String, String) {
+    pub(super) fn cardinality_message(&mut self, element: &str, new: &Field, old: &Field) -> (String, String) {
         let version = &self.version;
-        let seen = |many: &Field, held: &Held<'_>, values: &str| match held {
+        let seen = |many: &Field, resolved: &ResolvedType<'_>, values: &str| match resolved {
             // Parsers of a singular number skip a packed value or reject the message.
-            _ if held.is_number() && many.is_packed => {
+            _ if resolved.is_number() && many.is_packed => {
                 format!("see none of {values}, because they are packed")
             }
-            Held::Message(_) => format!("see {values} merged into one"),
+            ResolvedType::Message(_) => format!("see {values} merged into one"),
             _ => format!("see only the last of {values}"),
         };
         if new.label == Some(Label::Repeated) {
-            let held = Held::of(&new.field_type, self.new);
+            let resolved = ResolvedType::of(&new.field_type, self.new);
             let message = format!(
-                "{subject} changed from singular to repeated; readers using {version} {}",
-                seen(new, &held, "its values")
+                "{element} changed from singular to repeated; readers using {version} {}",
+                seen(new, &resolved, "its values")
             );
-            let first = if held.is_number() && new.is_packed { "any" } else { "more than one" };
+            let first = if resolved.is_number() && new.is_packed { "any" } else { "more than one" };
             self.breaks.add(Direction::Forward.into());
             return (message, format!("upgrade all readers before writing {first} value"));
         }
         let message = format!(
-            "{subject} changed from repeated to singular; new readers {}",
-            seen(old, &Held::of(&old.field_type, self.old), &format!("the values written with {version}"))
+            "{element} changed from repeated to singular; new readers {}",
+            seen(old, &ResolvedType::of(&old.field_type, self.old), &format!("the values written with {version}"))
         );
         self.breaks.add(Direction::Backward.into());
         (message, "keep it repeated and add a new field for the single value".to_owned())
     }
 
     /// Reports `Code::RequiredChanged`, unless the registry compares the labels itself.
-    fn required(&mut self, pair: &Pair<'_>) {
-        let Pair { path, subject, new, old, .. } = pair;
+    fn required(&mut self, pair: &FieldPair<'_>) {
+        let FieldPair { path, element, new, old, .. } = pair;
         let (is, was) = (new.label == Some(Label::Required), old.label == Some(Label::Required));
-        if is == was || self.labels_are_seen(pair) {
+        if is == was || self.registry_compares_labels(pair) {
             return;
         }
         let direction = if is { Direction::Backward } else { Direction::Forward };
@@ -214,30 +214,30 @@ impl<'a> Adviser<'a> {
         let version = &self.version;
         let (message, remedy) = if is {
             (
-                format!("{subject} became required; new readers reject data written with {version} that omits it"),
+                format!("{element} became required; new readers reject data written with {version} that omits it"),
                 "do not make it required; that cannot be undone safely",
             )
         } else {
             (
-                format!("{subject} is no longer required; readers using {version} reject new data that omits it"),
+                format!("{element} is no longer required; readers using {version} reject new data that omits it"),
                 "keep writing it until all readers are upgraded",
             )
         };
-        self.give(Code::RequiredChanged, path.clone(), message, remedy.to_owned());
+        self.report(Code::RequiredChanged, path.clone(), message, remedy.to_owned());
     }
 
     /// Records a field that no longer distinguishes unset from zero.
-    fn presence(&mut self, pair: &Pair<'_>) {
+    fn presence(&mut self, pair: &FieldPair<'_>) {
         let is_plain = |field: &Field, of| {
-            let held = Held::of(&field.field_type, of);
-            matches!(held, Held::Scalar(_) | Held::Enum(..)) && field.label != Some(Label::Repeated)
+            let resolved = ResolvedType::of(&field.field_type, of);
+            matches!(resolved, ResolvedType::Scalar(_) | ResolvedType::Enum(..)) && field.label != Some(Label::Repeated)
         };
         if !is_plain(pair.new, self.new) || !is_plain(pair.old, self.old) {
             return;
         }
-        let is_told = |field: &Field, oneof: Option<&Oneof>| field.label.is_some() || oneof.is_some();
-        if is_told(pair.old, pair.old_oneof) && !is_told(pair.new, pair.new_oneof) {
-            self.presence.push((pair.path.clone(), pair.subject.clone()));
+        let has_presence = |field: &Field, oneof: Option<&Oneof>| field.label.is_some() || oneof.is_some();
+        if has_presence(pair.old, pair.old_oneof) && !has_presence(pair.new, pair.new_oneof) {
+            self.presence.push((pair.path.clone(), pair.element.clone()));
         }
     }
 
@@ -246,91 +246,91 @@ impl<'a> Adviser<'a> {
         let fields = std::mem::take(&mut self.presence);
         let is_of_file = self.new.main().proto3 != self.old.main().proto3 && fields.len() > 1;
         let version = self.version.clone();
-        let lost = |subjects: &str, verb: &str, do_so: &str| {
-            format!("{subjects} no longer {verb} unset from 0, false or empty, as {do_so} in {version}")
+        let lost = |elements: &str, verb: &str, do_so: &str| {
+            format!("{elements} no longer {verb} unset from 0, false or empty, as {do_so} in {version}")
         };
         if is_of_file {
-            let subjects: Vec<&str> = fields.iter().map(|(_, subject)| &**subject).collect();
-            let message = lost(&listed(&subjects), "distinguish", "they did");
+            let elements: Vec<&str> = fields.iter().map(|(_, element)| &**element).collect();
+            let message = lost(&listed(&elements), "distinguish", "they did");
             let remedy = "mark fields optional if their absence is meaningful".to_owned();
-            return self.give(Code::PresenceDropped, "#/".to_owned(), message, remedy);
+            return self.report(Code::PresenceDropped, "#/".to_owned(), message, remedy);
         }
-        for (path, subject) in fields {
-            let message = lost(&subject, "distinguishes", "it did");
+        for (path, element) in fields {
+            let message = lost(&element, "distinguishes", "it did");
             let remedy = "mark it optional if its absence is meaningful".to_owned();
-            self.give(Code::PresenceDropped, path, message, remedy);
+            self.report(Code::PresenceDropped, path, message, remedy);
         }
     }
 
     /// Describes the data loss when `from` is read as `to`. Cached for enums, which many fields may share.
-    fn lost(&mut self, from: &Held<'_>, to: &Held<'_>) -> Option<String> {
-        let (Held::Enum(_, one), Held::Enum(_, other)) = (from, to) else { return lost(from, to) };
+    fn cached_data_loss(&mut self, from: &ResolvedType<'_>, to: &ResolvedType<'_>) -> Option<String> {
+        let (ResolvedType::Enum(_, one), ResolvedType::Enum(_, other)) = (from, to) else { return data_loss(from, to) };
         let pair = [*one, *other].map(|it| std::ptr::from_ref(it) as usize);
-        self.lost.entry(pair).or_insert_with(|| lost(from, to)).clone()
+        self.enum_loss_cache.entry(pair).or_insert_with(|| data_loss(from, to)).clone()
     }
 
     /// Reports `Code::ValuesMayNotFit` and `Code::WireTypeChanged`. Compares map keys and values separately.
-    fn types(&mut self, pair: &Pair<'_>, subject: &str, new: &FieldType, old: &FieldType) {
-        let (is, was) = (Held::of(new, self.new), Held::of(old, self.old));
-        if let (Held::Map(key, value), Held::Map(old_key, old_value)) = (&is, &was) {
-            self.types(pair, &format!("the key of {subject}"), key, old_key);
-            return self.types(pair, &format!("the value of {subject}"), value, old_value);
+    fn compare_types(&mut self, pair: &FieldPair<'_>, element: &str, new: &FieldType, old: &FieldType) {
+        let (is, was) = (ResolvedType::of(new, self.new), ResolvedType::of(old, self.old));
+        if let (ResolvedType::Map(key, value), ResolvedType::Map(old_key, old_value)) = (&is, &was) {
+            self.compare_types(pair, &format!("the key of {element}"), key, old_key);
+            return self.compare_types(pair, &format!("the value of {element}"), value, old_value);
         }
-        let is_scalar = !matches!(is, Held::Message(..) | Held::Map(..));
-        if !is_scalar || is.is_same(&was) || !is.shares_bytes(&was) {
+        let is_scalar = !matches!(is, ResolvedType::Message(..) | ResolvedType::Map(..));
+        if !is_scalar || is.is_same(&was) || !is.is_wire_compatible(&was) {
             return;
         }
         let path = &pair.path;
-        let (is_words, was_words, version) = (is.words(), was.words(), self.version.clone());
-        let (backward, forward) = (self.lost(&was, &is), self.lost(&is, &was));
+        let (new_type, old_type, version) = (is.describe(), was.describe(), self.version.clone());
+        let (backward, forward) = (self.cached_data_loss(&was, &is), self.cached_data_loss(&is, &was));
         self.breaks.add(Breaks { backward: backward.is_some(), forward: forward.is_some() });
         let backward = backward.filter(|_| self.change.promises(Direction::Backward));
         let forward = forward.filter(|_| self.change.promises(Direction::Forward));
-        let told = match (backward, forward) {
+        let text = match (backward, forward) {
             (Some(why), _) => Some(format!("when reading data written with {version}, {why}")),
             (None, Some(why)) => Some(format!("when readers using {version} read new data, {why}")),
             (None, None) => None,
         };
-        if let Some(told) = told {
-            let message = format!("{subject} changed from {was_words} to {is_words}; {told}");
-            let remedy = format!("keep type {was_words} and add a new field for {is_words}");
-            self.give(Code::ValuesMayNotFit, path.clone(), message, remedy);
+        if let Some(text) = text {
+            let message = format!("{element} changed from {old_type} to {new_type}; {text}");
+            let remedy = format!("keep type {old_type} and add a new field for {new_type}");
+            self.report(Code::ValuesMayNotFit, path.clone(), message, remedy);
         }
         if pair.is_reused {
             return;
         }
         let message = format!(
-            "{subject} changed from {was_words} to {is_words} since {version}; the wire format is the same, but \
+            "{element} changed from {old_type} to {new_type} since {version}; the wire format is the same, but \
              generated code and possibly JSON differ"
         );
         let remedy = "update the code with this schema".to_owned();
-        self.give(Code::WireTypeChanged, path.clone(), message, remedy);
+        self.report(Code::WireTypeChanged, path.clone(), message, remedy);
     }
 
     /// Reports `Code::Renamed` for oneofs that kept their fields under a new name.
-    pub(super) fn oneofs(&mut self, path: &str, message: &str, new: &'a Message, old: &'a Message) {
+    pub(super) fn compare_oneofs(&mut self, path: &str, message: &str, new: &'a Message, old: &'a Message) {
         let names = |message: &'a Message| message.oneofs.iter().map(|oneof| &*oneof.name).collect::<HashSet<&str>>();
         let (names, old_names) = (names(new), names(old));
         let members = |oneof: &'a Oneof| oneof.fields.iter().map(move |field| (field.number, oneof));
         let owners: HashMap<i32, &Oneof> = old.oneofs.iter().flat_map(members).collect();
         for after in new.oneofs.iter().filter(|oneof| !old_names.contains(&*oneof.name)) {
-            let before = had_its_members(after, &owners).filter(|before| !names.contains(&*before.name));
+            let before = predecessor_oneof(after, &owners).filter(|before| !names.contains(&*before.name));
             let Some(before) = before else { continue };
-            if self.named_in(path, message) {
+            if self.charge_name(path, message) {
                 return;
             }
-            let told = format!(
+            let text = format!(
                 "oneof \"{message}.{}\" was renamed to \"{}\" since {}; generated code depends on the name",
                 before.name, after.name, self.version
             );
             let remedy = format!("keep the name \"{}\", or update the code with this schema", before.name);
-            self.give(Code::Renamed, format!("{path}/{}", after.name), told, remedy);
+            self.report(Code::Renamed, format!("{path}/{}", after.name), text, remedy);
         }
     }
 }
 
 /// Finds the old oneof whose fields are all in `after`, provided that `after` has none from another oneof.
-fn had_its_members<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Option<&'a Oneof> {
+fn predecessor_oneof<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Option<&'a Oneof> {
     let owner = |number: i32| owners.get(&number).copied();
     let mut of_old = after.fields.iter().filter_map(|field| owner(field.number));
     let before = of_old.next()?;
@@ -341,17 +341,17 @@ fn had_its_members<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Optio
 }
 
 /// Normalizes a name so that `order_id`, `orderId` and `ORDER_ID` are equal.
-pub(super) fn letters(name: &str) -> String {
+pub(super) fn normalize_name(name: &str) -> String {
     name.replace('_', "").to_lowercase()
 }
 
 /// Returns a field's explicit or default JSON name.
 pub(super) fn json_name(field: &Field) -> String {
-    field.json_name().map_or_else(|| json_name_of(&field.name), str::to_owned)
+    field.json_name().map_or_else(|| default_json_name(&field.name), str::to_owned)
 }
 
 /// Derives the default JSON name as protoc does: `user_id` becomes `userId`.
-fn json_name_of(name: &str) -> String {
+fn default_json_name(name: &str) -> String {
     let mut json = String::with_capacity(name.len());
     let mut starts_word = false;
     for character in name.chars() {
@@ -368,8 +368,8 @@ fn json_name_of(name: &str) -> String {
 }
 
 /// Whether two names differ only in style or by one typo. In a short name, a suffix or a digit, one character changes the meaning.
-fn is_same_name(new: &str, old: &str) -> bool {
-    let (new, old) = (letters(new), letters(old));
+fn is_similar_name(new: &str, old: &str) -> bool {
+    let (new, old) = (normalize_name(new), normalize_name(old));
     let can_be_typo = |name: &str| (6..=64).contains(&name.len()) && !name.contains(|one: char| one.is_ascii_digit());
     let same_ending = new.chars().last() == old.chars().last();
     new == old || can_be_typo(&new) && can_be_typo(&old) && same_ending && strsim::osa_distance(&new, &old) == 1
@@ -382,7 +382,7 @@ mod tests {
     #[test]
     fn json_names_are_those_of_protoc() {
         for (name, json) in [("id", "id"), ("user_id", "userId"), ("_a_1b", "A1b"), ("aB_c", "aBC"), ("a__b", "aB")] {
-            assert_eq!(json_name_of(name), json);
+            assert_eq!(default_json_name(name), json);
         }
     }
 }

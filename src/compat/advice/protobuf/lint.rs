@@ -6,7 +6,7 @@ use super::fields::json_name;
 use super::scope::Scope;
 use super::{Slot, slots};
 use crate::compat::advice::code::Code;
-use crate::compat::advice::collector::Given;
+use crate::compat::advice::collector::Collector;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::Advice;
 use crate::schema::protobuf::{Body, Definition, Enum, Field, FieldType, Message, Oneof, Schema, TypeId};
@@ -16,11 +16,11 @@ const MAX_NUMBER: i32 = (1 << 29) - 1;
 
 /// Reports constructs that protoc rejects.
 pub(in crate::compat::advice) fn of_schema(schema: &Schema) -> Vec<Advice> {
-    let mut lint = Lint { schema, imported: schema.imported(), told: Given::new() };
+    let mut lint = Linter { schema, imported: schema.imported(), collector: Collector::new() };
     let mut next: Vec<(String, TypeId)> = schema.main().types.iter().rev().map(|id| ("#".to_owned(), *id)).collect();
     lint.scope("#", None, &schema.main().types);
     while let Some((around, id)) = next.pop() {
-        if lint.told.is_full() {
+        if lint.collector.is_full() {
             break;
         }
         let definition = schema.get(id);
@@ -34,30 +34,30 @@ pub(in crate::compat::advice) fn of_schema(schema: &Schema) -> Vec<Advice> {
             Body::Enum(constants) => lint.constants(&path, definition, constants),
         }
     }
-    lint.told.into_vec()
+    lint.collector.into_vec()
 }
 
-struct Lint<'a> {
+struct Linter<'a> {
     schema: &'a Schema,
     /// Paths of the files that the schema imports.
     imported: HashSet<&'a str>,
-    told: Given<Advice>,
+    collector: Collector<Advice>,
 }
 
-impl<'a> Lint<'a> {
-    fn tell(&mut self, path: String, what: &str, why: &str, remedy: String) {
-        let message = format!("{what} is rejected by protoc: {why}");
-        self.told.push(advice(Code::InvalidElsewhere, path, message, remedy));
+impl<'a> Linter<'a> {
+    fn report(&mut self, path: String, what: &str, reason: &str, remedy: String) {
+        let message = format!("{what} is rejected by protoc: {reason}");
+        self.collector.push(advice(Code::InvalidElsewhere, path, message, remedy));
     }
 
     /// Reports duplicate names within a scope.
     fn scope(&mut self, path: &str, around: Option<(&'a Definition, &'a Message)>, types: &[TypeId]) {
-        for (name, first, second) in Scope::of(self.schema, around, types).twice() {
-            if self.told.is_full() {
+        for (name, first, second) in Scope::of(self.schema, around, types).duplicates() {
+            if self.collector.is_full() {
                 return;
             }
-            let why = format!("{first} has the same name in the same scope");
-            self.tell(format!("{path}/{name}"), &second, &why, "rename one of them".to_owned());
+            let reason = format!("{first} has the same name in the same scope");
+            self.report(format!("{path}/{name}"), &second, &reason, "rename one of them".to_owned());
         }
     }
 
@@ -66,12 +66,12 @@ impl<'a> Lint<'a> {
         self.fields(path, inside, message);
         for oneof in message.oneofs.iter().filter(|oneof| oneof.fields.is_empty() && message.groups.is_empty()) {
             let what = format!("oneof \"{inside}.{}\"", oneof.name);
-            self.tell(format!("{path}/{}", oneof.name), &what, "it has no fields", "remove it".to_owned());
+            self.report(format!("{path}/{}", oneof.name), &what, "it has no fields", "remove it".to_owned());
         }
         for group in message.groups.iter().filter(|_| self.schema.main().proto3) {
             let what = format!("group \"{inside}.{}\"", group.name);
             let remedy = "use a message field instead".to_owned();
-            self.tell(format!("{path}/{}", group.number), &what, "proto3 does not support groups", remedy);
+            self.report(format!("{path}/{}", group.number), &what, "proto3 does not support groups", remedy);
         }
     }
 
@@ -79,26 +79,26 @@ impl<'a> Lint<'a> {
         let slots = slots(message);
         let (mut names, mut json_names) = (HashSet::new(), HashMap::new());
         for (field, oneof) in message.placed_fields() {
-            if self.told.is_full() {
+            if self.collector.is_full() {
                 return;
             }
             let name = &field.name;
             let is_second = !names.insert(&**name);
-            let twice = is_second.then(|| "another field has the same name".to_owned());
+            let duplicate = is_second.then(|| "another field has the same name".to_owned());
             let first_in_json = json_names.insert(json_name(field), name).filter(|_| self.schema.main().proto3);
             let in_json = first_in_json.map(|first| format!("field \"{first}\" has the same JSON name"));
             let (path, what) = (format!("{path}/{}", field.number), format!("field \"{inside}.{name}\""));
-            if let Some(why) = refused_number(field, message, slots.get(&field.number)).or(twice).or(in_json) {
-                self.tell(path, &what, &why, format!("give \"{name}\" a valid, unique number and name"));
-            } else if let Some((why, remedy)) = self.refused_type(field, oneof) {
-                self.tell(path, &what, &why, remedy);
+            if let Some(reason) = number_error(field, message, slots.get(&field.number)).or(duplicate).or(in_json) {
+                self.report(path, &what, &reason, format!("give \"{name}\" a valid, unique number and name"));
+            } else if let Some((reason, remedy)) = self.type_error(field, oneof) {
+                self.report(path, &what, &reason, remedy);
             }
         }
     }
 
     /// Returns the reason and remedy if protoc rejects a field's type or default.
-    fn refused_type(&mut self, field: &Field, oneof: Option<&Oneof>) -> Option<(String, String)> {
-        let held = match &field.field_type {
+    fn type_error(&mut self, field: &Field, oneof: Option<&Oneof>) -> Option<(String, String)> {
+        let value_type = match &field.field_type {
             FieldType::Map(_) if oneof.is_some() => {
                 return Some(("a oneof cannot contain a map".to_owned(), "move it out of the oneof".to_owned()));
             }
@@ -108,7 +108,7 @@ impl<'a> Lint<'a> {
         if field.default().is_some() && self.schema.main().proto3 {
             return Some(("proto3 does not support defaults".to_owned(), "remove the default".to_owned()));
         }
-        let FieldType::Named(named) = held else { return None };
+        let FieldType::Named(named) = value_type else { return None };
         let path = self.schema.path_of(named.target?).filter(|path| !self.imported.contains(&**path))?;
         Some((
             format!("\"{}\" is declared in \"{path}\", which is not imported", named.written),
@@ -119,7 +119,7 @@ impl<'a> Lint<'a> {
     fn constants(&mut self, path: &str, definition: &Definition, constants: &Enum) {
         let what = format!("enum \"{}\"", definition.local_name);
         let Some(first) = constants.constants.first() else {
-            return self.tell(
+            return self.report(
                 path.to_owned(),
                 &what,
                 "it has no values",
@@ -128,17 +128,17 @@ impl<'a> Lint<'a> {
         };
         // proto3 reads an unset enum field as 0.
         if self.schema.main().proto3 && first.number != 0 {
-            let why = format!("its first value \"{}\" is {}, but proto3 requires 0", first.name, first.number);
-            self.tell(path.to_owned(), &what, &why, format!("put a value with number 0 first in {what}"));
+            let reason = format!("its first value \"{}\" is {}, but proto3 requires 0", first.name, first.number);
+            self.report(path.to_owned(), &what, &reason, format!("put a value with number 0 first in {what}"));
         }
         let mut numbers = HashMap::new();
         for constant in &constants.constants {
-            if self.told.is_full() {
+            if self.collector.is_full() {
                 return;
             }
             let (name, number) = (&constant.name, constant.number);
             let before = numbers.insert(number, name).filter(|_| !constants.allow_alias);
-            let (why, remedy) = match before {
+            let (reason, remedy) = match before {
                 Some(before) => (
                     format!("number {number} is already used by \"{before}\""),
                     format!("give \"{name}\" a unique number, or set option allow_alias"),
@@ -148,13 +148,13 @@ impl<'a> Lint<'a> {
                 }
                 None => continue,
             };
-            self.tell(format!("{path}/{number}"), &format!("value \"{name}\" of {what}"), &why, remedy);
+            self.report(format!("{path}/{number}"), &format!("value \"{name}\" of {what}"), &reason, remedy);
         }
     }
 }
 
 /// Returns the reason if protoc rejects a field's number or name. `first` is the first member with that number.
-fn refused_number(field: &Field, message: &Message, first: Option<&Slot<'_>>) -> Option<String> {
+fn number_error(field: &Field, message: &Message, first: Option<&Slot<'_>>) -> Option<String> {
     let (name, number) = (&field.name, field.number);
     match first.map(Slot::name) {
         Some(first) if *first != **name => Some(format!("number {number} is already used by field \"{first}\"")),

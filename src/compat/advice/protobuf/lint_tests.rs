@@ -26,7 +26,7 @@ impl FileResolver for Main {
     }
 }
 
-fn is_refused(text: &str) -> bool {
+fn is_rejected(text: &str) -> bool {
     let mut resolver = ChainFileResolver::new();
     resolver.add(Main(text.to_owned()));
     resolver.add(GoogleFileResolver::new());
@@ -34,11 +34,11 @@ fn is_refused(text: &str) -> bool {
 }
 
 /// Returns the lint messages without their common phrase.
-fn told(text: &str) -> String {
+fn messages(text: &str) -> String {
     let references = [("other.proto", OTHER), ("public.proto", PUBLIC)].map(|(name, text)| Reference { name, text });
     let schema = parse(text, &references, Reading::New).expect("the registry accepts it");
-    let told = of_schema(&Parsed::Protobuf(schema));
-    told.iter().map(|one| one.message.replace(" is rejected by protoc", "")).collect::<Vec<_>>().join("; ")
+    let messages = of_schema(&Parsed::Protobuf(schema));
+    messages.iter().map(|one| one.message.replace(" is rejected by protoc", "")).collect::<Vec<_>>().join("; ")
 }
 
 /// Columns: proto3 source, expected message.
@@ -98,6 +98,6 @@ fn told(text: &str) -> String {
 #[case::a_reserved_constant("enum E { reserved 1; A = 0; B = 1; }", r#"value "B" of enum "E": number 1 is reserved"#)]
 fn lint_agrees_with_protoc(#[case] text: &str, #[case] expected: &str) {
     let text = format!("syntax = 'proto3'; {text}");
-    assert_eq!(told(&text), expected);
-    assert_eq!(is_refused(&text), !expected.is_empty());
+    assert_eq!(messages(&text), expected);
+    assert_eq!(is_rejected(&text), !expected.is_empty());
 }

@@ -21,55 +21,55 @@ use std::collections::{HashMap, HashSet};
 
 use super::breaks::Breaks;
 use super::code::Code;
-use super::collector::Given;
+use super::collector::Collector;
 use super::comparison::Compared;
 use super::messages::{advice, listed};
 use super::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, Definition, Field, FieldType, Group, Message, Oneof, Schema, Target, TypeId};
-use moved_types::{Declared, Targets};
-use types::Held;
+use moved_types::{DeclaredType, TargetPair};
+use types::ResolvedType;
 
 pub(super) use lint::of_schema;
 
 /// Limit on the total bytes of paths and message names, which are built for every field, changed or not.
-const MAX_NAMED: usize = 16 << 20;
+const MAX_NAME_BYTES: usize = 16 << 20;
 
 /// Returns the advice that a change causes.
 pub(super) fn of_change(change: &Change<'_>, compared: &mut Compared, new: &Schema, old: &Schema) -> Vec<Advice> {
-    let adviser = Adviser::walked(change, new, old);
+    let adviser = Adviser::run(change, new, old);
     compared.deny(adviser.breaks);
-    let mut given = adviser.given.into_vec();
-    given.extend(level_refuses_additions(change, compared));
+    let mut collector = adviser.collector.into_vec();
+    collector.extend(level_rejects_additions(change, compared));
     let before = of_schema(old);
-    given.extend(of_schema(new).into_iter().filter(|one| !before.iter().any(|other| other.message == one.message)));
-    given
+    collector.extend(of_schema(new).into_iter().filter(|one| !before.iter().any(|other| other.message == one.message)));
+    collector
 }
 
 /// Returns the standing (informational) advice for two schemas.
 pub(super) fn standing(change: &Change<'_>, new: &Schema, old: &Schema) -> Vec<Advice> {
-    Adviser::walked(change, new, old).standing.into_vec()
+    Adviser::run(change, new, old).standing.into_vec()
 }
 
 /// Reports `Code::LevelRefusesAdditions`: the forward check sees each addition as a removal.
-fn level_refuses_additions(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
+fn level_rejects_additions(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !change.promises(Direction::Forward) {
         return None;
     }
-    let refused = compared.differences(Direction::Forward).iter();
+    let rejected = compared.differences(Direction::Forward).iter();
     // Renamed and moved elements are not additions.
-    let mut refused = refused.filter(|one| match one.rule.of_protobuf() {
+    let mut rejected = rejected.filter(|one| match one.rule.of_protobuf() {
         Some(Rule::MessageRemoved | Rule::OneofFieldRemoved) => one.facts.reader.is_none(),
         _ => false,
     });
-    let first = refused.next()?;
-    let mut subjects = vec![first.facts.subject.to_string()];
-    subjects.extend(refused.map(|one| one.facts.subject.to_string()));
+    let first = rejected.next()?;
+    let mut elements = vec![first.facts.subject.to_string()];
+    elements.extend(rejected.map(|one| one.facts.subject.to_string()));
     let (level, old) = (change.level, change.old_name);
     let message = format!(
         "{level} rejects all new messages and oneof fields, here {}, because readers using {old} do not know them",
-        listed(&subjects)
+        listed(&elements)
     );
     Some(advice(Code::LevelRefusesAdditions, first.path.clone(), message, "set BACKWARD_TRANSITIVE for Protobuf"))
 }
@@ -80,52 +80,52 @@ struct Adviser<'a> {
     old: &'a Schema,
     /// Display name of the old schema, such as `version 3`.
     version: String,
-    given: Given<Advice>,
-    standing: Given<Advice>,
+    collector: Collector<Advice>,
+    standing: Collector<Advice>,
     /// Directions in which data is lost or misread although the registry accepts the change.
     breaks: Breaks,
     /// The path and description of each field that lost explicit presence.
     presence: Vec<(String, String)>,
     /// Cached evidence, if any, that two types of the same name are unrelated.
-    namesakes: HashMap<Targets, Option<String>>,
+    mismatch_cache: HashMap<TargetPair, Option<String>>,
     /// Cached data loss between two enums, keyed by their addresses.
-    lost: HashMap<[usize; 2], Option<String>>,
+    enum_loss_cache: HashMap<[usize; 2], Option<String>>,
     /// Queue of `(new, old)` types that moved between the schema and its imports.
-    moved: Vec<(Declared<'a>, Declared<'a>)>,
+    moved: Vec<(DeclaredType<'a>, DeclaredType<'a>)>,
     /// Bytes counted towards [`MAX_NAME_BYTES`].
-    named: usize,
+    name_bytes: usize,
 }
 
 impl<'a> Adviser<'a> {
-    fn walked(change: &'a Change<'a>, new: &'a Schema, old: &'a Schema) -> Adviser<'a> {
+    fn run(change: &'a Change<'a>, new: &'a Schema, old: &'a Schema) -> Adviser<'a> {
         let version = change.old_name.to_owned();
-        let (given, standing, breaks) = (Given::new(), Given::new(), Breaks::NOBODY);
+        let (collector, standing, breaks) = (Collector::new(), Collector::new(), Breaks::NOBODY);
         let mut adviser = Adviser {
             change,
             new,
             old,
             version,
-            given,
+            collector,
             standing,
             breaks,
             presence: Vec::new(),
-            namesakes: HashMap::new(),
-            lost: HashMap::new(),
+            mismatch_cache: HashMap::new(),
+            enum_loss_cache: HashMap::new(),
             moved: Vec::new(),
-            named: 0,
+            name_bytes: 0,
         };
-        adviser.siblings("#".to_owned(), new.main().types.clone(), old.main().types.clone());
+        adviser.compare_scope("#".to_owned(), new.main().types.clone(), old.main().types.clone());
         if !new.refers_to_the_same(old) {
-            adviser.siblings("#".to_owned(), used_imports(new), used_imports(old));
+            adviser.compare_scope("#".to_owned(), used_imports(new), used_imports(old));
         }
-        adviser.moved_types();
-        adviser.extensions();
+        adviser.compare_moved_types();
+        adviser.compare_extensions();
         adviser.presence_dropped();
         adviser
     }
 
     /// Pairs the types of one scope by name and compares them, including nested types.
-    fn siblings(&mut self, path: String, new: Vec<TypeId>, old: Vec<TypeId>) {
+    fn compare_scope(&mut self, path: String, new: Vec<TypeId>, old: Vec<TypeId>) {
         let mut next = vec![(path, new, old)];
         while let Some((path, new, old)) = next.pop() {
             if self.is_done() {
@@ -135,7 +135,7 @@ impl<'a> Adviser<'a> {
             for (name, after) in named(self.new, &new) {
                 let Some(before) = before.get(name) else { continue };
                 let path = format!("{path}/{name}");
-                self.types_of_one_name(&path, (self.new, after), (self.old, before));
+                self.compare_definitions(&path, (self.new, after), (self.old, before));
                 if let (Body::Message(new), Body::Message(old)) = (&after.body, &before.body) {
                     next.push((path, new.nested.clone(), old.nested.clone()));
                 }
@@ -144,57 +144,57 @@ impl<'a> Adviser<'a> {
     }
 
     /// Compares two definitions of the same name, each given with its declaring schema.
-    fn types_of_one_name(
+    fn compare_definitions(
         &mut self,
         path: &str,
         (new, after): (&'a Schema, &'a Definition),
         (old, before): (&'a Schema, &'a Definition),
     ) {
         match (&after.body, &before.body) {
-            (Body::Message(is), Body::Message(was)) => self.messages(path, &after.local_name, is, was),
+            (Body::Message(is), Body::Message(was)) => self.compare_messages(path, &after.local_name, is, was),
             (Body::Enum(is), Body::Enum(was)) => {
                 // proto3 enums are open: they accept any number.
                 let is_closed = |schema: &Schema, of: &Definition| !schema.file(of).proto3;
                 let closed = Breaks { backward: is_closed(new, after), forward: is_closed(old, before) };
-                self.constants(path, &after.local_name, is, was, closed);
+                self.compare_enums(path, &after.local_name, is, was, closed);
             }
             _ => {}
         }
     }
 
-    fn messages(&mut self, path: &str, name: &str, new: &'a Message, old: &'a Message) {
+    fn compare_messages(&mut self, path: &str, name: &str, new: &'a Message, old: &'a Message) {
         let (after, before) = (slots(new), slots(old));
-        self.fields(path, name, &after, &before);
-        self.oneofs(path, name, new, old);
+        self.compare_fields(path, name, &after, &before);
+        self.compare_oneofs(path, name, new, old);
         let names = |message: &'a Message, slots: &Slots<'a>| {
             let mut names: Vec<(i32, &'a str)> = slots.values().map(|slot| (slot.number(), slot.name())).collect();
             names.sort_unstable();
-            numbers::Names::of(names, &message.reserved, &message.extensions)
+            numbers::NumberTable::of(names, &message.reserved, &message.extensions)
         };
-        let of = numbers::Owner { path, name, is_enum: false };
+        let of = numbers::ParentType { path, name, is_enum: false };
         let schemas = (self.new, self.old);
         let is_read = |number: i32, was: i32| match (&after[&number], &before[&was]) {
             (Slot::Field { field, .. }, Slot::Field { field: before, .. }) => {
-                Held::of(&field.field_type, schemas.0).is_alike(&Held::of(&before.field_type, schemas.1))
+                ResolvedType::of(&field.field_type, schemas.0).is_readable_as(&ResolvedType::of(&before.field_type, schemas.1))
             }
             (after, before) => matches!((after, before), (Slot::Group(_), Slot::Group(_))),
         };
-        self.numbers(&of, &names(new, &after), &names(old, &before), &is_read);
+        self.compare_numbers(&of, &names(new, &after), &names(old, &before), &is_read);
     }
 
-    fn give(&mut self, code: Code, path: String, message: String, remedy: String) {
-        let given = if code.is_standing() { &mut self.standing } else { &mut self.given };
-        given.push(advice(code, path, message, remedy));
+    fn report(&mut self, code: Code, path: String, message: String, remedy: String) {
+        let collector = if code.is_standing() { &mut self.standing } else { &mut self.collector };
+        collector.push(advice(code, path, message, remedy));
     }
 
     /// Counts a path and a name towards the limit. Returns true if the traversal should stop.
-    fn named_in(&mut self, path: &str, name: &str) -> bool {
-        self.named += path.len() + name.len();
+    fn charge_name(&mut self, path: &str, name: &str) -> bool {
+        self.name_bytes += path.len() + name.len();
         self.is_done()
     }
 
     fn is_done(&self) -> bool {
-        self.given.is_full() || self.named > MAX_NAMED
+        self.collector.is_full() || self.name_bytes > MAX_NAME_BYTES
     }
 }
 

@@ -9,7 +9,7 @@ use crate::compat::advice::messages::listed;
 use crate::schema::protobuf::Reserved;
 
 /// The used and reserved numbers and names of a message or enum.
-pub(super) struct Names<'a> {
+pub(super) struct NumberTable<'a> {
     /// The number and name of each member.
     all: Vec<(i32, &'a str)>,
     by_number: HashMap<i32, &'a str>,
@@ -21,20 +21,20 @@ pub(super) struct Names<'a> {
 }
 
 /// The message or enum being compared.
-pub(super) struct Owner<'a> {
+pub(super) struct ParentType<'a> {
     pub path: &'a str,
     /// The name without the package.
     pub name: &'a str,
     pub is_enum: bool,
 }
 
-impl<'a> Names<'a> {
-    pub(super) fn of(all: Vec<(i32, &'a str)>, reserved: &'a Reserved, extensions: &[(i32, i32)]) -> Names<'a> {
+impl<'a> NumberTable<'a> {
+    pub(super) fn of(all: Vec<(i32, &'a str)>, reserved: &'a Reserved, extensions: &[(i32, i32)]) -> NumberTable<'a> {
         let by_number = all.iter().rev().copied().collect();
         let by_name = all.iter().rev().map(|(number, name)| (*name, *number)).collect();
         let reserved_names = reserved.names.iter().map(|name| &**name).collect();
         let (reserved, extensions) = (Ranges::of(&reserved.numbers), Ranges::of(extensions));
-        Names { all, by_number, by_name, reserved, reserved_names, extensions }
+        NumberTable { all, by_number, by_name, reserved, reserved_names, extensions }
     }
 
     /// Looks up a member's number by name.
@@ -43,7 +43,7 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the member whose number and name are both absent from `other`, if there is exactly one.
-    fn only_one_that_is_not_in(&self, other: &Names<'_>) -> Option<(i32, &'a str)> {
+    fn sole_addition(&self, other: &NumberTable<'_>) -> Option<(i32, &'a str)> {
         let mut new = self.all.iter().filter(|(number, name)| !other.has(*number) && other.number(name).is_none());
         new.next().copied().filter(|_| new.next().is_none())
     }
@@ -53,33 +53,33 @@ impl<'a> Names<'a> {
     }
 }
 
-impl Owner<'_> {
+impl ParentType<'_> {
     /// Describes a member: `field "M.x"`, `value "X" of enum "E"`.
-    pub(super) fn subject(&self, name: &str) -> String {
+    pub(super) fn describe_member(&self, name: &str) -> String {
         match self.is_enum {
             true => format!("value \"{name}\" of enum \"{}\"", self.name),
             false => format!("field \"{}.{name}\"", self.name),
         }
     }
 
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         if self.is_enum { format!("enum \"{}\"", self.name) } else { format!("message \"{}\"", self.name) }
     }
 
-    fn at(&self, number: i32) -> String {
+    fn member_path(&self, number: i32) -> String {
         format!("{}/{number}", self.path)
     }
 }
 
 /// Given `(new number, old number)`, returns whether the new member can read the old member's data.
-type IsRead<'a> = &'a dyn Fn(i32, i32) -> bool;
+type CanRead<'a> = &'a dyn Fn(i32, i32) -> bool;
 
 impl Adviser<'_> {
-    pub(super) fn numbers(&mut self, of: &Owner<'_>, new: &Names<'_>, old: &Names<'_>, is_read: IsRead<'_>) {
+    pub(super) fn compare_numbers(&mut self, of: &ParentType<'_>, new: &NumberTable<'_>, old: &NumberTable<'_>, is_read: CanRead<'_>) {
         let mut changed = Vec::new();
-        let new_one = new.only_one_that_is_not_in(old);
+        let new_one = new.sole_addition(old);
         for &(number, name) in &old.all {
-            if self.named_in(of.path, of.name) {
+            if self.charge_name(of.path, of.name) {
                 return;
             }
             match new.number(name) {
@@ -101,9 +101,9 @@ impl Adviser<'_> {
             [(name, numbers)] => self.number_changed(of, name, numbers, (new, old), is_read),
             _ => self.numbers_changed(of, &moved.into_iter().map(|(name, _)| name).collect::<Vec<_>>()),
         }
-        let came = new.all.iter().filter(|(number, name)| old.by_number.get(number) != Some(name));
-        for &(number, name) in came {
-            if self.named_in(of.path, of.name) {
+        let added = new.all.iter().filter(|(number, name)| old.by_number.get(number) != Some(name));
+        for &(number, name) in added {
+            if self.charge_name(of.path, of.name) {
                 return;
             }
             self.reserved_reused(of, name, number, old);
@@ -113,21 +113,21 @@ impl Adviser<'_> {
 
     fn number_changed(
         &mut self,
-        of: &Owner<'_>,
+        of: &ParentType<'_>,
         name: &str,
         (was, is): (i32, i32),
-        (new, old): (&Names<'_>, &Names<'_>),
-        is_read: IsRead<'_>,
+        (new, old): (&NumberTable<'_>, &NumberTable<'_>),
+        is_read: CanRead<'_>,
     ) {
-        let (subject, version) = (of.subject(name), &self.version);
+        let (subject, version) = (of.describe_member(name), &self.version);
         let successor = new.by_number.get(&was);
         let misread = successor.filter(|_| is_read(was, was));
         let found = match misread {
             Some(other) => format!("are read as \"{other}\""),
             None => format!("are lost"),
         };
-        let gone = old.by_number.get(&is).filter(|gone| new.number(gone).is_none() && is_read(is, is));
-        let taken = gone.map(|gone| format!(", and values of \"{gone}\" are read as \"{name}\"")).unwrap_or_default();
+        let removed = old.by_number.get(&is).filter(|removed| new.number(removed).is_none() && is_read(is, is));
+        let taken = removed.map(|removed| format!(", and values of \"{removed}\" are read as \"{name}\"")).unwrap_or_default();
         let message =
             format!("{subject} changed from number {was} to {is}; its values written with {version} {found}{taken}");
         let remedy = match successor.filter(|other| old.number(other).is_none()) {
@@ -139,37 +139,37 @@ impl Adviser<'_> {
             None => format!("keep number {was} for \"{name}\""),
         };
         // Otherwise the change amounts to removing one field and adding another.
-        if misread.is_some() || gone.is_some() || is_read(is, was) {
+        if misread.is_some() || removed.is_some() || is_read(is, was) {
             self.breaks = Breaks::BOTH;
         }
-        self.give(Code::NumberChanged, of.at(is), message, remedy);
+        self.report(Code::NumberChanged, of.member_path(is), message, remedy);
     }
 
     /// Reports several renumbered members at once, typically all those after an inserted one.
-    fn numbers_changed(&mut self, of: &Owner<'_>, names: &[&str]) {
-        let (names, owner, old) = (super::quoted_list(names), of.words(), &self.version);
+    fn numbers_changed(&mut self, of: &ParentType<'_>, names: &[&str]) {
+        let (names, owner, old) = (super::quoted_list(names), of.describe(), &self.version);
         let message =
             format!("{names} of {owner} were renumbered; their values written with {old} are misread or lost");
         let remedy = format!("keep the numbers from {old} and give additions unused numbers");
         self.breaks = Breaks::BOTH;
-        self.give(Code::NumberChanged, of.path.to_owned(), message, remedy);
+        self.report(Code::NumberChanged, of.path.to_owned(), message, remedy);
     }
 
     /// Reports a removed member whose number is not reserved. `new_one` is an added member that may be its rename.
-    fn not_reserved(&mut self, of: &Owner<'_>, name: &str, number: i32, new_one: Option<(i32, &str)>) {
+    fn not_reserved(&mut self, of: &ParentType<'_>, name: &str, number: i32, new_one: Option<(i32, &str)>) {
         let message = format!(
             "{} was removed since {} without reserving number {number}; reusing the number would misread old data",
-            of.subject(name),
+            of.describe_member(name),
             self.version
         );
         let renamed = new_one.map(|(_, new)| format!(", or keep number {number} for \"{new}\" if this is a rename"));
         let remedy =
-            format!("add reserved {number}; and reserved \"{name}\"; to {}{}", of.words(), renamed.unwrap_or_default());
-        self.give(Code::NumberNotReserved, of.at(number), message, remedy);
+            format!("add reserved {number}; and reserved \"{name}\"; to {}{}", of.describe(), renamed.unwrap_or_default());
+        self.report(Code::NumberNotReserved, of.member_path(number), message, remedy);
     }
 
-    fn reserved_reused(&mut self, of: &Owner<'_>, name: &str, number: i32, old: &Names<'_>) {
-        let (subject, version) = (of.subject(name), &self.version);
+    fn reserved_reused(&mut self, of: &ParentType<'_>, name: &str, number: i32, old: &NumberTable<'_>) {
+        let (subject, version) = (of.describe_member(name), &self.version);
         let (message, remedy) = if old.reserved.has(number) {
             let message =
                 format!("{subject} uses number {number}, which {version} reserved; older data may be misread");
@@ -186,13 +186,13 @@ impl Adviser<'_> {
         } else {
             return;
         };
-        self.give(Code::ReservedReused, of.at(number), message, remedy);
+        self.report(Code::ReservedReused, of.member_path(number), message, remedy);
     }
 
     /// Reports numbers and names that are no longer reserved but still unused.
-    fn reservation_dropped(&mut self, of: &Owner<'_>, new: &Names<'_>, old: &Names<'_>) {
-        let free = old.reserved.0.iter().flat_map(|range| new.reserved.without(*range));
-        let mut dropped: Vec<String> = free.filter(|free| !is_one_in_use(*free, new)).map(range_words).collect();
+    fn reservation_dropped(&mut self, of: &ParentType<'_>, new: &NumberTable<'_>, old: &NumberTable<'_>) {
+        let free = old.reserved.0.iter().flat_map(|range| new.reserved.subtract_from(*range));
+        let mut dropped: Vec<String> = free.filter(|free| !is_single_used_number(*free, new)).map(describe_range).collect();
         let is_free = |name: &&&str| !new.reserved_names.contains(**name) && new.number(name).is_none();
         let mut names: Vec<&str> = old.reserved_names.iter().filter(is_free).copied().collect();
         names.sort_unstable();
@@ -204,15 +204,15 @@ impl Adviser<'_> {
             "{} reserves {} in {}, but this schema does not; reuse would misread older data",
             self.version,
             listed(&dropped),
-            of.words()
+            of.describe()
         );
         let remedy = format!("keep the reservations from {}", self.version);
-        self.give(Code::ReservationDropped, of.path.to_owned(), message, remedy);
+        self.report(Code::ReservationDropped, of.path.to_owned(), message, remedy);
     }
 }
 
 /// Whether the range is a single number that is now in use, which `Code::ReservedReused` covers.
-fn is_one_in_use((first, last): (i32, i32), new: &Names<'_>) -> bool {
+fn is_single_used_number((first, last): (i32, i32), new: &NumberTable<'_>) -> bool {
     first == last && new.has(first)
 }
 
@@ -234,19 +234,19 @@ impl Ranges {
     }
 
     /// Returns the ranges that end at or after `number`.
-    fn from(&self, number: i32) -> &[(i32, i32)] {
+    fn starting_at(&self, number: i32) -> &[(i32, i32)] {
         &self.0[self.0.partition_point(|(_, last)| *last < number)..]
     }
 
     fn has(&self, number: i32) -> bool {
-        self.from(number).first().is_some_and(|(first, _)| *first <= number)
+        self.starting_at(number).first().is_some_and(|(first, _)| *first <= number)
     }
 
     /// Subtracts these ranges from the given range.
-    fn without(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
+    fn subtract_from(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
         let mut left = Vec::new();
         let mut start = Some(first);
-        for (taken_first, taken_last) in self.from(first).iter().take_while(|(taken_first, _)| *taken_first <= last) {
+        for (taken_first, taken_last) in self.starting_at(first).iter().take_while(|(taken_first, _)| *taken_first <= last) {
             left.extend(start.filter(|start| start < taken_first).map(|start| (start, taken_first - 1)));
             start = taken_last.checked_add(1);
         }
@@ -255,7 +255,7 @@ impl Ranges {
     }
 }
 
-fn range_words((first, last): (i32, i32)) -> String {
+fn describe_range((first, last): (i32, i32)) -> String {
     match last {
         _ if first == last => format!("number {first}"),
         i32::MAX => format!("{first} to max"),
@@ -276,6 +276,6 @@ mod tests {
     #[case::to_max((2, i32::MAX), &[(10, i32::MAX)], &[(2, 9)])]
     #[case::single((2, 2), &[(3, 3)], &[(2, 2)])]
     fn subtracts_ranges(#[case] range: (i32, i32), #[case] others: &[(i32, i32)], #[case] left: &[(i32, i32)]) {
-        assert_eq!(Ranges::of(others).without(range), left);
+        assert_eq!(Ranges::of(others).subtract_from(range), left);
     }
 }

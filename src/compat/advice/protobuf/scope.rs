@@ -5,11 +5,11 @@ use std::collections::HashMap;
 
 use crate::schema::protobuf::{Body, Definition, Message, Schema, TypeId};
 
-pub(super) struct Scope<'a>(Vec<Named<'a>>);
+pub(super) struct Scope<'a>(Vec<Declaration<'a>>);
 
 /// A named declaration.
 #[derive(Clone, Copy)]
-struct Named<'a> {
+struct Declaration<'a> {
     name: &'a str,
     kind: &'static str,
     /// The name of the parent or, for a type, its own qualified name.
@@ -25,17 +25,17 @@ impl<'a> Scope<'a> {
             let of = &*definition.local_name;
             let members = message.oneofs.iter().flat_map(|oneof| &oneof.fields);
             let fields = message.fields.iter().chain(members);
-            all.extend(fields.map(|field| Named { name: &field.name, kind: "field", of }));
-            all.extend(message.oneofs.iter().map(|oneof| Named { name: &oneof.name, kind: "oneof", of }));
+            all.extend(fields.map(|field| Declaration { name: &field.name, kind: "field", of }));
+            all.extend(message.oneofs.iter().map(|oneof| Declaration { name: &oneof.name, kind: "oneof", of }));
         }
         for definition in types.iter().map(|id| schema.get(*id)) {
             let (name, of) = (&*definition.name, &*definition.local_name);
             match &definition.body {
-                Body::Message(_) => all.push(Named { name, kind: "message", of }),
+                Body::Message(_) => all.push(Declaration { name, kind: "message", of }),
                 Body::Enum(constants) => {
-                    all.push(Named { name, kind: "enum", of });
+                    all.push(Declaration { name, kind: "enum", of });
                     let constants = constants.constants.iter();
-                    all.extend(constants.map(|constant| Named { name: &constant.name, kind: "constant", of }));
+                    all.extend(constants.map(|constant| Declaration { name: &constant.name, kind: "constant", of }));
                 }
             }
         }
@@ -43,18 +43,18 @@ impl<'a> Scope<'a> {
     }
 
     /// Returns each duplicate name with descriptions of both declarations. Duplicate fields are reported separately.
-    pub(super) fn twice(&self) -> impl Iterator<Item = (&'a str, String, String)> {
-        let mut taken: HashMap<&str, Named<'_>> = HashMap::new();
+    pub(super) fn duplicates(&self) -> impl Iterator<Item = (&'a str, String, String)> {
+        let mut first_by_name: HashMap<&str, Declaration<'_>> = HashMap::new();
         self.0.iter().filter_map(move |one| {
-            let first = *taken.entry(one.name).or_insert(*one);
-            let is_told = !std::ptr::eq(first.name, one.name) && (first.kind, one.kind) != ("field", "field");
-            is_told.then(|| (one.name, first.words(), one.words()))
+            let first = *first_by_name.entry(one.name).or_insert(*one);
+            let is_duplicate = !std::ptr::eq(first.name, one.name) && (first.kind, one.kind) != ("field", "field");
+            is_duplicate.then(|| (one.name, first.describe(), one.describe()))
         })
     }
 }
 
-impl Named<'_> {
-    fn words(&self) -> String {
+impl Declaration<'_> {
+    fn describe(&self) -> String {
         match self.kind {
             "message" | "enum" => format!("{} \"{}\"", self.kind, self.of),
             "constant" => format!("value \"{}\" of enum \"{}\"", self.name, self.of),

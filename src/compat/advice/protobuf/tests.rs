@@ -20,10 +20,10 @@ fn message(body: &str) -> String {
 }
 
 /// Lists codes and paths, except `LatestClients`, which every one-way compatible change gets.
-fn told(case: &Case) -> String {
-    let mut given = case.given();
-    given.retain(|advice| advice.code != Code::LatestClients);
-    places(&given)
+fn codes_and_paths(case: &Case) -> String {
+    let mut collected = case.collected();
+    collected.retain(|advice| advice.code != Code::LatestClients);
+    places(&collected)
 }
 
 #[rstest]
@@ -106,7 +106,7 @@ fn told(case: &Case) -> String {
     ""
 )]
 fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    assert_eq!(told(&case("proto3", &message(old), &message(new))), expected);
+    assert_eq!(codes_and_paths(&case("proto3", &message(old), &message(new))), expected);
 }
 
 /// JSON parsers accept both the field name and its JSON name.
@@ -127,10 +127,10 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     r#"the JSON name of field "M.a_b" changed from "aB" to "c"; neither version finds it in the other's JSON; remove json_name"#
 )]
 fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    let given = case("proto3", &message(old), &message(new)).given();
-    let said: Vec<String> =
-        given.iter().map(|one| format!("{}; {}", one.message, one.remedy.as_deref().unwrap_or_default())).collect();
-    assert_eq!(said, [expected]);
+    let collected = case("proto3", &message(old), &message(new)).collected();
+    let messages: Vec<String> =
+        collected.iter().map(|one| format!("{}; {}", one.message, one.remedy.as_deref().unwrap_or_default())).collect();
+    assert_eq!(messages, [expected]);
 }
 
 #[rstest]
@@ -219,7 +219,7 @@ fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     ""
 )]
 fn changes_of_proto2(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    assert_eq!(told(&case("proto2", &message(old), &message(new))), expected);
+    assert_eq!(codes_and_paths(&case("proto2", &message(old), &message(new))), expected);
 }
 
 #[rstest]
@@ -228,14 +228,14 @@ fn changes_of_proto2(#[case] old: &str, #[case] new: &str, #[case] expected: &st
 #[case::added("optional int32 a = 100;", "optional int32 a = 100; optional int32 b = 101;", "")]
 fn extensions(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let text = |fields: &str| format!("message M {{ extensions 100 to 199; }} extend M {{ {fields} }}");
-    assert_eq!(told(&case("proto2", &text(old), &text(new))), expected);
+    assert_eq!(codes_and_paths(&case("proto2", &text(old), &text(new))), expected);
 }
 
 #[test]
 fn a_file_that_moves_to_proto3_loses_presence_once() {
     let old = "syntax = \"proto2\"; message M { optional int32 a = 1; optional string b = 2; optional N c = 3; } message N {}";
     let new = "syntax = \"proto3\"; message M { int32 a = 1; string b = 2; N c = 3; } message N {}";
-    assert_eq!(told(&Case::of(SchemaType::Protobuf, old, new)), "PresenceDropped #/");
+    assert_eq!(codes_and_paths(&Case::of(SchemaType::Protobuf, old, new)), "PresenceDropped #/");
 }
 
 #[rstest]
@@ -258,7 +258,7 @@ fn a_file_that_moves_to_proto3_loses_presence_once() {
 #[case::a_new_message("int32 a = 1;", "int32 a = 1; message N {}", Level::Forward, "LevelRefusesAdditions #/M/N")]
 #[case::new_message_under_backward("int32 a = 1;", "int32 a = 1; message N {}", Level::Backward, "")]
 fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] expected: &str) {
-    assert_eq!(told(&case("proto3", &message(old), &message(new)).at(level)), expected);
+    assert_eq!(codes_and_paths(&case("proto3", &message(old), &message(new)).at(level)), expected);
 }
 
 /// New values of a closed enum are reported only if the level guarantees forward compatibility.
@@ -268,13 +268,13 @@ fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] ex
 #[case(Level::Full, "EnumGrew #/E")]
 fn a_closed_enum_grows(#[case] level: Level, #[case] expected: &str) {
     let case = case("proto2", "enum E { A = 0; }", "enum E { A = 0; B = 1; }").at(level);
-    assert_eq!(told(&case), expected);
+    assert_eq!(codes_and_paths(&case), expected);
 }
 
 #[test]
 fn a_new_message_or_member_is_skipped_by_old_readers() {
     let new = "oneof o { int32 a = 1; int32 b = 2; } message N {}";
-    assert_eq!(places(&case("proto3", &message("oneof o { int32 a = 1; }"), &message(new)).given()), "");
+    assert_eq!(places(&case("proto3", &message("oneof o { int32 a = 1; }"), &message(new)).collected()), "");
 }
 
 #[rstest]
@@ -282,9 +282,9 @@ fn a_new_message_or_member_is_skipped_by_old_readers() {
 #[case::text("string a = 1;", "bytes a = 1;", "WireTypeChanged #/M/1")]
 #[case::nothing("string a = 1;", "string a = 1;", "")]
 fn wire_compatible_change_is_standing_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    let mut given = case("proto3", &message(old), &message(new)).standing();
-    given.retain(|advice| advice.code != Code::UpgradeOrder);
-    assert_eq!(places(&given), expected);
+    let mut collected = case("proto3", &message(old), &message(new)).standing();
+    collected.retain(|advice| advice.code != Code::UpgradeOrder);
+    assert_eq!(places(&collected), expected);
 }
 
 #[rstest]
@@ -314,7 +314,7 @@ fn reports_protoc_errors(#[case] body: &str, #[case] expected: &str) {
     "AcceptedThoughUnreadable #/M/c"
 )]
 fn reports_breaks_hidden_by_oneof_rename(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    assert_eq!(told(&case("proto3", &message(old), &message(new))), expected);
+    assert_eq!(codes_and_paths(&case("proto3", &message(old), &message(new))), expected);
 }
 
 /// Columns: the old local declaration, the imported replacement, the expected advice.
@@ -336,9 +336,9 @@ fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #
     let new = text(&format!("import \"n.proto\"; message M {{ {package}N n = 1; }}"));
     let imported = [Reference { name: "n.proto", text: &text(imported) }];
     let new = formats::read(SchemaType::Protobuf, &new, &imported, Reading::Stored, &CONFLUENT_8_3).unwrap();
-    let mut given = Case { new, ..Case::of(SchemaType::Protobuf, &old, &old) }.given();
-    given.retain(|advice| !matches!(advice.code, Code::LatestClients | Code::FullNameChanged));
-    assert_eq!(places(&given), expected);
+    let mut collected = Case { new, ..Case::of(SchemaType::Protobuf, &old, &old) }.collected();
+    collected.retain(|advice| !matches!(advice.code, Code::LatestClients | Code::FullNameChanged));
+    assert_eq!(places(&collected), expected);
 }
 
 /// The registry treats both types as the same, so the advice is reported on the field.
@@ -359,8 +359,8 @@ fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #
     ""
 )]
 fn a_message_of_the_same_name_may_be_another_one(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
-    let given = case("proto3", &message(old), &message(new)).given();
-    let reused = given.iter().find(|advice| advice.code == Code::NumberReused);
+    let collected = case("proto3", &message(old), &message(new)).collected();
+    let reused = collected.iter().find(|advice| advice.code == Code::NumberReused);
     assert_eq!(reused.map_or("", |advice| &advice.message), expected);
 }
 
@@ -369,7 +369,7 @@ fn a_message_of_the_same_name_may_be_another_one(#[case] old: &str, #[case] new:
 #[case::of_another_type("int32 remark = 2;", "")]
 #[case::one_of_two("string remark = 2; string title = 3;", "")]
 fn remedy_mentions_possible_rename(#[case] new: &str, #[case] expected: &str) {
-    let given = case("proto3", &message("string note = 1;"), &message(new)).given();
-    let remedy = given[0].remedy.as_deref().unwrap();
+    let collected = case("proto3", &message("string note = 1;"), &message(new)).collected();
+    let remedy = collected[0].remedy.as_deref().unwrap();
     assert_eq!(remedy, format!("add reserved 1; and reserved \"note\"; to message \"M\"{expected}"));
 }

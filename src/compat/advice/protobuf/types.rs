@@ -7,49 +7,49 @@ use crate::schema::protobuf::{Body, Enum, FieldType, Named, Scalar, Schema};
 
 /// A field type with its name resolved to an enum or message.
 #[derive(Clone, Copy)]
-pub(super) enum Held<'a> {
+pub(super) enum ResolvedType<'a> {
     Scalar(Scalar),
     Enum(&'a str, &'a Enum),
     Message(&'a str),
     Map(&'a FieldType, &'a FieldType),
 }
 
-impl<'a> Held<'a> {
-    pub(super) fn of(field_type: &'a FieldType, schema: &'a Schema) -> Held<'a> {
+impl<'a> ResolvedType<'a> {
+    pub(super) fn of(field_type: &'a FieldType, schema: &'a Schema) -> ResolvedType<'a> {
         match field_type {
-            FieldType::Scalar(scalar) => Held::Scalar(*scalar),
-            FieldType::Map(entry) => Held::Map(&entry.0, &entry.1),
-            FieldType::Named(named) => Held::named(named, schema),
+            FieldType::Scalar(scalar) => ResolvedType::Scalar(*scalar),
+            FieldType::Map(entry) => ResolvedType::Map(&entry.0, &entry.1),
+            FieldType::Named(named) => ResolvedType::named(named, schema),
         }
     }
 
-    fn named(named: &'a Named, schema: &'a Schema) -> Held<'a> {
-        let Some(target) = named.target else { return Held::Message(&named.written) };
+    fn named(named: &'a Named, schema: &'a Schema) -> ResolvedType<'a> {
+        let Some(target) = named.target else { return ResolvedType::Message(&named.written) };
         let (declaring, id) = schema.target(target);
         let definition = declaring.get(id);
         match &definition.body {
-            Body::Enum(constants) => Held::Enum(&definition.local_name, constants),
-            Body::Message(_) => Held::Message(&definition.local_name),
+            Body::Enum(constants) => ResolvedType::Enum(&definition.local_name, constants),
+            Body::Message(_) => ResolvedType::Message(&definition.local_name),
         }
     }
 
     /// Describes the type for use in a message.
-    pub(super) fn words(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         match self {
-            Held::Scalar(scalar) => scalar.keyword().to_owned(),
-            Held::Enum(name, _) => format!("enum \"{name}\""),
-            Held::Message(name) => (*name).to_owned(),
-            Held::Map(key, value) => format!("map<{}, {}>", type_words(key), type_words(value)),
+            ResolvedType::Scalar(scalar) => scalar.keyword().to_owned(),
+            ResolvedType::Enum(name, _) => format!("enum \"{name}\""),
+            ResolvedType::Message(name) => (*name).to_owned(),
+            ResolvedType::Map(key, value) => format!("map<{}, {}>", type_name(key), type_name(value)),
         }
     }
 
     /// Whether both types have the same keyword or name.
-    pub(super) fn is_same(&self, other: &Held<'_>) -> bool {
-        self.words() == other.words()
+    pub(super) fn is_same(&self, other: &ResolvedType<'_>) -> bool {
+        self.describe() == other.describe()
     }
 
     /// Whether the registry considers the types wire-compatible.
-    pub(super) fn shares_bytes(&self, other: &Held<'_>) -> bool {
+    pub(super) fn is_wire_compatible(&self, other: &ResolvedType<'_>) -> bool {
         match (self.kind(), other.kind()) {
             (Some(one), Some(other)) => one == other,
             (None, None) => std::mem::discriminant(self) == std::mem::discriminant(other),
@@ -58,15 +58,15 @@ impl<'a> Held<'a> {
     }
 
     /// Whether one type can be read as the other. Messages and maps must also have the same name.
-    pub(super) fn is_alike(&self, other: &Held<'_>) -> bool {
-        self.is_same(other) || self.shares_bytes(other) && !matches!(self, Held::Message(_) | Held::Map(..))
+    pub(super) fn is_readable_as(&self, other: &ResolvedType<'_>) -> bool {
+        self.is_same(other) || self.is_wire_compatible(other) && !matches!(self, ResolvedType::Message(_) | ResolvedType::Map(..))
     }
 
     fn kind(&self) -> Option<ScalarKind> {
         match self {
-            Held::Scalar(scalar) => Some(scalar_kind(*scalar)),
-            Held::Enum(..) => Some(ScalarKind::Varint),
-            Held::Message(..) | Held::Map(..) => None,
+            ResolvedType::Scalar(scalar) => Some(scalar_kind(*scalar)),
+            ResolvedType::Enum(..) => Some(ScalarKind::Varint),
+            ResolvedType::Message(..) | ResolvedType::Map(..) => None,
         }
     }
 
@@ -76,7 +76,7 @@ impl<'a> Held<'a> {
     }
 }
 
-fn type_words(field_type: &FieldType) -> &str {
+fn type_name(field_type: &FieldType) -> &str {
     match field_type {
         FieldType::Scalar(scalar) => scalar.keyword(),
         FieldType::Named(named) => &named.written,
@@ -85,30 +85,30 @@ fn type_words(field_type: &FieldType) -> &str {
 }
 
 /// Describes the data loss, if any, when `from` is read as the wire-compatible type `to`.
-pub(super) fn lost(from: &Held<'_>, to: &Held<'_>) -> Option<String> {
+pub(super) fn data_loss(from: &ResolvedType<'_>, to: &ResolvedType<'_>) -> Option<String> {
     use Scalar::{Bool, Bytes, Fixed32, Fixed64, Int32, Int64, Sfixed32, Sfixed64, Sint32, Sint64, Uint32, Uint64};
-    const CUT: &str = "values wider than 32 bits are truncated";
+    const TRUNCATED: &str = "values wider than 32 bits are truncated";
     const NEGATIVE: &str = "negative values become large positive ones";
     let large = |bits: u32| format!("values of 2^{} or more become negative", bits - 1);
-    if !from.shares_bytes(to) {
+    if !from.is_wire_compatible(to) {
         return None;
     }
     Some(match (from, to) {
-        (Held::Enum(_, from), Held::Enum(_, to)) => return lost_between(from, to),
-        (Held::Enum(_, from), Held::Scalar(Bool)) => {
-            return has_others(from, |number| (0..2).contains(&number)).then(|| NOT_TRUE.to_owned());
+        (ResolvedType::Enum(_, from), ResolvedType::Enum(_, to)) => return enum_data_loss(from, to),
+        (ResolvedType::Enum(_, from), ResolvedType::Scalar(Bool)) => {
+            return has_value_outside(from, |number| (0..2).contains(&number)).then(|| BECOMES_TRUE.to_owned());
         }
-        (Held::Enum(_, from), Held::Scalar(Uint32 | Uint64)) => {
-            return has_others(from, |number| number >= 0).then(|| NEGATIVE.to_owned());
+        (ResolvedType::Enum(_, from), ResolvedType::Scalar(Uint32 | Uint64)) => {
+            return has_value_outside(from, |number| number >= 0).then(|| NEGATIVE.to_owned());
         }
-        (Held::Scalar(Bool), Held::Enum(_, to)) => {
+        (ResolvedType::Scalar(Bool), ResolvedType::Enum(_, to)) => {
             let has = |number| to.constants.iter().any(|constant| constant.number == number);
             return (!has(0) || !has(1)).then(|| NO_CONSTANT.to_owned());
         }
-        (Held::Scalar(_), Held::Enum(..)) => NO_CONSTANT.to_owned(),
-        (Held::Scalar(from), Held::Scalar(to)) => match (from, to) {
-            (Int32 | Int64 | Uint32 | Uint64, Bool) => NOT_TRUE.to_owned(),
-            (Int64 | Uint64, Int32 | Uint32) | (Sint64, Sint32) => CUT.to_owned(),
+        (ResolvedType::Scalar(_), ResolvedType::Enum(..)) => NO_CONSTANT.to_owned(),
+        (ResolvedType::Scalar(from), ResolvedType::Scalar(to)) => match (from, to) {
+            (Int32 | Int64 | Uint32 | Uint64, Bool) => BECOMES_TRUE.to_owned(),
+            (Int64 | Uint64, Int32 | Uint32) | (Sint64, Sint32) => TRUNCATED.to_owned(),
             (Int32, Uint32 | Uint64) | (Int64, Uint64) => NEGATIVE.to_owned(),
             (Uint32, Int32) | (Fixed32, Sfixed32) => large(32),
             (Uint64, Int64) | (Fixed64, Sfixed64) => large(64),
@@ -120,15 +120,15 @@ pub(super) fn lost(from: &Held<'_>, to: &Held<'_>) -> Option<String> {
     })
 }
 
-const NOT_TRUE: &str = "all non-zero values become true";
+const BECOMES_TRUE: &str = "all non-zero values become true";
 const NO_CONSTANT: &str = "numbers without an enum value are unrecognized";
 
-fn has_others(constants: &Enum, fits: impl Fn(i32) -> bool) -> bool {
+fn has_value_outside(constants: &Enum, fits: impl Fn(i32) -> bool) -> bool {
     constants.constants.iter().any(|constant| !fits(constant.number))
 }
 
 /// Describes the first value of `from` that `to` lacks or names differently.
-fn lost_between(from: &Enum, to: &Enum) -> Option<String> {
+fn enum_data_loss(from: &Enum, to: &Enum) -> Option<String> {
     let names: HashMap<i32, &str> = to.constants.iter().map(|constant| (constant.number, &*constant.name)).collect();
     let differs = |constant: &&crate::schema::protobuf::Constant| {
         names.get(&constant.number).is_none_or(|name| **name != *constant.name)

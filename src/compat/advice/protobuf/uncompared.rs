@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::types::Held;
+use super::types::ResolvedType;
 use super::{Adviser, Slot};
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::advice::code::Code;
@@ -11,22 +11,22 @@ use crate::schema::protobuf::{Field, Group, Label};
 
 impl Adviser<'_> {
     /// Compares two members with the same number, at least one of which is a group.
-    pub(super) fn groups(&mut self, path: &str, message: &str, new: &Slot<'_>, old: &Slot<'_>) {
+    pub(super) fn compare_groups(&mut self, path: &str, message: &str, new: &Slot<'_>, old: &Slot<'_>) {
         match (new, old) {
             (Slot::Group(after), Slot::Group(before)) => {
                 self.group_labels(path, message, after, before);
                 let before: HashMap<i32, &Field> = before.fields.iter().map(|field| (field.number, field)).collect();
                 for field in &after.fields {
                     let Some(before) = before.get(&field.number) else { continue };
-                    if self.named_in(path, message) {
+                    if self.charge_name(path, message) {
                         return;
                     }
                     let subject = format!("field \"{}\" of group \"{message}.{}\"", field.name, after.name);
-                    self.uncompared(format!("{path}/{}", field.number), &subject, field, before);
+                    self.compare_unchecked_field(format!("{path}/{}", field.number), &subject, field, before);
                 }
             }
             _ => {
-                let words = |slot: &Slot<'_>| match slot {
+                let describe = |slot: &Slot<'_>| match slot {
                     Slot::Group(group) => format!("group \"{}\"", group.name),
                     Slot::Field { field, .. } => format!("field \"{}\"", field.name),
                 };
@@ -34,13 +34,13 @@ impl Adviser<'_> {
                     "number {} of message \"{message}\" changed from {} to {}; the registry does not compare \
                      groups, but values written with {} cannot be read",
                     new.number(),
-                    words(old),
-                    words(new),
+                    describe(old),
+                    describe(new),
                     self.version
                 );
                 let remedy = format!("give \"{}\" an unused number", new.name());
                 self.breaks = Breaks::BOTH;
-                self.give(Code::NotCompared, path.to_owned(), message, remedy);
+                self.report(Code::NotCompared, path.to_owned(), message, remedy);
             }
         }
     }
@@ -60,56 +60,56 @@ impl Adviser<'_> {
             word(new),
             self.version
         );
-        self.give(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)));
+        self.report(Code::NotCompared, path.to_owned(), message, format!("keep it {}", word(old)));
     }
 
     /// Compares extension fields with the same number and extended message.
-    pub(super) fn extensions(&mut self) {
+    pub(super) fn compare_extensions(&mut self) {
         let (new, old) = (self.new.main(), self.old.main());
         let before: HashMap<(&str, i32), &Field> =
-            old.extensions.iter().map(|one| ((bare(&one.extended), one.field.number), &one.field)).collect();
+            old.extensions.iter().map(|one| ((strip_leading_dot(&one.extended), one.field.number), &one.field)).collect();
         for one in &new.extensions {
-            let Some(before) = before.get(&(bare(&one.extended), one.field.number)) else { continue };
-            if self.named_in(&one.extended, &one.extended) {
+            let Some(before) = before.get(&(strip_leading_dot(&one.extended), one.field.number)) else { continue };
+            if self.charge_name(&one.extended, &one.extended) {
                 return;
             }
             let subject = format!("extension \"{}\" of \"{}\"", one.field.name, one.extended);
-            self.uncompared(format!("#/{}/{}", bare(&one.extended), one.field.number), &subject, &one.field, before);
+            self.compare_unchecked_field(format!("#/{}/{}", strip_leading_dot(&one.extended), one.field.number), &subject, &one.field, before);
         }
     }
 
     /// Reports a change of type or cardinality in a field that the registry skips.
-    fn uncompared(&mut self, path: String, subject: &str, new: &Field, old: &Field) {
-        let (is, was) = (Held::of(&new.field_type, self.new), Held::of(&old.field_type, self.old));
+    fn compare_unchecked_field(&mut self, path: String, subject: &str, new: &Field, old: &Field) {
+        let (is, was) = (ResolvedType::of(&new.field_type, self.new), ResolvedType::of(&old.field_type, self.old));
         let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
         // Messages are compared by name, and unresolved types by spelling.
-        let same_type = is.shares_bytes(&was) && (!matches!(is, Held::Message(..)) || is.is_same(&was));
+        let same_type = is.is_wire_compatible(&was) && (!matches!(is, ResolvedType::Message(..)) || is.is_same(&was));
         if same_type {
             if is_repeated(new) != is_repeated(old) {
-                let (message, remedy) = self.one_of_many(subject, new, old);
-                self.give(Code::NotCompared, path, message, remedy);
+                let (message, remedy) = self.cardinality_message(subject, new, old);
+                self.report(Code::NotCompared, path, message, remedy);
             }
             return;
         }
         self.breaks = Breaks::BOTH;
-        let words = |field: &Field, held: &Held<'_>| {
-            format!("{}{}", if is_repeated(field) { "repeated " } else { "" }, held.words())
+        let describe = |field: &Field, resolved: &ResolvedType<'_>| {
+            format!("{}{}", if is_repeated(field) { "repeated " } else { "" }, resolved.describe())
         };
         // Differently named messages may still have the same fields.
-        let is_it = if matches!((&is, &was), (Held::Message(_), Held::Message(_))) { "may be" } else { "is" };
+        let verb = if matches!((&is, &was), (ResolvedType::Message(_), ResolvedType::Message(_))) { "may be" } else { "is" };
         let message = format!(
-            "{subject} changed from {} to {}, which the registry does not check; data written with {} {is_it} \
+            "{subject} changed from {} to {}, which the registry does not check; data written with {} {verb} \
              misread",
-            words(old, &was),
-            words(new, &is),
+            describe(old, &was),
+            describe(new, &is),
             self.version
         );
-        let remedy = format!("keep type {} and add a field with an unused number for the new type", words(old, &was));
-        self.give(Code::NotCompared, path, message, remedy);
+        let remedy = format!("keep type {} and add a field with an unused number for the new type", describe(old, &was));
+        self.report(Code::NotCompared, path, message, remedy);
     }
 }
 
 /// Strips the leading dot of a fully qualified name.
-fn bare(name: &str) -> &str {
+fn strip_leading_dot(name: &str) -> &str {
     name.trim_start_matches('.')
 }

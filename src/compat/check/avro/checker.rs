@@ -8,10 +8,10 @@ use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 
 use super::fast_path;
-use super::findings::{Breach, Findings, Outcome, Place, PlaceId, RawFinding, Step};
+use super::findings::{Breach, Findings, Outcome, Path, PathId, RawFinding, Step};
 use super::hash::PairHasher;
 use super::rules::{self, Source};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::profile::{AmbiguousField, AvroRules};
 use crate::schema::MAX_DEPTH;
 use crate::schema::avro::{Kind, Record, Schema, TypeId};
@@ -28,9 +28,9 @@ pub fn check(
     reader: &Schema,
     writer: &Schema,
     rules: &AvroRules,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<(Findings, Outcome), Stop> {
-    if fast_path::reads(reader, writer, rules, effort) {
+    if fast_path::reads(reader, writer, rules, budget) {
         return Ok((Findings::default(), Outcome::COMPATIBLE));
     }
     let mut checker = Checker {
@@ -43,8 +43,8 @@ pub fn check(
         pairs: 0,
         depth: 0,
     };
-    let outcome = checker.compare(reader.root(), writer.root(), Place::START);
-    effort.spend(checker.pairs as usize * WORK_OF_PAIR);
+    let outcome = checker.compare(reader.root(), writer.root(), Path::START);
+    budget.spend(checker.pairs as usize * WORK_OF_PAIR);
     Ok((checker.findings, outcome?))
 }
 
@@ -62,12 +62,12 @@ pub enum Stop {
 
 /// The memoized state of a pair.
 #[derive(Clone, Copy)]
-enum Known {
+enum Memoized {
     InProgress,
     Result(Outcome),
 }
 
-type Kept = HashMap<(TypeId, TypeId), Known, BuildHasherDefault<PairHasher>>;
+type Kept = HashMap<(TypeId, TypeId), Memoized, BuildHasherDefault<PairHasher>>;
 
 struct Checker<'s> {
     reader: &'s Schema,
@@ -81,32 +81,32 @@ struct Checker<'s> {
 }
 
 impl<'s> Checker<'s> {
-    fn compare(&mut self, reader: TypeId, writer: TypeId, place: Place) -> Result<Outcome, Stop> {
+    fn compare(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
         self.spend()?;
         // A pair can recur only if one of its nodes is shared.
         if !self.reader.is_shared(reader) && !self.writer.is_shared(writer) {
             return self.calculate(reader, writer, place);
         }
         match self.kept.get(&(reader, writer)) {
-            Some(Known::InProgress) => return Ok(Outcome::COMPATIBLE),
-            Some(Known::Result(outcome)) => return Ok(*outcome),
+            Some(Memoized::InProgress) => return Ok(Outcome::COMPATIBLE),
+            Some(Memoized::Result(outcome)) => return Ok(*outcome),
             None => {}
         }
-        self.kept.insert((reader, writer), Known::InProgress);
+        self.kept.insert((reader, writer), Memoized::InProgress);
         let outcome = self.calculate(reader, writer, place)?;
-        self.kept.insert((reader, writer), Known::Result(outcome));
+        self.kept.insert((reader, writer), Memoized::Result(outcome));
         Ok(outcome)
     }
 
-    fn calculate(&mut self, reader: TypeId, writer: TypeId, place: Place) -> Result<Outcome, Stop> {
+    fn calculate(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
         let before = self.findings.mark();
         let outcome = self.look(reader, writer, place)?;
         self.findings.forget_unused(before);
         Ok(outcome)
     }
 
-    fn look(&mut self, reader: TypeId, writer: TypeId, place: Place) -> Result<Outcome, Stop> {
-        let here = Here { reader, writer, place };
+    fn look(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
+        let here = Visit { reader, writer, place };
         match (self.reader.kind(reader), self.writer.kind(writer)) {
             (Kind::Primitive(one), Kind::Primitive(other)) if rules::reads_primitive(*one, *other) => {
                 Ok(Outcome::COMPATIBLE)
@@ -126,7 +126,7 @@ impl<'s> Checker<'s> {
                 let reads = rules::reads_symbols(symbols, other_symbols);
                 let symbols = self.breach_unless(reads, here, Breach::Symbols);
                 let found = self.findings.both(names, symbols);
-                Ok(self.told_of_strangers(here, found))
+                Ok(self.group_if_unrelated(here, found))
             }
             (Kind::Record(record), _) if record.is_error && !self.rules.errors_are_records => Err(Stop::ErrorReads),
             (Kind::Record(_), Kind::Record(record)) if record.is_error && !self.rules.errors_are_records => {
@@ -136,16 +136,16 @@ impl<'s> Checker<'s> {
                 let names = self.breach_unless(rules::names_match(one, other), here, Breach::Name);
                 let fields = self.fields(here, record, other_record)?;
                 let found = self.findings.both(names, fields);
-                Ok(self.told_of_strangers(here, found))
+                Ok(self.group_if_unrelated(here, found))
             }
             _ => Ok(self.breach(here, Breach::Type)),
         }
     }
 
     /// For unrelated types, reports the replacement instead of each missing member.
-    fn told_of_strangers(&mut self, here: Here, found: Outcome) -> Outcome {
-        let are_strangers = || rules::are_strangers(self.reader.kind(here.reader), self.writer.kind(here.writer));
-        if found.is_compatible() || !are_strangers() {
+    fn group_if_unrelated(&mut self, here: Visit, found: Outcome) -> Outcome {
+        let are_unrelated = || rules::are_unrelated(self.reader.kind(here.reader), self.writer.kind(here.writer));
+        if found.is_compatible() || !are_unrelated() {
             return found;
         }
         let place = self.findings.keep(here.place);
@@ -154,12 +154,12 @@ impl<'s> Checker<'s> {
     }
 
     /// Compares the items of two arrays or the values of two maps.
-    fn part(&mut self, here: Here, reader: TypeId, writer: TypeId, step: Step) -> Result<Outcome, Stop> {
+    fn part(&mut self, here: Visit, reader: TypeId, writer: TypeId, step: Step) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place).then(step);
         self.deeper(|checker| checker.compare(reader, writer, place))
     }
 
-    fn fields(&mut self, here: Here, reader: &'s Record, writer: &'s Record) -> Result<Outcome, Stop> {
+    fn fields(&mut self, here: Visit, reader: &'s Record, writer: &'s Record) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place);
         self.deeper(|checker| {
             let mut outcome = Outcome::COMPATIBLE;
@@ -173,10 +173,10 @@ impl<'s> Checker<'s> {
 
     fn field(
         &mut self,
-        here: Here,
+        here: Visit,
         (reader, writer): (&'s Record, &'s Record),
         at: usize,
-        place: PlaceId,
+        place: PathId,
     ) -> Result<Outcome, Stop> {
         let field = &reader.fields[at];
         let step = Step::Field { record: here.reader, at: at as u32 };
@@ -200,13 +200,13 @@ impl<'s> Checker<'s> {
     }
 
     /// Each branch of the writer's union has to be read by the reader's union.
-    fn union_by_union(&mut self, here: Here, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
+    fn union_by_union(&mut self, here: Visit, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place);
         let (mut outcome, mut meant) = (Outcome::COMPATIBLE, Meant::new());
         for (index, &branch) in (0..).zip(branches) {
-            let read = self.deeper(|checker| checker.compare(here.reader, branch, Place::START))?;
+            let read = self.deeper(|checker| checker.compare(here.reader, branch, Path::START))?;
             if let Some(reason) = self.reason(read) {
-                let reason = if self.is_taken(Here { writer: branch, ..here }, reason, branches, &mut meant) {
+                let reason = if self.is_taken(Visit { writer: branch, ..here }, reason, branches, &mut meant) {
                     Outcome::COMPATIBLE
                 } else {
                     reason
@@ -229,7 +229,7 @@ impl<'s> Checker<'s> {
     }
 
     /// Whether the closest reader branch corresponds to another of the writer's branches.
-    fn is_taken(&mut self, here: Here, reason: Outcome, branches: &[TypeId], meant: &mut Meant) -> bool {
+    fn is_taken(&mut self, here: Visit, reason: Outcome, branches: &[TypeId], meant: &mut Meant) -> bool {
         let candidates = self.candidates(here);
         let mut is_meant = |reader: TypeId, in_full: bool| {
             let fits = if in_full { Kind::is_same_branch } else { is_like };
@@ -245,11 +245,11 @@ impl<'s> Checker<'s> {
     }
 
     /// Each branch of the writer's union has to be read by the reader's type.
-    fn any_by_union(&mut self, here: Here, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
+    fn any_by_union(&mut self, here: Visit, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place);
         let mut all = Vec::with_capacity(branches.len());
         for (index, &branch) in (0..).zip(branches) {
-            let step = if self.rules.paths_tell_branches { Step::Branch(index) } else { Step::Anew };
+            let step = if self.rules.paths_tell_branches { Step::Branch(index) } else { Step::Restart };
             all.push(self.deeper(|checker| checker.compare(here.reader, branch, place.then(step)))?);
         }
         let (reader, writer) = (self.reader.kind(here.reader), self.writer);
@@ -263,8 +263,8 @@ impl<'s> Checker<'s> {
                 // The reader equals another branch, so this one was removed.
                 let place = self.findings.keep(place.then(Step::Branch(index)));
                 let breach = Breach::Branch { branch, reason: Outcome::COMPATIBLE };
-                let gone = RawFinding { breach, place, reader: here.reader, writer: here.writer };
-                read = self.findings.parts(gone, read);
+                let removed = RawFinding { breach, place, reader: here.reader, writer: here.writer };
+                read = self.findings.parts(removed, read);
             }
             outcome = self.findings.both(outcome, read);
         }
@@ -272,11 +272,11 @@ impl<'s> Checker<'s> {
     }
 
     /// Some branch of the reader's union has to read the writer's type. The first one that does ends the search.
-    fn union_by_any(&mut self, here: Here) -> Result<Outcome, Stop> {
+    fn union_by_any(&mut self, here: Visit) -> Result<Outcome, Stop> {
         let mut reason = Outcome::COMPATIBLE;
         let mut but_for_its_name = Vec::new();
         for branch in self.candidates(here) {
-            let read = self.deeper(|checker| checker.compare(branch, here.writer, Place::START))?;
+            let read = self.deeper(|checker| checker.compare(branch, here.writer, Path::START))?;
             if read.is_compatible() {
                 return Ok(read);
             }
@@ -296,7 +296,7 @@ impl<'s> Checker<'s> {
     }
 
     /// The branches of the reader's union that are to be compared with the writer's type, in order.
-    fn candidates(&mut self, here: Here) -> Vec<TypeId> {
+    fn candidates(&mut self, here: Visit) -> Vec<TypeId> {
         let (reader, schema) = (here.reader, self.reader);
         let Kind::Union(branches) = schema.kind(reader) else { return Vec::new() };
         if branches.len() <= SMALL_UNION {
@@ -321,11 +321,11 @@ impl<'s> Checker<'s> {
         walked
     }
 
-    fn breach_unless(&mut self, holds: bool, here: Here, breach: Breach) -> Outcome {
+    fn breach_unless(&mut self, holds: bool, here: Visit, breach: Breach) -> Outcome {
         if holds { Outcome::COMPATIBLE } else { self.breach(here, breach) }
     }
 
-    fn breach(&mut self, here: Here, breach: Breach) -> Outcome {
+    fn breach(&mut self, here: Visit, breach: Breach) -> Outcome {
         let place = self.findings.keep(here.place);
         self.findings.one(RawFinding { breach, place, reader: here.reader, writer: here.writer })
     }
@@ -343,10 +343,10 @@ type Meant = HashMap<(TypeId, bool), bool>;
 
 /// A pair of types and its path.
 #[derive(Clone, Copy)]
-struct Here {
+struct Visit {
     reader: TypeId,
     writer: TypeId,
-    place: Place,
+    place: Path,
 }
 
 /// An index of a large union's branches.
@@ -362,7 +362,7 @@ impl<'s> Branches<'s> {
         let mut index = Branches { by_name: HashMap::new(), by_alias: HashMap::new(), always: Vec::new() };
         for (at, &branch) in (0..).zip(branches) {
             match schema.kind(branch).names() {
-                Some((name, aliases)) if is_unnoticed(schema, branch) => {
+                Some((name, aliases)) if has_no_side_effects(schema, branch) => {
                     index.by_name.entry(name.short()).or_default().push(at);
                     for alias in aliases.iter() {
                         index.by_alias.entry(alias).or_default().push(at);
@@ -387,7 +387,7 @@ impl<'s> Branches<'s> {
 }
 
 /// Whether comparing this type has no side effects: no shared node, no ambiguous field, and no error type.
-fn is_unnoticed(schema: &Schema, id: TypeId) -> bool {
+fn has_no_side_effects(schema: &Schema, id: TypeId) -> bool {
     let mut next = vec![id];
     while let Some(id) = next.pop() {
         if schema.is_shared(id) {

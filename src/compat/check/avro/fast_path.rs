@@ -8,7 +8,7 @@ use std::hash::BuildHasherDefault;
 
 use super::hash::PairHasher;
 use super::rules::{self, Source};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::profile::AvroRules;
 use crate::schema::avro::{Kind, Schema, TypeId};
 
@@ -21,40 +21,40 @@ const MAX_PAIRS: u32 = 1_000_000;
 const WORK_OF_PAIR: usize = 8;
 
 /// True if the schemas are certainly compatible. False is inconclusive.
-pub(crate) fn reads(reader: &Schema, writer: &Schema, rules: &AvroRules, effort: &mut Effort) -> bool {
+pub(crate) fn reads(reader: &Schema, writer: &Schema, rules: &AvroRules, budget: &mut Budget) -> bool {
     // With aliases or errors, the library may throw even on pairs that are not required.
     let has_errors = (reader.has_errors() || writer.has_errors()) && !rules.errors_are_records;
     if reader.has_field_aliases() || has_errors {
         return false;
     }
-    reads_type((reader, reader.root()), (writer, writer.root()), effort)
+    reads_type((reader, reader.root()), (writer, writer.root()), budget)
 }
 
 /// True if two types are certainly compatible. False is inconclusive.
-pub(crate) fn reads_type(reader: (&Schema, TypeId), writer: (&Schema, TypeId), effort: &mut Effort) -> bool {
-    reads_if(reader, writer, true, effort)
+pub(crate) fn reads_type(reader: (&Schema, TypeId), writer: (&Schema, TypeId), budget: &mut Budget) -> bool {
+    reads_if(reader, writer, true, budget)
 }
 
 /// Like [`reads_type`], ignoring type names.
 pub(crate) fn reads_under_other_names(
     reader: (&Schema, TypeId),
     writer: (&Schema, TypeId),
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> bool {
-    reads_if(reader, writer, false, effort)
+    reads_if(reader, writer, false, budget)
 }
 
 fn reads_if(
     (reader, one): (&Schema, TypeId),
     (writer, other): (&Schema, TypeId),
     names_count: bool,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> bool {
     let (next, seen, unions) = (Vec::new(), HashSet::default(), HashMap::new());
     let mut plain = Plain { reader, writer, names_count, next, seen, unions };
     plain.ask(one, other);
     for _ in 0..MAX_PAIRS {
-        effort.spend(WORK_OF_PAIR);
+        budget.spend(WORK_OF_PAIR);
         match plain.next.pop() {
             Some((reader, writer)) if plain.pair_holds(reader, writer) => {}
             Some(_) => return false,

@@ -9,14 +9,14 @@ pub(crate) struct Outcome(u32);
 
 /// A path, as a step from its parent.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Place {
-    pub(crate) from: Option<PlaceId>,
+pub(crate) struct Path {
+    pub(crate) from: Option<PathId>,
     pub(crate) step: Step,
 }
 
 /// The index of a stored path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct PlaceId(u32);
+pub(crate) struct PathId(u32);
 
 /// A step of the reader's schema, or into a branch of the writer's union.
 #[derive(Clone, Copy, Debug)]
@@ -32,14 +32,14 @@ pub(crate) enum Step {
     /// A branch of the writer's union.
     Branch(u32),
     /// A branch at which the library starts a new path.
-    Anew,
+    Restart,
 }
 
 /// An incompatibility before rendering.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RawFinding {
     pub(crate) breach: Breach,
-    pub(crate) place: PlaceId,
+    pub(crate) place: PathId,
     pub(crate) reader: TypeId,
     pub(crate) writer: TypeId,
 }
@@ -93,7 +93,7 @@ pub(crate) struct Listed<'f> {
 #[derive(Default)]
 pub(crate) struct Findings {
     nodes: Vec<Node>,
-    places: Vec<Place>,
+    places: Vec<Path>,
 }
 
 impl Outcome {
@@ -105,20 +105,20 @@ impl Outcome {
     }
 }
 
-impl Place {
-    pub(crate) const START: Place = Place { from: None, step: Step::Start };
+impl Path {
+    pub(crate) const START: Path = Path { from: None, step: Step::Start };
 }
 
-impl PlaceId {
-    pub(crate) fn then(self, step: Step) -> Place {
-        Place { from: Some(self), step }
+impl PathId {
+    pub(crate) fn then(self, step: Step) -> Path {
+        Path { from: Some(self), step }
     }
 }
 
 impl Findings {
-    pub(crate) fn keep(&mut self, place: Place) -> PlaceId {
+    pub(crate) fn keep(&mut self, place: Path) -> PathId {
         self.places.push(place);
-        PlaceId(self.places.len() as u32 - 1)
+        PathId(self.places.len() as u32 - 1)
     }
 
     pub(crate) fn mark(&self) -> Mark {
@@ -210,7 +210,7 @@ impl Findings {
     }
 
     /// The steps from the start of a path.
-    pub(crate) fn steps(&self, place: PlaceId) -> Vec<Step> {
+    pub(crate) fn steps(&self, place: PathId) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut at = Some(place);
         while let Some(place) = at {

@@ -10,7 +10,7 @@ pub(crate) fn names_match(reader: &Kind, writer: &Kind) -> bool {
 }
 
 /// Whether two types share no name, field or symbol. Affects messages only.
-pub(crate) fn are_strangers(reader: &Kind, writer: &Kind) -> bool {
+pub(crate) fn are_unrelated(reader: &Kind, writer: &Kind) -> bool {
     let have_nothing_in_common = || match (reader, writer) {
         (Kind::Record(reader), Kind::Record(writer)) => {
             let is_new = |(at, field): (usize, &Field)| matches!(source(field, writer, at), Source::Missing);

@@ -72,7 +72,7 @@ impl Checker<'_> {
         let rule = match self.cover(new) {
             _ if self.is_open(new) => Rule::Listed(Part::Item, Listing::RemovedFromOpen),
             Some(cover) => {
-                let start = self.noted.mark();
+                let start = self.findings.mark();
                 self.compare(before, new_side.at(cover))?;
                 self.subjects.1 = Some(new_side.at(cover));
                 match self.is_compatible_since(start) {
@@ -101,7 +101,7 @@ impl Checker<'_> {
                 Rule::Listed(Part::Item, Listing::AddedToOpen)
             }
             Some(cover) => {
-                let start = self.noted.mark();
+                let start = self.findings.mark();
                 self.compare(old_side.at(cover), after)?;
                 self.subjects.0 = Some(old_side.at(cover));
                 match self.is_compatible_since(start) {

@@ -8,12 +8,12 @@ use super::node::{At, Side, class};
 use crate::compat::model::finding::Failure;
 use crate::schema::java_hash_order;
 use crate::schema::json::{
-    ArrayNode, Criterion, EnumNode, Kind, Node, NodeId, Notes, Number, NumberNode, ObjectNode, Schema, StringNode,
+    ArrayNode, Criterion, EnumNode, Kind, Node, NodeId, Annotations, Number, NumberNode, ObjectNode, Schema, StringNode,
     shown,
 };
 
 /// Interns nodes, so that equal serializations get equal numbers.
-pub struct Alike {
+pub struct Interner {
     /// Keyed by address, because there are two schemas.
     number_of: HashMap<*const Node, u32>,
     known: HashMap<String, u32>,
@@ -115,11 +115,11 @@ fn objects<'s>(schema: &'s Schema, node: &'s Node) -> impl Iterator<Item = &'s O
 /// A node's annotation and unknown keywords.
 fn described(node: &Node) -> impl Iterator<Item = &str> {
     let unknown = node.unprocessed.iter().map(|(name, _)| &**name);
-    node.notes.as_deref().into_iter().flat_map(keywords).chain(unknown)
+    node.annotations.as_deref().into_iter().flat_map(keywords).chain(unknown)
 }
 
-fn keywords(notes: &Notes) -> impl Iterator<Item = &str> {
-    let Notes { id, title, description, default, access: [read_only, write_only] } = notes;
+fn keywords(notes: &Annotations) -> impl Iterator<Item = &str> {
+    let Annotations { id, title, description, default, access: [read_only, write_only] } = notes;
     let all = [
         ("$id", id.is_some()),
         ("title", title.is_some()),
@@ -131,10 +131,10 @@ fn keywords(notes: &Notes) -> impl Iterator<Item = &str> {
     all.into_iter().filter(|(_, is_there)| *is_there).map(|(keyword, _)| keyword)
 }
 
-impl Alike {
-    pub fn new(schemas: [&Schema; 2]) -> Alike {
+impl Interner {
+    pub fn new(schemas: [&Schema; 2]) -> Interner {
         let can_fail = schemas.iter().any(|schema| schema.nodes().any(|node| unwritable(schema, node).is_some()));
-        Alike { number_of: HashMap::new(), known: HashMap::new(), can_fail, failure: None }
+        Interner { number_of: HashMap::new(), known: HashMap::new(), can_fail, failure: None }
     }
 
     /// Terminates because references are compared by name.
@@ -165,7 +165,7 @@ impl Alike {
             self.failure = unwritable(schema, node);
         }
         let mut text = String::new();
-        if let Some(notes) = &node.notes {
+        if let Some(notes) = &node.annotations {
             write_notes(&mut text, notes);
         }
         if !node.unprocessed.is_empty() {
@@ -271,7 +271,7 @@ fn demands_nothing(kind: &Kind) -> bool {
     }
 }
 
-fn write_notes(text: &mut String, notes: &Notes) {
+fn write_notes(text: &mut String, notes: &Annotations) {
     let default = notes.default.as_ref().map(|default| default.key.as_deref().map(value_as_written));
     let (id, title, description, access) = (&notes.id, &notes.title, &notes.description, &notes.access);
     if id.is_some() || title.is_some() || description.is_some() || default.is_some() || access != &[None, None] {
@@ -288,8 +288,8 @@ fn write_number(text: &mut String, number: &NumberNode) -> std::fmt::Result {
     let limits =
         [&number.minimum, &number.maximum, &number.exclusive_minimum, &number.exclusive_maximum, &number.multiple_of]
             .map(|limit| limit.as_ref().map(|limit| Number::plain(limit.text()).key()));
-    let demands = (number.requires_number, number.requires_integer, number.exclusive);
-    write!(text, "number {demands:?} {limits:?}")
+    let constrains = (number.requires_number, number.requires_integer, number.exclusive);
+    write!(text, "number {constrains:?} {limits:?}")
 }
 
 /// In the order of Java's set, whatever that of the text is.

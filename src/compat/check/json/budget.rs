@@ -1,7 +1,7 @@
 //! The step, work and memory limits of one comparison. Counted rather than timed, so results are deterministic.
 
 #[derive(Clone, Copy, Debug)]
-pub struct Budget {
+pub struct Limits {
     /// Comparisons of two nodes.
     pub steps: usize,
     /// Properties, values and name bytes examined. A unit takes tens of nanoseconds.
@@ -30,16 +30,16 @@ const WORK_OF_STEP: usize = 4;
 /// The memory limit for findings and memoized pairs, in bytes.
 pub const MEMORY: usize = 28 << 20;
 
-impl Budget {
-    pub const PLAIN: Budget = Budget { steps: STEPS, work: WORK };
+impl Limits {
+    pub const PLAIN: Limits = Limits { steps: STEPS, work: WORK };
 
-    pub const FRUGAL: Budget = Budget { steps: FRUGAL_STEPS, work: WORK };
+    pub const FRUGAL: Limits = Limits { steps: FRUGAL_STEPS, work: WORK };
 
     /// For root cause analysis.
-    pub const PARTS: Budget = Budget { steps: STEPS_OF_PARTS, work: WORK_OF_PARTS };
+    pub const PARTS: Limits = Limits { steps: STEPS_OF_PARTS, work: WORK_OF_PARTS };
 
     /// The work spent so far.
-    pub fn spent_of(self, whole: Budget) -> usize {
+    pub fn spent_of(self, whole: Limits) -> usize {
         (whole.steps - self.steps) * WORK_OF_STEP + (whole.work - self.work)
     }
 

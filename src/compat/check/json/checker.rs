@@ -1,15 +1,15 @@
 //! Traverses two schemas as the registry does, and records each difference.
 
-use super::branch_dedup::{Alike, unwritable};
-use super::budget::{self, Budget};
-use super::findings::{Found, Mark, Noted, Place, Segment};
-use super::fixpoint::Memory;
+use super::branch_dedup::{Interner, unwritable};
+use super::budget::{self, Limits};
+use super::findings::{RawFinding, Mark, Findings, PathId, Segment};
+use super::fixpoint::Memo;
 use super::node::{At, Side, Stop, class};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Criterion, Kind, Node, NodeId, Notes, Patterns, Schema};
+use crate::schema::json::{Criterion, Kind, Node, NodeId, Annotations, Patterns, Schema};
 use crate::schema::stack::on_large_stack;
 
 /// The state of one comparison.
@@ -18,24 +18,24 @@ pub struct Checker<'s> {
     pub reader: &'s Schema,
     pub rules: &'s JsonRules,
     pub policy: Policy,
-    pub noted: Noted<'s>,
+    pub findings: Findings<'s>,
     /// The current path.
-    pub place: Place,
+    pub place: PathId,
     /// The nodes that are being compared.
     pub subjects: (Option<At>, Option<At>),
     /// Old nodes that are being compared, by side and number.
     entered: Vec<bool>,
-    pub memory: Memory,
+    pub memo: Memo,
     /// Pairs in progress that were reached only through branches.
     tried: Vec<(At, At)>,
     /// The findings depend on how branches were matched.
-    pub is_unsettled: bool,
+    pub is_nondeterministic: bool,
     /// A recursive pair, a `$ref` chain or a keyword was skipped.
     pub took_shortcut: bool,
     /// Which branches of combinations are alike.
-    pub alike: Alike,
+    pub alike: Interner,
     pub patterns: Patterns<'s>,
-    pub budget: Budget,
+    pub budget: Limits,
     /// The work of an earlier attempt.
     spent_before: usize,
     /// The bytes held by combinations in progress.
@@ -57,9 +57,9 @@ pub const MAX_DEPTH: usize = 100;
 const MAX_DEPTH_ON_OWN_STACK: usize = 6_000;
 
 pub struct Outcome {
-    pub found: Vec<Found>,
+    pub found: Vec<RawFinding>,
     /// The findings depend on how branches were matched.
-    pub is_unsettled: bool,
+    pub is_nondeterministic: bool,
     /// The registry's own check would be very slow.
     pub is_slow: bool,
     /// The checker skipped or approximated something.
@@ -72,12 +72,12 @@ pub fn compare_roots(
     writer: &Schema,
     rules: &JsonRules,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Outcome, Failure> {
     let mut compare = |max_depth: usize| {
         let mut checker = Checker::new(reader, writer, rules, policy, max_depth);
         let result = checker.compare_roots();
-        effort.spend(checker.spent());
+        budget.spend(checker.spent());
         result
     };
     let result = match compare(MAX_DEPTH) {
@@ -86,7 +86,7 @@ pub fn compare_roots(
     };
     if matches!(result, Err(Stop::TooLong | Stop::TooDeep)) {
         // Prevents further comparisons after giving up.
-        effort.spend(usize::MAX);
+        budget.spend(usize::MAX);
     }
     result.map_err(Failure::from)
 }
@@ -114,17 +114,17 @@ impl<'s> Checker<'s> {
             reader,
             rules,
             policy,
-            noted: Noted::new(policy),
-            place: Place::ROOT,
+            findings: Findings::new(policy),
+            place: PathId::ROOT,
             subjects: (None, None),
             entered: vec![false; reader.size() + writer.size()],
-            memory: Memory::default(),
+            memo: Memo::default(),
             tried: Vec::new(),
-            is_unsettled: false,
+            is_nondeterministic: false,
             took_shortcut: reader.has_split_branches() || writer.has_split_branches(),
-            alike: Alike::new([writer, reader]),
+            alike: Interner::new([writer, reader]),
             patterns: Patterns::default(),
-            budget: Budget::PLAIN,
+            budget: Limits::PLAIN,
             spent_before: 0,
             aside: 0,
             depth: 0,
@@ -155,19 +155,19 @@ impl<'s> Checker<'s> {
             let (reader, writer, rules, policy) = (self.reader, self.writer, self.rules, self.policy);
             let spent_before = self.spent();
             *self = Checker { spent_before, ..Checker::new(reader, writer, rules, policy, self.max_depth) };
-            (self.is_in_rounds, self.is_frugal, self.budget) = (true, true, Budget::FRUGAL);
+            (self.is_in_rounds, self.is_frugal, self.budget) = (true, true, Limits::FRUGAL);
             result = self.compare_in_rounds(old, new);
         }
         result?;
-        let noted = std::mem::replace(&mut self.noted, Noted::new(self.policy));
-        let found = noted
-            .told()
+        let findings = std::mem::replace(&mut self.findings, Findings::new(self.policy));
+        let found = findings
+            .finish()
             .ok_or_else(|| Failure::Unsupported("the incompatibility is nested too deeply to report".to_owned()))?;
-        Ok(Outcome { found, is_unsettled: self.is_unsettled, is_slow, took_shortcut: self.took_shortcut })
+        Ok(Outcome { found, is_nondeterministic: self.is_nondeterministic, is_slow, took_shortcut: self.took_shortcut })
     }
 
     fn spent(&self) -> usize {
-        let whole = if self.is_frugal { Budget::FRUGAL } else { Budget::PLAIN };
+        let whole = if self.is_frugal { Limits::FRUGAL } else { Limits::PLAIN };
         self.spent_before + self.budget.spent_of(whole)
     }
 
@@ -199,7 +199,7 @@ impl<'s> Checker<'s> {
     /// Records a difference at the current path.
     pub fn add(&mut self, rule: Rule) {
         let (old, new) = self.subjects;
-        self.noted.add(self.place, rule, old, new);
+        self.findings.add(self.place, rule, old, new);
     }
 
     /// Records a difference at a keyword.
@@ -210,30 +210,30 @@ impl<'s> Checker<'s> {
     /// Goes one segment down the path.
     pub fn within<T>(&mut self, segment: impl Into<Segment<'s>>, go: impl FnOnce(&mut Self) -> T) -> T {
         let outer = self.place;
-        let (place, entered) = self.noted.enter(outer, segment.into());
+        let (place, entered) = self.findings.enter(outer, segment.into());
         self.place = place;
         let result = go(self);
-        self.noted.leave(entered);
+        self.findings.leave(entered);
         self.place = outer;
         result
     }
 
     /// Whether no breaking difference was recorded since a mark.
     pub fn is_compatible_since(&self, before: Mark) -> bool {
-        !self.noted.breaks_since(before)
+        !self.findings.breaks_since(before)
     }
 
     /// Compares two nodes, and keeps the findings only if they are compatible.
     pub fn tries(&mut self, old: At, new: At) -> Result<bool, Stop> {
-        let (before, was_unsettled) = (self.noted.mark(), self.is_unsettled);
+        let (before, was_unsettled) = (self.findings.mark(), self.is_nondeterministic);
         if self.is_frugal && self.breaks_on_surface(old, new)? {
             return Ok(false);
         }
         self.compare(old, new)?;
         let is_compatible = self.is_compatible_since(before);
         if !is_compatible {
-            self.noted.strike_since(before);
-            self.is_unsettled = was_unsettled;
+            self.findings.discard_since(before);
+            self.is_nondeterministic = was_unsettled;
         }
         Ok(is_compatible)
     }
@@ -245,18 +245,18 @@ impl<'s> Checker<'s> {
         if is_combined(old) || is_combined(new) {
             return Ok(false);
         }
-        let before = self.noted.mark();
+        let before = self.findings.mark();
         let was_on_surface = std::mem::replace(&mut self.is_on_surface, true);
         self.compare_followed(old, new)?;
         self.is_on_surface = was_on_surface;
         let breaks = !self.is_compatible_since(before);
-        self.noted.strike_since(before);
+        self.findings.discard_since(before);
         Ok(breaks)
     }
 
     /// Charges a step, and fails if work or memory is exhausted.
     fn step(&mut self) -> Result<(), Stop> {
-        let is_left = self.noted.size() + self.memory.size() + self.aside <= budget::MEMORY;
+        let is_left = self.findings.size() + self.memo.size() + self.aside <= budget::MEMORY;
         if is_left && self.budget.step() { Ok(()) } else { Err(Stop::TooLong) }
     }
 
@@ -377,7 +377,7 @@ impl<'s> Checker<'s> {
     fn compare_same_class(&mut self, old: At, new: At) -> Result<(), Stop> {
         let (old_node, new_node) = (self.node(old), self.node(new));
         let tried = std::mem::take(&mut self.tried);
-        self.notes(old_node.notes.as_deref(), new_node.notes.as_deref());
+        self.notes(old_node.annotations.as_deref(), new_node.annotations.as_deref());
         match (&old_node.kind, &new_node.kind) {
             (Kind::String(a), Kind::String(b)) => self.strings(a, b),
             (Kind::Number(a), Kind::Number(b)) => self.numbers(a, b)?,
@@ -395,13 +395,13 @@ impl<'s> Checker<'s> {
     }
 
     /// Compares annotations. Object and array defaults are never equal in the registry.
-    fn notes(&mut self, old: Option<&Notes>, new: Option<&Notes>) {
+    fn notes(&mut self, old: Option<&Annotations>, new: Option<&Annotations>) {
         if old.is_none() && new.is_none() {
             return;
         }
-        let length = |notes: Option<&Notes>| notes.map_or(0, length);
+        let length = |notes: Option<&Annotations>| notes.map_or(0, length);
         self.budget.work((length(old) + length(new)) / BYTES_AT_ONCE);
-        let nothing = Notes::default();
+        let nothing = Annotations::default();
         let (old, new) = (old.unwrap_or(&nothing), new.unwrap_or(&nothing));
         if old.id != new.id {
             self.add(Rule::IdChanged);
@@ -429,7 +429,7 @@ impl<'s> Checker<'s> {
 pub const BYTES_AT_ONCE: usize = 256;
 
 /// Bytes of its texts.
-fn length(notes: &Notes) -> usize {
+fn length(notes: &Annotations) -> usize {
     let default = notes.default.as_ref().and_then(|default| default.key.as_ref());
     [&notes.id, &notes.title, &notes.description].into_iter().flatten().chain(default).map(|text| text.len()).sum()
 }

@@ -12,7 +12,7 @@ use crate::schema::json::{CombinedNode, Criterion};
 struct Fits {
     /// For each old branch the new ones, in their order.
     of_old: Vec<Vec<Fit>>,
-    noted: Vec<Entry>,
+    findings: Vec<Entry>,
 }
 
 /// A compatible new branch, and the range of its findings.
@@ -86,9 +86,9 @@ impl<'s> Checker<'s> {
         })?;
         let matched = matching.iter().enumerate().filter_map(|(old, new)| fit(old, (*new)?));
         let matched: Vec<&Fit> = matched.collect();
-        self.is_unsettled |= is_unsettled(&fits.of_old, &matched);
+        self.is_nondeterministic |= is_nondeterministic(&fits.of_old, &matched);
         for fit in &matched {
-            self.noted.put_back(&fits.noted[fit.start as usize..fit.end as usize]);
+            self.findings.put_back(&fits.findings[fit.start as usize..fit.end as usize]);
         }
         self.aside = aside;
         Ok(matched.len())
@@ -100,7 +100,7 @@ impl<'s> Checker<'s> {
             checker.within(Segment::Of(criterion.keyword(), at), |checker| checker.tries(old[at], new[twin]))
         };
         let mut twins = self.twins(old, new);
-        let start = self.noted.mark();
+        let start = self.findings.mark();
         for (at, twin) in twins.iter_mut().enumerate() {
             if let Some(new) = *twin
                 && !within(self, at, new)?
@@ -109,25 +109,25 @@ impl<'s> Checker<'s> {
             }
         }
         let matching = matching::largest(twins, new.len(), |old, new| within(self, old, new))?;
-        self.noted.strike_since(start);
+        self.findings.discard_since(start);
         for (at, matched) in matching.iter().enumerate() {
             if let Some(new) = matched {
                 within(self, at, *new)?;
             }
         }
-        self.is_unsettled = true;
+        self.is_nondeterministic = true;
         Ok(matching.iter().flatten().count())
     }
 
     fn fitting(&mut self, old: At, new_branches: &[At], fits: &mut Fits) -> Result<(), Stop> {
         let mut fitting = Vec::new();
         for (at, &new) in new_branches.iter().enumerate() {
-            let before = self.noted.mark();
+            let before = self.findings.mark();
             if self.tries(old, new)? {
-                let start = fits.noted.len();
-                fits.noted.extend(self.noted.take_since(before));
-                fitting.push(Fit { new: at as u32, start: start as u32, end: fits.noted.len() as u32 });
-                self.aside += size_of::<Fit>() + (fits.noted.len() - start) * size_of::<Entry>();
+                let start = fits.findings.len();
+                fits.findings.extend(self.findings.take_since(before));
+                fitting.push(Fit { new: at as u32, start: start as u32, end: fits.findings.len() as u32 });
+                self.aside += size_of::<Fit>() + (fits.findings.len() - start) * size_of::<Entry>();
             }
         }
         fits.of_old.push(fitting);
@@ -136,7 +136,7 @@ impl<'s> Checker<'s> {
 }
 
 /// Whether the registry's findings vary between runs, because its matching depends on memory addresses.
-fn is_unsettled(fits: &[Vec<Fit>], matched: &[&Fit]) -> bool {
+fn is_nondeterministic(fits: &[Vec<Fit>], matched: &[&Fit]) -> bool {
     let all = fits.iter().flatten();
     let with_differences = all.clone().filter(|fit| fit.is_noted()).count();
     let listed = matched.iter().filter(|fit| fit.is_noted()).count();

@@ -11,7 +11,7 @@ use crate::schema::json::NodeId;
 
 /// A difference before rendering.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct RawFinding {
     pub rule: Rule,
     /// Segments below the root, joined by `/`, with names as [`crate::compat::model::json_path`] writes them.
     pub path: String,
@@ -66,18 +66,18 @@ impl Segment<'_> {
 
 /// The index of a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Place(u32);
+pub struct PathId(u32);
 
-impl Place {
-    pub const ROOT: Place = Place(u32::MAX);
+impl PathId {
+    pub const ROOT: PathId = PathId(u32::MAX);
 
     fn step(self) -> Option<usize> {
-        (self != Place::ROOT).then_some(self.0 as usize)
+        (self != PathId::ROOT).then_some(self.0 as usize)
     }
 }
 
 struct Step<'s> {
-    outer: Place,
+    outer: PathId,
     segment: Segment<'s>,
     /// From the root to here in bytes, or a little more.
     length: u32,
@@ -86,7 +86,7 @@ struct Step<'s> {
 /// One difference, or a pair's list. Kept small, because there may be a million.
 #[derive(Clone, Copy)]
 pub struct Entry {
-    place: Place,
+    place: PathId,
     what: What,
 }
 
@@ -95,19 +95,19 @@ enum What {
     /// The rule's number, and what is compared.
     Finding {
         rule: u8,
-        old: Subject,
-        new: Subject,
+        old: NodeRef,
+        new: NodeRef,
     },
     All(ListId),
 }
 
 /// A node of one side, or none.
 #[derive(Clone, Copy)]
-struct Subject(u32);
+struct NodeRef(u32);
 
-impl Subject {
-    fn of(at: Option<At>) -> Subject {
-        Subject(at.map_or(u32::MAX, |at| (at.id.index() as u32) << 1 | u32::from(at.side == Side::Reader)))
+impl NodeRef {
+    fn of(at: Option<At>) -> NodeRef {
+        NodeRef(at.map_or(u32::MAX, |at| (at.id.index() as u32) << 1 | u32::from(at.side == Side::Reader)))
     }
 
     fn at(self) -> Option<At> {
@@ -153,7 +153,7 @@ pub struct Mark {
     used: usize,
 }
 
-pub struct Noted<'s> {
+pub struct Findings<'s> {
     policy: Policy,
     /// The distinct rules that were recorded.
     rules: Vec<Rule>,
@@ -174,7 +174,7 @@ pub struct Noted<'s> {
 const MAX_FOUND: usize = 20_000;
 
 /// The limit on path bytes. Each path is repeated in its element.
-pub const MAX_TEXT: usize = finding::MAX_TOLD / 2;
+pub const MAX_TEXT: usize = finding::MAX_REPORTED / 2;
 
 /// The initial size of the step cache.
 const FIRST_SLOTS: usize = 64;
@@ -183,9 +183,9 @@ const MOST_SLOTS: usize = 8_192;
 /// The limit on entries visited while flattening nested lists.
 const MAX_VISITS: usize = 2_000_000;
 
-impl<'s> Noted<'s> {
-    pub fn new(policy: Policy) -> Noted<'s> {
-        Noted {
+impl<'s> Findings<'s> {
+    pub fn new(policy: Policy) -> Findings<'s> {
+        Findings {
             policy,
             rules: Vec::new(),
             steps: Vec::new(),
@@ -200,7 +200,7 @@ impl<'s> Noted<'s> {
     }
 
     /// Descends one segment. Pass the second result to `leave`.
-    pub fn enter(&mut self, outer: Place, segment: Segment<'s>) -> (Place, Entered) {
+    pub fn enter(&mut self, outer: PathId, segment: Segment<'s>) -> (PathId, Entered) {
         let entered = Entered(self.steps.len());
         if self.steps.len() > self.recent.len() && self.recent.len() < MOST_SLOTS {
             self.recent = vec![u32::MAX; MOST_SLOTS];
@@ -211,12 +211,12 @@ impl<'s> Noted<'s> {
         let slot = &mut self.recent[slot % slots];
         let is_same = |step: &Step<'_>| step.outer == outer && step.segment.key() == (address, length);
         if self.steps.get(*slot as usize).is_some_and(is_same) {
-            return (Place(*slot), entered);
+            return (PathId(*slot), entered);
         }
         *slot = self.steps.len() as u32;
         let length = self.length(outer).saturating_add(u32::try_from(segment.length() + 1).unwrap_or(u32::MAX));
         self.steps.push(Step { outer, segment, length });
-        (Place(self.steps.len() as u32 - 1), entered)
+        (PathId(self.steps.len() as u32 - 1), entered)
     }
 
     /// Drops the step if no entry uses it.
@@ -224,21 +224,21 @@ impl<'s> Noted<'s> {
         self.steps.truncate(self.used.max(entered.0));
     }
 
-    fn length(&self, place: Place) -> u32 {
+    fn length(&self, place: PathId) -> u32 {
         place.step().map_or(0, |step| self.steps[step].length)
     }
 
-    pub fn add(&mut self, place: Place, rule: Rule, old: Option<At>, new: Option<At>) {
+    pub fn add(&mut self, place: PathId, rule: Rule, old: Option<At>, new: Option<At>) {
         let number = self.rules.iter().position(|known| *known == rule).unwrap_or_else(|| {
             self.rules.push(rule);
             self.rules.len() - 1
         });
-        let what = What::Finding { rule: number as u8, old: Subject::of(old), new: Subject::of(new) };
+        let what = What::Finding { rule: number as u8, old: NodeRef::of(old), new: NodeRef::of(new) };
         self.push(Entry { place, what });
     }
 
     /// Records a whole list at a path.
-    pub fn add_all(&mut self, place: Place, id: ListId) {
+    pub fn add_all(&mut self, place: PathId, id: ListId) {
         if !self.range(id).is_empty() {
             self.push(Entry { place, what: What::All(id) });
         }
@@ -266,7 +266,7 @@ impl<'s> Noted<'s> {
     }
 
     /// Discards the entries since a mark.
-    pub fn strike_since(&mut self, mark: Mark) {
+    pub fn discard_since(&mut self, mark: Mark) {
         self.entries.truncate(mark.entries);
         self.breaking = mark.breaking;
         self.used = self.kept.max(mark.used);
@@ -297,15 +297,15 @@ impl<'s> Noted<'s> {
     }
 
     /// Removes the entries since a mark, and returns the nearest breaking one.
-    pub fn nearest_since(&mut self, mark: Mark) -> Option<Found> {
+    pub fn nearest_since(&mut self, mark: Mark) -> Option<RawFinding> {
         let all = self.list_since(mark);
         if self.breaks(all) { self.tell_nearest(all) } else { None }
     }
 
     /// Removes the entries since a mark, and returns them up to the limits.
-    pub fn all_since(&mut self, mark: Mark) -> Vec<Found> {
+    pub fn all_since(&mut self, mark: Mark) -> Vec<RawFinding> {
         let (all, mut found) = (self.list_since(mark), Vec::new());
-        self.tell(all, &mut found);
+        self.flatten(all, &mut found);
         found
     }
 
@@ -342,10 +342,10 @@ impl<'s> Noted<'s> {
 
     /// Returns the differences in order, up to the limits. Includes a breaking one if any exists; None if its path is
     /// too long.
-    pub fn told(mut self) -> Option<Vec<Found>> {
+    pub fn finish(mut self) -> Option<Vec<RawFinding>> {
         let all = self.list_since(Mark { entries: 0, breaking: 0, used: 0 });
         let mut found = Vec::new();
-        let breaks = self.tell(all, &mut found);
+        let breaks = self.flatten(all, &mut found);
         if self.breaks(all) && !breaks {
             found.push(self.tell_nearest(all)?);
         }
@@ -353,7 +353,7 @@ impl<'s> Noted<'s> {
     }
 
     /// Flattens a list up to the limits. Returns whether a reported entry breaks.
-    fn tell(&self, all: ListId, found: &mut Vec<Found>) -> bool {
+    fn flatten(&self, all: ListId, found: &mut Vec<RawFinding>) -> bool {
         let (mut path, mut text, mut breaks) = (String::new(), 0, false);
         let mut under_way = vec![(self.range(all), 0)];
         let mut segments = Vec::new();
@@ -385,7 +385,7 @@ impl<'s> Noted<'s> {
         breaks
     }
 
-    fn tell_nearest(&self, all: ListId) -> Option<Found> {
+    fn tell_nearest(&self, all: ListId) -> Option<RawFinding> {
         let mut nearest = self.lists[all.0 as usize].nearest;
         if nearest.length as usize > MAX_TEXT {
             return None;
@@ -401,12 +401,12 @@ impl<'s> Noted<'s> {
         }
     }
 
-    fn found(&self, rule: u8, path: String, old: Subject, new: Subject) -> Found {
-        Found { rule: self.rules[usize::from(rule)], path, old: old.at(), new: new.at() }
+    fn found(&self, rule: u8, path: String, old: NodeRef, new: NodeRef) -> RawFinding {
+        RawFinding { rule: self.rules[usize::from(rule)], path, old: old.at(), new: new.at() }
     }
 
     /// Appends a stored path to a string. Returns the steps spent.
-    fn walk(&self, place: Place, path: &mut String, segments: &mut Vec<Segment<'s>>) -> usize {
+    fn walk(&self, place: PathId, path: &mut String, segments: &mut Vec<Segment<'s>>) -> usize {
         let (mut at, before) = (place, path.len());
         segments.clear();
         while let Some(step) = at.step() {

@@ -7,30 +7,30 @@
 use std::collections::HashMap;
 
 use super::checker::Checker;
-use super::findings::{ListId, Place};
+use super::findings::{ListId, PathId};
 use super::node::{At, Stop};
 use crate::compat::model::finding::Failure;
 
 /// The memo table.
 #[derive(Default)]
-pub struct Memory {
+pub struct Memo {
     /// The results of this round; None for pairs in progress.
     now: Pairs,
     /// The results of the previous round.
     before: Pairs,
     /// Recursive pairs that this round assumed to be compatible.
-    hopes: Vec<Pair>,
+    assumed: Vec<Pair>,
 }
 
 /// The numbers of two nodes.
 type Pair = (u32, u32);
-type Pairs = HashMap<Pair, Option<Known>>;
+type Pairs = HashMap<Pair, Option<Memoized>>;
 
 /// The memoized findings of a pair.
 #[derive(Clone, Copy)]
-struct Known {
+struct Memoized {
     found: ListId,
-    is_unsettled: bool,
+    is_nondeterministic: bool,
 }
 
 /// Verdicts change in one direction only: few rounds are enough.
@@ -39,23 +39,23 @@ const MAX_ROUNDS: usize = 20;
 impl Checker<'_> {
     /// Compares the roots in rounds.
     pub fn compare_in_rounds(&mut self, old: At, new: At) -> Result<(), Stop> {
-        let start = self.noted.mark();
+        let start = self.findings.mark();
         // Frugal mode may need many cheap rounds.
         let rounds = if self.is_frugal { usize::MAX } else { MAX_ROUNDS };
         for _ in 0..rounds {
-            self.noted.strike_since(start);
-            self.is_unsettled = false;
+            self.findings.discard_since(start);
+            self.is_nondeterministic = false;
             self.compare(old, new)?;
             if self.is_settled() {
                 return Ok(());
             }
-            let memory = &mut self.memory;
-            memory.before = std::mem::take(&mut memory.now);
-            memory.hopes.clear();
+            let memo = &mut self.memo;
+            memo.before = std::mem::take(&mut memo.now);
+            memo.assumed.clear();
             if self.is_frugal {
                 let broken =
-                    memory.before.iter().filter(|(_, known)| known.is_some_and(|known| self.noted.breaks(known.found)));
-                memory.now = broken.map(|(pair, known)| (*pair, *known)).collect();
+                    memo.before.iter().filter(|(_, known)| known.is_some_and(|known| self.findings.breaks(known.found)));
+                memo.now = broken.map(|(pair, known)| (*pair, *known)).collect();
             }
         }
         let why = "the comparison of these recursive schemas does not converge";
@@ -64,60 +64,60 @@ impl Checker<'_> {
 
     /// Whether another round would find the same.
     fn is_settled(&self) -> bool {
-        let Memory { now, before, hopes } = &self.memory;
+        let Memo { now, before, assumed } = &self.memo;
         let breaks = |pairs: &Pairs, pair: &Pair| {
-            pairs.get(pair).copied().flatten().is_some_and(|known| self.noted.breaks(known.found))
+            pairs.get(pair).copied().flatten().is_some_and(|known| self.findings.breaks(known.found))
         };
         match self.is_frugal {
-            true => !hopes.iter().any(|pair| breaks(now, pair)),
-            false => hopes.is_empty() || now.keys().all(|pair| breaks(now, pair) == breaks(before, pair)),
+            true => !assumed.iter().any(|pair| breaks(now, pair)),
+            false => assumed.is_empty() || now.keys().all(|pair| breaks(now, pair) == breaks(before, pair)),
         }
     }
 
     /// Compares a pair, or reuses its memoized findings.
     pub fn compare_once(&mut self, old: At, new: At) -> Result<(), Stop> {
         let pair = (self.number(old) as u32, self.number(new) as u32);
-        match self.memory.now.get(&pair) {
+        match self.memo.now.get(&pair) {
             Some(Some(known)) => {
                 self.repeat(*known);
                 return Ok(());
             }
             Some(None) => {
-                match self.memory.before.get(&pair) {
-                    Some(Some(before)) if self.noted.breaks(before.found) => self.repeat(*before),
-                    _ => self.memory.hopes.push(pair),
+                match self.memo.before.get(&pair) {
+                    Some(Some(before)) if self.findings.breaks(before.found) => self.repeat(*before),
+                    _ => self.memo.assumed.push(pair),
                 }
                 return Ok(());
             }
             None => {}
         }
-        self.memory.now.insert(pair, None);
-        let start = self.noted.mark();
-        let outer = std::mem::replace(&mut self.place, Place::ROOT);
-        let outer_unsettled = std::mem::take(&mut self.is_unsettled);
+        self.memo.now.insert(pair, None);
+        let start = self.findings.mark();
+        let outer = std::mem::replace(&mut self.place, PathId::ROOT);
+        let outer_unsettled = std::mem::take(&mut self.is_nondeterministic);
         let result = self.compare_followed(old, new);
-        let is_unsettled = std::mem::replace(&mut self.is_unsettled, outer_unsettled);
+        let is_nondeterministic = std::mem::replace(&mut self.is_nondeterministic, outer_unsettled);
         self.place = outer;
         result?;
-        let found = self.noted.list_since(start);
-        let known = Known { found, is_unsettled };
+        let found = self.findings.list_since(start);
+        let known = Memoized { found, is_nondeterministic };
         self.repeat(known);
-        self.memory.now.insert(pair, Some(known));
+        self.memo.now.insert(pair, Some(known));
         Ok(())
     }
 
     /// Records memoized findings at the current path.
-    fn repeat(&mut self, known: Known) {
-        self.is_unsettled |= known.is_unsettled;
-        self.noted.add_all(self.place, known.found);
+    fn repeat(&mut self, known: Memoized) {
+        self.is_nondeterministic |= known.is_nondeterministic;
+        self.findings.add_all(self.place, known.found);
     }
 }
 
-impl Memory {
+impl Memo {
     /// The memory in use, in bytes.
     pub fn size(&self) -> usize {
         let pairs = self.now.capacity() + self.before.capacity();
-        pairs * (size_of::<(Pair, Option<Known>)>() + 1) * 8 / 7 + self.hopes.capacity() * size_of::<Pair>()
+        pairs * (size_of::<(Pair, Option<Memoized>)>() + 1) * 8 / 7 + self.assumed.capacity() * size_of::<Pair>()
     }
 }
 
@@ -180,10 +180,10 @@ mod tests {
                 let mut checker =
                     Checker::new(&reader, &writer, CONFLUENT_NEXT.json.as_ref().unwrap(), Policy::Strict, 100);
                 (checker.is_in_rounds, checker.is_frugal) = (true, is_frugal);
-                let start = checker.noted.mark();
+                let start = checker.findings.mark();
                 let roots = (Side::Writer.at(writer.root()), Side::Reader.at(reader.root()));
                 checker.compare_in_rounds(roots.0, roots.1).ok()?;
-                Some(checker.noted.breaks_since(start))
+                Some(checker.findings.breaks_since(start))
             };
             let (plain, frugal) = (breaks(false), breaks(true));
             assert_eq!(plain, frugal, "{old}\n{new}");

@@ -97,7 +97,7 @@ impl<'s> Checker<'s> {
             Model::Open => Rule::Listed(Part::Property, Listing::RemovedFromOpen),
             Model::Covered(cover) => {
                 self.subjects.1 = Some(new_side.at(cover));
-                let start = self.noted.mark();
+                let start = self.findings.mark();
                 self.compare(old, new_side.at(cover))?;
                 match self.is_compatible_since(start) {
                     true => Rule::Listed(Part::Property, Listing::RemovedIsCovered),
@@ -142,7 +142,7 @@ impl<'s> Checker<'s> {
             }),
             model => {
                 if let Model::Covered(cover) = model {
-                    let start = self.noted.mark();
+                    let start = self.findings.mark();
                     self.compare(old_side.at(cover), new)?;
                     self.subjects.0 = Some(old_side.at(cover));
                     self.add(match self.is_compatible_since(start) {
@@ -207,7 +207,7 @@ impl<'s> Checker<'s> {
             return Ok(Model::Open);
         }
         for (pattern, schema) in &object.patterns {
-            let (found, work) = self.patterns.look_in(pattern, name);
+            let (found, work) = self.patterns.search(pattern, name);
             self.budget.work(work);
             match found {
                 Some(true) => return Ok(Model::Covered(*schema)),

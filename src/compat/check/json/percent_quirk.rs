@@ -1,7 +1,7 @@
 //! Reproduces a registry bug: it uses the path of a breaking difference as a Java format string, so a `%` in a name
 //! fails.
 
-use super::findings::Found;
+use super::findings::RawFinding;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::json_path::subject;
 use crate::compat::model::profile::Policy;
@@ -10,8 +10,8 @@ use crate::compat::model::profile::Policy;
 const FORMATS: [&str; 4] = ["%", "n", "1$s", "2$s"];
 
 /// Fails as the registry does.
-pub fn check(all: &[Found], policy: Policy) -> Result<(), Failure> {
-    let fails = |found: &&Found| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
+pub fn check(all: &[RawFinding], policy: Policy) -> Result<(), Failure> {
+    let fails = |found: &&RawFinding| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
     let Some(found) = all.iter().find(fails) else { return Ok(()) };
     let subject = subject(&format!("#/{}", found.path));
     let why = format!("it rejects the change to {subject}, but cannot format a name with % in its response");
@@ -44,8 +44,7 @@ mod tests {
             read(Json, &text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap()
         };
         let failure = differences(&read("integer"), &read("string"), &CONFLUENT_8_3, Policy::Strict).unwrap_err();
-        let expected = "the registry fails over this pair: it refuses the change of property 100%, and cannot write a name \
-                        with % into its answer";
+        let expected = r#"the registry fails on this pair: it rejects the change to property "100%", but cannot format a name with % in its response"#;
         assert_eq!(failure.to_string(), expected);
     }
 

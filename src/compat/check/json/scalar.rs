@@ -160,11 +160,11 @@ impl Checker<'_> {
     /// NotSchemaDiff: what is forbidden may shrink, so the two change places.
     pub fn negations(&mut self, old: At, new: At) -> Result<(), Stop> {
         self.within("not", |checker| {
-            let (before, was_unsettled) = (checker.noted.mark(), checker.is_unsettled);
+            let (before, was_unsettled) = (checker.findings.mark(), checker.is_nondeterministic);
             checker.compare(new, old)?;
             let is_compatible = checker.is_compatible_since(before);
-            checker.noted.strike_since(before);
-            checker.is_unsettled = was_unsettled;
+            checker.findings.discard_since(before);
+            checker.is_nondeterministic = was_unsettled;
             checker.add(if is_compatible { Rule::NotNarrowed } else { Rule::NotExtended });
             Ok(())
         })

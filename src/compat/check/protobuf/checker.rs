@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 
-use super::equivalence::Same;
+use super::equivalence::Equivalence;
 use super::node::{EnumNode, MessageNode, Node, enum_names, enums, messages, names, own};
 use super::order::pairs;
 use super::{oneofs_by_name, oneofs_by_origin, operands};
 use crate::compat::model::element::Element;
-use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::finding::{Failure, Finding, MAX_REPORTED};
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::Operands;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
@@ -33,7 +33,7 @@ impl From<Stop> for Failure {
     fn from(stop: Stop) -> Failure {
         Failure::Unsupported(match stop {
             Stop::TooDeep => format!("messages refer to one another deeper than {MAX_DEPTH} levels"),
-            Stop::TooLong => format!("the differences have more than {MAX_TOLD} bytes"),
+            Stop::TooLong => format!("the differences have more than {MAX_REPORTED} bytes"),
         })
     }
 }
@@ -42,7 +42,7 @@ impl From<Stop> for Failure {
 #[derive(Clone, Copy)]
 struct Outcome {
     /// The worst data impact, if it breaks.
-    breaks: Option<Harm>,
+    breaks: Option<Impact>,
     /// There are no differences, regardless of context.
     settled: bool,
 }
@@ -53,7 +53,7 @@ pub(crate) struct Checker {
     pub differences: Vec<Finding>,
     /// The messages that only one side has by their names.
     pub one_sided: OneSided,
-    pub same: Same,
+    pub same: Equivalence,
     /// The references are identical, so the registry skips them.
     pub same_references: bool,
     /// The writer's messages in progress, with their depth.
@@ -66,7 +66,7 @@ pub(crate) struct Checker {
     /// The number of repeated field comparisons.
     repeats: usize,
     /// The total size of the findings, in bytes.
-    told: usize,
+    reported: usize,
 }
 
 impl Checker {
@@ -76,14 +76,14 @@ impl Checker {
             path: "#".to_owned(),
             differences: Vec::new(),
             one_sided: OneSided::default(),
-            same: Same::default(),
+            same: Equivalence::default(),
             same_references: false,
             open: HashMap::new(),
             met_again: usize::MAX,
             outcomes: HashMap::new(),
             work: 0,
             repeats: 0,
-            told: 0,
+            reported: 0,
         }
     }
 
@@ -130,11 +130,11 @@ impl Checker {
     /// MESSAGE_ADDED, MESSAGE_REMOVED: by name.
     fn one_sided(&mut self, removed: Option<&MessageNode<'_>>, added: Option<&MessageNode<'_>>) -> Result<(), Stop> {
         if let Some(removed) = removed {
-            self.one_sided.gone.push((self.differences.len(), removed.node.target));
+            self.one_sided.removed.push((self.differences.len(), removed.node.target));
             self.add(Rule::MessageRemoved, operands::message_removed(removed.node))?;
         }
         if let Some(added) = added {
-            self.one_sided.came.push(added.node.target);
+            self.one_sided.added.push(added.node.target);
             self.add(Rule::MessageAdded, operands::message_added(added.node))?;
         }
         Ok(())
@@ -209,11 +209,11 @@ impl Checker {
         &mut self,
         reader: &MessageNode<'_>,
         writer: &MessageNode<'_>,
-    ) -> Result<Option<Harm>, Stop> {
+    ) -> Result<Option<Impact>, Stop> {
         let pair = (reader.node.target, writer.node.target);
         let earlier = self.outcomes.get(&pair);
         if let Some(outcome) = earlier
-            && (outcome.settled || self.repeats > MAX_REPEATS || self.told > MAX_TOLD / 8)
+            && (outcome.settled || self.repeats > MAX_REPEATS || self.reported > MAX_REPORTED / 8)
         {
             return Ok(outcome.breaks);
         }
@@ -254,16 +254,16 @@ impl Checker {
         self.path.truncate(outer);
     }
 
-    pub fn add(&mut self, rule: Rule, facts: Operands) -> Result<(), Stop> {
-        self.add_with(rule.harm(), rule, facts)
+    pub fn add(&mut self, rule: Rule, operands: Operands) -> Result<(), Stop> {
+        self.add_with(rule.impact(), rule, operands)
     }
 
     /// Records a difference with a specific data impact.
-    pub fn add_with(&mut self, harm: Harm, rule: Rule, facts: Operands) -> Result<(), Stop> {
+    pub fn add_with(&mut self, impact: Impact, rule: Rule, operands: Operands) -> Result<(), Stop> {
         let path = if self.path == "#" { "#/".to_owned() } else { self.path.clone() };
-        self.told += path.len() + facts.bytes();
-        self.differences.push(Finding { harm, ..Finding::new(rule, path, rule.breaks(), facts) });
-        if self.told > MAX_TOLD {
+        self.reported += path.len() + operands.bytes();
+        self.differences.push(Finding { harm: impact, ..Finding::new(rule, path, rule.breaks(), operands) });
+        if self.reported > MAX_REPORTED {
             return Err(Stop::TooLong);
         }
         Ok(())
@@ -274,7 +274,7 @@ impl Checker {
 #[derive(Default)]
 pub(crate) struct OneSided {
     /// Messages only in the writer, each with the index of its finding.
-    pub gone: Vec<(usize, Target)>,
+    pub removed: Vec<(usize, Target)>,
     /// Messages only in the reader.
-    pub came: Vec<Target>,
+    pub added: Vec<Target>,
 }

@@ -10,7 +10,7 @@ const MAX_WORK: usize = 1 << 18;
 
 /// Memoized results for `(reader, writer)` pairs.
 #[derive(Default)]
-pub(crate) struct Same {
+pub(crate) struct Equivalence {
     alike: HashSet<(Target, Target)>,
     unlike: HashSet<(Target, Target)>,
     /// Whether they have much in common.
@@ -21,7 +21,7 @@ pub(crate) struct Same {
 /// Pairs whose equality is still to be checked.
 type Pairs<'a> = Vec<(MessageNode<'a>, MessageNode<'a>)>;
 
-impl Same {
+impl Equivalence {
     pub fn is_spent(&self) -> bool {
         self.work > MAX_WORK
     }

@@ -3,7 +3,7 @@
 use super::checker::{Checker, Stop};
 use super::node::{FieldNode, MessageNode, Node, Origin, ScalarKind, scalar_kind};
 use super::{impact, operands};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Body, FieldType, Message, Named, Schema};
@@ -12,7 +12,7 @@ use crate::schema::protobuf::{Body, FieldType, Message, Named, Schema};
 type Fields<'a> = (&'a FieldNode<'a>, &'a FieldNode<'a>);
 
 /// A rule and its data impact.
-type Found = (Rule, Harm);
+type Found = (Rule, Impact);
 
 /// The kind of a field's value. Enums count as scalars, and map entry messages as maps.
 enum Kind<'a> {
@@ -60,15 +60,15 @@ impl Checker {
     /// Records a difference between two fields that may be unrelated.
     fn add_of_fields(
         &mut self,
-        (rule, harm): Found,
+        (rule, impact): Found,
         facts: Operands,
         (reader, writer): Fields<'_>,
     ) -> Result<(), Stop> {
         let (is, was) = (&reader.field.name, &writer.field.name);
         if is == was {
-            return self.add_with(harm, rule, facts);
+            return self.add_with(impact, rule, facts);
         }
-        self.add_with(harm, rule, Operands { subject: operands::number(reader), ..facts })?;
+        self.add_with(impact, rule, Operands { subject: operands::number(reader), ..facts })?;
         if let Some(difference) = self.differences.last_mut() {
             difference.names = Some(Box::new((is.to_string(), was.to_string())));
         }
@@ -79,13 +79,13 @@ impl Checker {
     fn type_rule(&mut self, reader: &Kind<'_>, writer: &Kind<'_>, of: Fields<'_>) -> Result<Option<Found>, Stop> {
         let found = match (reader, writer) {
             (Kind::Scalar(after), Kind::Scalar(before)) if after == before => None,
-            (Kind::Scalar(_), Kind::Scalar(_)) => Some((Rule::FieldScalarKindChanged, Harm::Certain)),
+            (Kind::Scalar(_), Kind::Scalar(_)) => Some((Rule::FieldScalarKindChanged, Impact::Certain)),
             (Kind::Message(_, Some(after)), Kind::Message(_, Some(before))) => {
                 let merging = impact::of_merging(of.0.field, of.1.field);
                 self.differs(after, before)?.map(|harm| (Rule::FieldNamedTypeChanged, harm.min(merging)))
             }
             (Kind::Message(after, _), Kind::Message(before, _)) => {
-                (after.written != before.written).then_some((Rule::FieldNamedTypeChanged, Harm::Possible))
+                (after.written != before.written).then_some((Rule::FieldNamedTypeChanged, Impact::Possible))
             }
             _ => {
                 let harm = impact::of_kinds(&of.0.field.field_type, &of.1.field.field_type);
@@ -96,13 +96,13 @@ impl Checker {
     }
 
     /// Compares message types by local name or, if one is imported, by content. Returns the data impact if they differ.
-    fn differs(&mut self, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<Option<Harm>, Stop> {
+    fn differs(&mut self, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<Option<Impact>, Stop> {
         if reader.node.definition.local_name != writer.node.definition.local_name {
             return Ok(Some(match (reader.node.origin(), writer.node.origin()) {
                 (Origin::WellKnown(_), Origin::WellKnown(_)) => impact::of_well_known(reader.message, writer.message),
-                _ if self.same.is_same(*reader, *writer) => Harm::None,
-                _ if self.same.may_be_one(*reader, *writer) => Harm::Possible,
-                _ => Harm::Certain,
+                _ if self.same.is_same(*reader, *writer) => Impact::None,
+                _ if self.same.may_be_one(*reader, *writer) => Impact::Possible,
+                _ => Impact::Certain,
             }));
         }
         let same = match (reader.node.origin(), writer.node.origin()) {
@@ -144,7 +144,7 @@ fn label_rule(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Option<Found> {
     }
     match (reader.kind(), writer.kind()) {
         (Kind::Scalar(kind), Kind::Scalar(other)) if kind == other => Some(match kind {
-            ScalarKind::Text => (Rule::FieldStringOrBytesLabelChanged, Harm::Certain),
+            ScalarKind::Text => (Rule::FieldStringOrBytesLabelChanged, Impact::Certain),
             _ => (Rule::FieldNumericLabelChanged, impact::of_labels(reader.field, writer.field)),
         }),
         _ => None,

@@ -2,39 +2,39 @@
 
 use super::node::scalar_kind;
 use super::operands::type_name;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Scalar};
 
 /// Reading singular as repeated, or required as optional, loses nothing.
-pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Harm {
+pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Impact {
     match (reader.label, writer.label) {
-        (Some(Label::Repeated), _) | (Some(Label::Optional), Some(Label::Required)) => Harm::None,
-        _ => Harm::Certain,
+        (Some(Label::Repeated), _) | (Some(Label::Optional), Some(Label::Required)) => Impact::None,
+        _ => Impact::Certain,
     }
 }
 
 /// A singular reader merges repeated messages.
-pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Harm {
+pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Impact {
     let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
-    if is_repeated(writer) && !is_repeated(reader) { Harm::Possible } else { Harm::None }
+    if is_repeated(writer) && !is_repeated(reader) { Impact::Possible } else { Impact::None }
 }
 
 /// For a field that moved out of its oneof, or alone into another.
-pub(crate) fn of_leaving(was: &Field, is: &Field) -> Harm {
+pub(crate) fn of_leaving(was: &Field, is: &Field) -> Impact {
     let is_single = matches!(is.label, None | Some(Label::Optional));
     let is_the_same = is_single && type_name(&is.field_type) == type_name(&was.field_type);
-    if is_the_same { Harm::None } else { Harm::Possible }
+    if is_the_same { Impact::None } else { Impact::Possible }
 }
 
 /// Wrapper types such as `Int32Value` behave like their scalars. Other well-known types differ even with equal fields.
-pub(crate) fn of_well_known(reader: &Message, writer: &Message) -> Harm {
+pub(crate) fn of_well_known(reader: &Message, writer: &Message) -> Impact {
     use Scalar::{Bool, Bytes, Int32, Int64, String, Uint32, Uint64};
     match (single_value(reader), single_value(writer)) {
         (Some(is), Some(was)) if scalar_kind(is) == scalar_kind(was) => match (is, was) {
-            (Int64, Int32 | Uint32) | (Uint64, Uint32) | (_, Bool) | (Bytes, String) => Harm::None,
-            _ => Harm::Possible,
+            (Int64, Int32 | Uint32) | (Uint64, Uint32) | (_, Bool) | (Bytes, String) => Impact::None,
+            _ => Impact::Possible,
         },
-        _ => Harm::Certain,
+        _ => Impact::Certain,
     }
 }
 
@@ -46,8 +46,8 @@ fn single_value(message: &Message) -> Option<Scalar> {
 }
 
 /// For types of different kinds.
-pub(crate) fn of_kinds(reader: &FieldType, writer: &FieldType) -> Harm {
-    if may_be_alike(reader, writer) { Harm::Possible } else { Harm::Certain }
+pub(crate) fn of_kinds(reader: &FieldType, writer: &FieldType) -> Impact {
+    if may_be_alike(reader, writer) { Impact::Possible } else { Impact::Certain }
 }
 
 /// Whether the wire formats may match: a map is a repeated message, and bytes may contain a message.

@@ -6,12 +6,12 @@ use super::checker::{Checker, Stop};
 use super::node::{FieldNode, MessageNode};
 use super::order::{Pair, pairs};
 use super::{impact, operands};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Field, Label, Oneof};
 
 /// The change to a field or oneof member.
-enum Fate<'a> {
+enum FieldChange<'a> {
     Removed(FieldNode<'a>),
     Added(FieldNode<'a>),
     Kept { was: FieldNode<'a>, is: FieldNode<'a> },
@@ -56,20 +56,20 @@ fn moved_into_oneofs(
 }
 
 /// A field, and the oneof that it is in.
-type Place<'a> = (&'a Field, Option<&'a Oneof>);
+type Member<'a> = (&'a Field, Option<&'a Oneof>);
 
 /// The fields by number.
-type Places<'a> = HashMap<i32, Place<'a>>;
+type Members<'a> = HashMap<i32, Member<'a>>;
 
-fn places<'a>(message: &MessageNode<'a>) -> Places<'a> {
+fn places<'a>(message: &MessageNode<'a>) -> Members<'a> {
     message.message.placed_fields().map(|place| (place.0.number, place)).collect()
 }
 
 /// The reader's oneofs with members that the writer can set together, so that all but one are lost.
-fn joined<'a>(reader: &MessageNode<'a>, before: &Places<'_>) -> HashSet<&'a str> {
+fn joined<'a>(reader: &MessageNode<'a>, before: &Members<'_>) -> HashSet<&'a str> {
     let is_joined = |oneof: &&Oneof| {
-        let came = numbers(&oneof.fields).filter_map(|number| before.get(&number));
-        let mut from = came.map(|(_, oneof)| oneof.map(|oneof| &*oneof.name));
+        let added = numbers(&oneof.fields).filter_map(|number| before.get(&number));
+        let mut from = added.map(|(_, oneof)| oneof.map(|oneof| &*oneof.name));
         let first = from.next().flatten();
         from.any(|other| other.is_none() || other != first)
     };
@@ -116,22 +116,22 @@ fn compare_members(
     checker: &mut Checker,
     (reader, after): (&MessageNode<'_>, &Oneof),
     (writer, before): (&MessageNode<'_>, &Oneof),
-    (places, joined): (&Places<'_>, &HashSet<&str>),
+    (places, joined): (&Members<'_>, &HashSet<&str>),
 ) -> Result<(), Stop> {
-    for (number, fate) in &fates((reader, &after.fields), (writer, &before.fields)) {
+    for (number, fate) in &field_changes((reader, &after.fields), (writer, &before.fields)) {
         let outer = checker.enter_number(*number);
         match fate {
-            Fate::Removed(was) => {
+            FieldChange::Removed(was) => {
                 let now = places.get(number);
                 let harm = match now {
-                    None => Harm::Certain,
-                    Some((_, Some(oneof))) if joined.contains(&*oneof.name) => Harm::Possible,
+                    None => Impact::Certain,
+                    Some((_, Some(oneof))) if joined.contains(&*oneof.name) => Impact::Possible,
                     Some((is, _)) => impact::of_leaving(was.field, is),
                 };
                 member_removed(checker, harm, was, before, now)?;
             }
-            Fate::Added(is) => member_added(checker, is, after)?,
-            Fate::Kept { was, is } => checker.compare_fields(is, was)?,
+            FieldChange::Added(is) => member_added(checker, is, after)?,
+            FieldChange::Kept { was, is } => checker.compare_fields(is, was)?,
         }
         checker.leave(outer);
     }
@@ -145,16 +145,16 @@ fn compare_other_fields(
     writer: &MessageNode<'_>,
     moved: &HashSet<i32>,
 ) -> Result<(), Stop> {
-    let places = if writer.message.oneofs.is_empty() { Places::new() } else { places(writer) };
+    let places = if writer.message.oneofs.is_empty() { Members::new() } else { places(writer) };
     let before = |number| places.get(number).and_then(|(was, oneof)| oneof.map(|oneof| (*was, oneof)));
-    for (number, fate) in &fates((reader, &reader.message.fields), (writer, &writer.message.fields)) {
+    for (number, fate) in &field_changes((reader, &reader.message.fields), (writer, &writer.message.fields)) {
         let outer = checker.enter_number(*number);
         match fate {
-            Fate::Removed(_) if moved.contains(number) => {}
-            Fate::Removed(was) => removed(checker, was)?,
-            Fate::Added(is) => added(checker, is, before(number))?,
-            Fate::Kept { is, .. } if moved.contains(number) => added(checker, is, None)?,
-            Fate::Kept { was, is } => checker.compare_fields(is, was)?,
+            FieldChange::Removed(_) if moved.contains(number) => {}
+            FieldChange::Removed(was) => removed(checker, was)?,
+            FieldChange::Added(is) => added(checker, is, before(number))?,
+            FieldChange::Kept { is, .. } if moved.contains(number) => added(checker, is, None)?,
+            FieldChange::Kept { was, is } => checker.compare_fields(is, was)?,
         }
         checker.leave(outer);
     }
@@ -182,13 +182,13 @@ pub(crate) fn added(
 /// ONEOF_FIELD_REMOVED. `now` is where the reader has the field, if it does.
 pub(crate) fn member_removed(
     checker: &mut Checker,
-    harm: Harm,
+    impact: Impact,
     field: &FieldNode<'_>,
     oneof: &Oneof,
-    now: Option<&Place<'_>>,
+    now: Option<&Member<'_>>,
 ) -> Result<(), Stop> {
     let now = now.map(|(is, oneof)| (*is, operands::whereabouts(field.field, is, *oneof)));
-    checker.add_with(harm, Rule::OneofFieldRemoved, operands::member_removed(field, oneof, now))
+    checker.add_with(impact, Rule::OneofFieldRemoved, operands::member_removed(field, oneof, now))
 }
 
 /// ONEOF_FIELD_ADDED.
@@ -196,17 +196,17 @@ pub(crate) fn member_added(checker: &mut Checker, field: &FieldNode<'_>, oneof: 
     checker.add(Rule::OneofFieldAdded, operands::member_added(field, oneof))
 }
 
-fn fates<'a>(
+fn field_changes<'a>(
     (reader, after): (&MessageNode<'a>, &'a [Field]),
     (writer, before): (&MessageNode<'a>, &'a [Field]),
-) -> Vec<(i32, Fate<'a>)> {
+) -> Vec<(i32, FieldChange<'a>)> {
     let fate = |pair: Pair<i32>| {
         let was = pair.writer.map(|index| FieldNode { message: *writer, field: &before[index] });
         let is = pair.reader.map(|index| FieldNode { message: *reader, field: &after[index] });
         let fate = match (was, is) {
-            (Some(was), Some(is)) => Fate::Kept { was, is },
-            (Some(was), None) => Fate::Removed(was),
-            (None, is) => Fate::Added(is?),
+            (Some(was), Some(is)) => FieldChange::Kept { was, is },
+            (Some(was), None) => FieldChange::Removed(was),
+            (None, is) => FieldChange::Added(is?),
         };
         Some((pair.key, fate))
     };

@@ -7,34 +7,34 @@ use super::checker::{Checker, Stop};
 use super::node::{FieldNode, MessageNode};
 use super::oneofs_by_name::{added, member_added, member_removed, removed};
 use super::operands;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::schema::protobuf::{Field, Oneof};
 
 /// A field, and the oneof that it is in.
 #[derive(Clone, Copy)]
-struct Place<'a> {
+struct Member<'a> {
     field: FieldNode<'a>,
     oneof: Option<&'a Oneof>,
 }
 
 /// The fields of a message by number; of two with one number, the last one counts.
-type Places<'a> = BTreeMap<i32, Place<'a>>;
+type Members<'a> = BTreeMap<i32, Member<'a>>;
 
 /// The change to a field.
-enum Fate<'a> {
-    Lost(Place<'a>),
-    Gained(Place<'a>),
-    Kept { was: Place<'a>, is: Place<'a> },
+enum FieldChange<'a> {
+    Lost(Member<'a>),
+    Gained(Member<'a>),
+    Kept { was: Member<'a>, is: Member<'a> },
 }
 
 pub(crate) fn compare(checker: &mut Checker, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<(), Stop> {
     for fate in &compare_oneofs(checker, reader, writer)? {
         let outer = checker.path_length();
         match fate {
-            Fate::Lost(was) => lost(checker, was)?,
-            Fate::Gained(is) => gained(checker, is)?,
-            Fate::Kept { was, is } => {
+            FieldChange::Lost(was) => lost(checker, was)?,
+            FieldChange::Gained(is) => gained(checker, is)?,
+            FieldChange::Kept { was, is } => {
                 kept(checker, was, is)?;
                 checker.compare_fields(&is.field, &was.field)?;
             }
@@ -49,41 +49,41 @@ fn compare_oneofs<'a>(
     checker: &mut Checker,
     reader: &MessageNode<'a>,
     writer: &MessageNode<'a>,
-) -> Result<Vec<Fate<'a>>, Stop> {
+) -> Result<Vec<FieldChange<'a>>, Stop> {
     let (after, before) = (places(reader), places(writer));
     merged_into_oneofs(checker, reader, &before)?;
     compare_oneof_names(checker, reader, writer)?;
     let dropped = dropped_whole(reader, writer, &after);
-    let is_dropped = |place: &Place<'_>| place.oneof.is_some_and(|oneof| dropped.contains(&*oneof.name));
-    let mut fates = fates(&after, &before);
-    fates.retain(|fate| !matches!(fate, Fate::Lost(was) if is_dropped(was)));
-    Ok(fates)
+    let is_dropped = |place: &Member<'_>| place.oneof.is_some_and(|oneof| dropped.contains(&*oneof.name));
+    let mut field_changes = field_changes(&after, &before);
+    field_changes.retain(|fate| !matches!(fate, FieldChange::Lost(was) if is_dropped(was)));
+    Ok(field_changes)
 }
 
-fn fates<'a>(after: &Places<'a>, before: &Places<'a>) -> Vec<Fate<'a>> {
+fn field_changes<'a>(after: &Members<'a>, before: &Members<'a>) -> Vec<FieldChange<'a>> {
     let numbers: BTreeSet<i32> = before.keys().chain(after.keys()).copied().collect();
     let fate = |number| match (before.get(&number).copied(), after.get(&number).copied()) {
-        (Some(was), Some(is)) => Some(Fate::Kept { was, is }),
-        (Some(was), None) => Some(Fate::Lost(was)),
-        (None, is) => is.map(Fate::Gained),
+        (Some(was), Some(is)) => Some(FieldChange::Kept { was, is }),
+        (Some(was), None) => Some(FieldChange::Lost(was)),
+        (None, is) => is.map(FieldChange::Gained),
     };
     numbers.into_iter().filter_map(fate).collect()
 }
 
-fn places<'a>(message: &MessageNode<'a>) -> Places<'a> {
-    let place = |(field, oneof)| Place { field: FieldNode { message: *message, field }, oneof };
+fn places<'a>(message: &MessageNode<'a>) -> Members<'a> {
+    let place = |(field, oneof)| Member { field: FieldNode { message: *message, field }, oneof };
     message.message.placed_fields().map(|placed| (placed.0.number, place(placed))).collect()
 }
 
 /// The members of a oneof of the reader come from several places: several oneofs, or outside them, each field for
 /// itself. MULTIPLE_FIELDS_MOVED_TO_ONEOF if at least two come from outside, else FIELD_MOVED_TO_EXISTING_ONEOF.
-fn merged_into_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, before: &Places<'_>) -> Result<(), Stop> {
+fn merged_into_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, before: &Members<'_>) -> Result<(), Stop> {
     for oneof in &reader.message.oneofs {
         let numbers: BTreeSet<i32> = oneof.fields.iter().map(|field| field.number).collect();
-        let came = || numbers.iter().filter_map(|number| before.get(number));
-        let from: BTreeSet<&str> = came().filter_map(|place| place.oneof).map(|oneof| &*oneof.name).collect();
+        let added = || numbers.iter().filter_map(|number| before.get(number));
+        let from: BTreeSet<&str> = added().filter_map(|place| place.oneof).map(|oneof| &*oneof.name).collect();
         let outside: Vec<&Field> =
-            came().filter(|place| place.oneof.is_none()).map(|place| place.field.field).collect();
+            added().filter(|place| place.oneof.is_none()).map(|place| place.field.field).collect();
         let rule = match outside.len() {
             0 | 1 if from.len() + outside.len() < 2 => continue,
             0 | 1 => Rule::FieldMovedToExistingOneof,
@@ -117,7 +117,7 @@ fn by_name(oneofs: &[Oneof]) -> BTreeMap<&str, &Oneof> {
 }
 
 /// The oneofs of the writer of which the reader has neither the name nor a member.
-fn dropped_whole<'a>(reader: &MessageNode<'_>, writer: &MessageNode<'a>, after: &Places<'_>) -> BTreeSet<&'a str> {
+fn dropped_whole<'a>(reader: &MessageNode<'_>, writer: &MessageNode<'a>, after: &Members<'_>) -> BTreeSet<&'a str> {
     let kept = by_name(&reader.message.oneofs);
     let survives = |oneof: &Oneof| oneof.fields.iter().any(|field| after.contains_key(&field.number));
     let dropped = |oneof: &&Oneof| !kept.contains_key(&*oneof.name) && !survives(oneof);
@@ -125,16 +125,16 @@ fn dropped_whole<'a>(reader: &MessageNode<'_>, writer: &MessageNode<'a>, after: 
 }
 
 /// FIELD_REMOVED, REQUIRED_FIELD_REMOVED or, for the member of a oneof, ONEOF_FIELD_REMOVED.
-fn lost(checker: &mut Checker, was: &Place<'_>) -> Result<(), Stop> {
+fn lost(checker: &mut Checker, was: &Member<'_>) -> Result<(), Stop> {
     enter(checker, was);
     match was.oneof {
         None => removed(checker, &was.field),
-        Some(oneof) => member_removed(checker, Harm::Certain, &was.field, oneof, None),
+        Some(oneof) => member_removed(checker, Impact::Certain, &was.field, oneof, None),
     }
 }
 
 /// FIELD_ADDED, REQUIRED_FIELD_ADDED or, for the member of a oneof, ONEOF_FIELD_ADDED.
-fn gained(checker: &mut Checker, is: &Place<'_>) -> Result<(), Stop> {
+fn gained(checker: &mut Checker, is: &Member<'_>) -> Result<(), Stop> {
     enter(checker, is);
     match is.oneof {
         None => added(checker, &is.field, None),
@@ -143,7 +143,7 @@ fn gained(checker: &mut Checker, is: &Place<'_>) -> Result<(), Stop> {
 }
 
 /// ONEOF_FIELD_MOVED_TO_TOP_LEVEL.
-fn kept(checker: &mut Checker, was: &Place<'_>, is: &Place<'_>) -> Result<(), Stop> {
+fn kept(checker: &mut Checker, was: &Member<'_>, is: &Member<'_>) -> Result<(), Stop> {
     enter(checker, is);
     match (was.oneof, is.oneof) {
         (Some(oneof), None) => checker.add(Rule::OneofFieldMovedToTopLevel, operands::member_added(&is.field, oneof)),
@@ -151,7 +151,7 @@ fn kept(checker: &mut Checker, was: &Place<'_>, is: &Place<'_>) -> Result<(), St
     }
 }
 
-fn enter(checker: &mut Checker, place: &Place<'_>) {
+fn enter(checker: &mut Checker, place: &Member<'_>) {
     if let Some(oneof) = place.oneof {
         checker.enter(&oneof.name);
     }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::impact;
 use super::node::{FieldNode, Node};
 use crate::compat::model::element::{Element, Segment};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::protobuf::{Field, FieldType, Label, Oneof, Schema};
 
@@ -94,7 +94,7 @@ pub(crate) fn member_added(field: &FieldNode<'_>, oneof: &Oneof) -> Operands {
 pub(crate) fn whereabouts(was: &Field, is: &Field, oneof: Option<&Oneof>) -> Operand {
     match oneof {
         Some(oneof) => Operand::InOneof(oneof.name.to_string()),
-        None if impact::of_leaving(was, is) == Harm::None => Operand::OutsideOneof(None),
+        None if impact::of_leaving(was, is) == Impact::None => Operand::OutsideOneof(None),
         None => {
             Operand::OutsideOneof(Some(format!("{} {}", label(is), type_name(&is.field_type)).trim_start().to_owned()))
         }

@@ -6,19 +6,19 @@ use super::element;
 use super::renames::{Renamed, former_names, renamed};
 use crate::compat::check::avro::findings::{Breach, Findings, Listed, Outcome, RawFinding, Step};
 use crate::compat::check::avro::rules;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::element::Element;
-use crate::compat::model::finding::{Finding, MAX_TOLD};
+use crate::compat::model::finding::{Finding, MAX_REPORTED};
 use crate::compat::model::lists;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::avro::{Kind, Schema, TypeId};
 
 /// The limit on findings. The library's list repeats itself, and can be exponentially long.
-const MOST: usize = 10_000;
+const MAX_FINDINGS: usize = 10_000;
 
 /// How many branches or symbols are named in one difference: thousands of differences may each have a long list.
-const MOST_LISTED: usize = 20;
+const MAX_LISTED: usize = 20;
 
 /// The differences of an outcome, in the library's order.
 pub(crate) fn differences(
@@ -26,16 +26,16 @@ pub(crate) fn differences(
     writer: &Schema,
     findings: &Findings,
     outcome: Outcome,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Vec<Finding> {
-    let mut teller = Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort };
-    let mut told = 0;
+    let mut teller = Describer { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), budget };
+    let mut reported = 0;
     let fits = |difference: &Finding| {
-        let fits = told < MAX_TOLD;
-        told += difference.bytes();
+        let fits = reported < MAX_REPORTED;
+        reported += difference.bytes();
         fits
     };
-    let listed = findings.list(outcome, MOST);
+    let listed = findings.list(outcome, MAX_FINDINGS);
     let mut all: Vec<Finding> = listed.iter().map(|listed| teller.tell_listed(listed)).take_while(fits).collect();
     count_places(&mut all, |at| {
         let Listed { finding, whole } = listed[at];
@@ -68,11 +68,11 @@ fn count_places(all: &mut [Finding], causes: impl Fn(usize) -> (Cause, Cause)) {
     let mut first = HashMap::new();
     for at in 0..all.len() {
         let (cause, own) = causes(at);
-        let (told, counted) = *first.entry(cause).or_insert((at, own));
+        let (reported, counted) = *first.entry(cause).or_insert((at, own));
         all[at].places = 0;
-        all[told].places += u32::from(own == counted);
-        if all[told].because.is_some() && all[at].because.is_none() {
-            all[at].places = std::mem::take(&mut all[told].places);
+        all[reported].places += u32::from(own == counted);
+        if all[reported].because.is_some() && all[at].because.is_none() {
+            all[at].places = std::mem::take(&mut all[reported].places);
             first.insert(cause, (at, own));
         }
     }
@@ -95,25 +95,25 @@ pub(crate) fn difference(
     writer: &Schema,
     findings: &Findings,
     finding: &RawFinding,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Finding {
-    Teller { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), effort }.tell(finding)
+    Describer { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), budget }.tell(finding)
 }
 
 /// The only finding if the library throws. It has no path.
 pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Finding {
-    let mut facts = Operands::default();
+    let mut operands = Operands::default();
     if let (Kind::Record(record_kind), Kind::Record(writer)) = (reader.kind(record), writer.kind(found)) {
         let field = &record_kind.fields[at];
         let names = std::iter::once(&field.name).chain(&field.aliases);
         let matched: Vec<&str> = names.map(|name| &**name).filter(|name| writer.position(name).is_some()).collect();
-        facts.subject = element::of_field(reader, field, record_kind);
-        facts.writer = Operand::of_names(&matched, usize::MAX);
+        operands.subject = element::of_field(reader, field, record_kind);
+        operands.writer = Operand::of_names(&matched, usize::MAX);
     }
-    Finding::new(Rule::Exception, String::new(), true, facts)
+    Finding::new(Rule::Exception, String::new(), true, operands)
 }
 
-struct Teller<'s> {
+struct Describer<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
     findings: &'s Findings,
@@ -121,10 +121,10 @@ struct Teller<'s> {
     renamed: HashMap<(TypeId, TypeId), Vec<Renamed>>,
     /// Cached missing symbols, by pair of enums.
     missing: HashMap<(TypeId, TypeId), Operand>,
-    effort: &'s mut Effort,
+    budget: &'s mut Budget,
 }
 
-impl Teller<'_> {
+impl Describer<'_> {
     fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
         match whole {
             // The details of a replaced type are not reported.
@@ -142,22 +142,22 @@ impl Teller<'_> {
             Breach::Default { at } => Some(format!("fields/{at}")),
             Breach::Type | Breach::Branch { .. } => None,
         };
-        let facts = self.facts(finding, &steps);
-        let because = match finding.breach {
+        let operands = self.operands(finding, &steps);
+        let cause = match finding.breach {
             // A cause has no cause of its own.
             Breach::Branch { reason, .. } => self.findings.first(reason).map(|reason| Box::new(self.tell(reason))),
             _ => None,
         };
         let (is_one_of_several, names) = (is_of_union(&steps), self.perhaps(finding));
         Finding {
-            because,
+            because: cause,
             is_one_of_several,
             names,
-            ..Finding::new(rule(finding.breach), path(&steps, last), true, facts)
+            ..Finding::new(rule(finding.breach), path(&steps, last), true, operands)
         }
     }
 
-    fn facts(&mut self, finding: &RawFinding, steps: &[Step]) -> Operands {
+    fn operands(&mut self, finding: &RawFinding, steps: &[Step]) -> Operands {
         let (reader, writer) = (self.reader.kind(finding.reader), self.writer.kind(finding.writer));
         let (reader_words, writer_words) = (operand(self.reader, finding.reader), operand(self.writer, finding.writer));
         match (finding.breach, reader, writer) {
@@ -229,7 +229,7 @@ impl Teller<'_> {
         let all = self
             .renamed
             .entry((reader, writer))
-            .or_insert_with(|| renamed((self.reader, record), (self.writer, written), self.effort));
+            .or_insert_with(|| renamed((self.reader, record), (self.writer, written), self.budget));
         let found = &all[all.partition_point(|renamed| renamed.at < at as usize)..];
         let found = found.chunk_by(|one, next| one.at == next.at).next().filter(|found| found[0].at == at as usize)?;
         Some((former_names(found, written), found[0].by_name && found[0].is_readable))
@@ -239,7 +239,7 @@ impl Teller<'_> {
 /// Whether a path is inside one branch of a writer's union.
 fn is_of_union(steps: &[Step]) -> bool {
     let of_field = steps.iter().rev().take_while(|step| !matches!(step, Step::Field { .. }));
-    of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Anew))
+    of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Restart))
 }
 
 /// As the library writes it: a pointer into the reader's schema, `/` for its root.
@@ -248,7 +248,7 @@ pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
     for step in steps {
         match step {
             Step::Start => {}
-            Step::Anew => path.clear(),
+            Step::Restart => path.clear(),
             Step::Items => path.push_str("/items"),
             Step::Values => path.push_str("/values"),
             Step::Field { at, .. } => {
@@ -273,7 +273,7 @@ pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
 fn operand(schema: &Schema, id: TypeId) -> Operand {
     match schema.kind(id) {
         kind if kind.names().is_some() => Operand::Element(element::of_type(schema, kind)),
-        _ => Operand::prose(words(schema, id)),
+        _ => Operand::prose(describe(schema, id)),
     }
 }
 
@@ -282,23 +282,23 @@ fn full_name(kind: &Kind) -> String {
 }
 
 /// Describes a type: `int`, `array of string`, `record Address`, `null or string`.
-pub(crate) fn words(schema: &Schema, id: TypeId) -> String {
+pub(crate) fn describe(schema: &Schema, id: TypeId) -> String {
     let mut id = id;
-    let mut words = String::new();
+    let mut describe = String::new();
     loop {
         match schema.kind(id) {
             kind @ (Kind::Array(part) | Kind::Map(part)) => {
-                words.push_str(kind.word());
-                words.push_str(" of ");
+                describe.push_str(kind.word());
+                describe.push_str(" of ");
                 id = *part;
             }
-            Kind::Union(branches) if branches.is_empty() => return words + "an empty union",
+            Kind::Union(branches) if branches.is_empty() => return describe + "an empty union",
             Kind::Union(branches) => {
                 let union =
-                    lists::first(MOST_LISTED, branches.iter().map(|&branch| branch_words(schema, branch)), " or ");
-                return if words.is_empty() { union } else { format!("{words}({union})") };
+                    lists::first(MAX_LISTED, branches.iter().map(|&branch| describe_branch(schema, branch)), " or ");
+                return if describe.is_empty() { union } else { format!("{describe}({union})") };
             }
-            kind => return words + &simple(schema, kind),
+            kind => return describe + &simple(schema, kind),
         }
     }
 }
@@ -307,11 +307,11 @@ pub(crate) fn words(schema: &Schema, id: TypeId) -> String {
 pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> Operand {
     let mut symbols: Vec<&str> = symbols.collect();
     symbols.sort_unstable();
-    Operand::of_names(&symbols, MOST_LISTED)
+    Operand::of_names(&symbols, MAX_LISTED)
 }
 
 /// Describes a branch without its nested types.
-fn branch_words(schema: &Schema, id: TypeId) -> String {
+fn describe_branch(schema: &Schema, id: TypeId) -> String {
     match schema.kind(id) {
         kind @ (Kind::Array(part) | Kind::Map(part)) => {
             format!("{} of {}", kind.word(), simple(schema, schema.kind(*part)))

@@ -18,7 +18,7 @@ pub(crate) fn at(schema: &Schema, steps: &[Step]) -> Element {
                     return field;
                 }
             }
-            Step::Start | Step::Branch(_) | Step::Anew => {}
+            Step::Start | Step::Branch(_) | Step::Restart => {}
         }
     }
     Element(parts)

@@ -88,16 +88,16 @@ impl<'s, 't> Outline<'s, 't> {
         self.fields.get(&(fields.span().start, name)).copied()
     }
 
-    fn root(&self) -> Here<'_, 't> {
-        Here { json: &self.source.json, member: None }
+    fn root(&self) -> Cursor<'_, 't> {
+        Cursor { json: &self.source.json, member: None }
     }
 
     /// Resolves a name to its definition. None if that is in another file.
-    fn settled<'o>(&'o self, here: Here<'o, 't>) -> Option<Here<'o, 't>> {
+    fn settled<'o>(&'o self, here: Cursor<'o, 't>) -> Option<Cursor<'o, 't>> {
         let is_definition = here.json.as_text().is_none() && here.json.get_text("type").is_some_and(defines);
         match self.meant.get(&here.json.span().start) {
             Some(_) if is_definition => Some(here),
-            Some(&json) => Some(Here { json, member: None }),
+            Some(&json) => Some(Cursor { json, member: None }),
             None if is_definition || used(here.json).is_some() => None,
             None => Some(here),
         }
@@ -133,20 +133,20 @@ fn defined(json: &Json, enclosing: &str) -> Option<Name> {
 
 /// A cursor in a text.
 #[derive(Clone, Copy)]
-struct Here<'o, 't> {
+struct Cursor<'o, 't> {
     json: &'o Json<'t>,
     /// The key that it is the value of.
     member: Option<&'o Member<'t>>,
 }
 
-impl<'o, 't> Here<'o, 't> {
-    fn member(self, key: &str) -> Option<Here<'o, 't>> {
+impl<'o, 't> Cursor<'o, 't> {
+    fn member(self, key: &str) -> Option<Cursor<'o, 't>> {
         let member = self.json.member(key)?;
-        Some(Here { json: &member.json, member: Some(member) })
+        Some(Cursor { json: &member.json, member: Some(member) })
     }
 
-    fn item(self, at: usize) -> Option<Here<'o, 't>> {
-        Some(Here { json: self.json.as_list()?.get(at)?, member: None })
+    fn item(self, at: usize) -> Option<Cursor<'o, 't>> {
+        Some(Cursor { json: self.json.as_list()?.get(at)?, member: None })
     }
 
     fn span(self) -> Range<usize> {
@@ -169,14 +169,14 @@ enum Lost {
 
 /// The spans of a finding in both texts.
 pub(crate) fn spans(reader: &Outline, writer: &Outline, difference: &Finding) -> Spans {
-    let difference = difference.as_told();
+    let difference = difference.reported();
     match Walk::new(reader, writer).follow(&difference.path, difference) {
         Ok((reader, writer)) => {
             let missing = writer.and_then(|symbols| match difference.facts.writer.names() {
                 [only] => item_with_text(symbols, only),
                 _ => None,
             });
-            Spans { reader: Some(reader.span()), writer: missing.or(writer).map(Here::span) }
+            Spans { reader: Some(reader.span()), writer: missing.or(writer).map(Cursor::span) }
         }
         Err(Lost::Outside) => Spans::default(),
         Err(Lost::Astray) => {
@@ -199,14 +199,14 @@ pub(crate) fn parts<'o, 't>(
 }
 
 /// The reader's node and the writer's counterpart.
-type Both<'o, 't> = (Here<'o, 't>, Option<Here<'o, 't>>);
+type Both<'o, 't> = (Cursor<'o, 't>, Option<Cursor<'o, 't>>);
 
 /// Follows a path through both texts.
 struct Walk<'o, 's, 't> {
     texts: (&'o Outline<'s, 't>, &'o Outline<'s, 't>),
-    reader: Here<'o, 't>,
+    reader: Cursor<'o, 't>,
     /// None from where the writer has no such part.
-    writer: Option<Here<'o, 't>>,
+    writer: Option<Cursor<'o, 't>>,
     /// The element at the current position.
     subject: Element,
 }
@@ -251,11 +251,11 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
         self.subject.0.len() == element.0.len() && self.subject.0.iter().zip(&element.0).all(is_same)
     }
 
-    fn settled_reader(&self) -> Result<Here<'o, 't>, Lost> {
+    fn settled_reader(&self) -> Result<Cursor<'o, 't>, Lost> {
         self.texts.0.settled(self.reader).ok_or(Lost::Outside)
     }
 
-    fn settled_writer(&self) -> Option<Here<'o, 't>> {
+    fn settled_writer(&self) -> Option<Cursor<'o, 't>> {
         self.texts.1.settled(self.writer?)
     }
 
@@ -302,7 +302,7 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
     }
 }
 
-fn item_with_text<'o, 't>(list: Here<'o, 't>, text: &str) -> Option<Here<'o, 't>> {
+fn item_with_text<'o, 't>(list: Cursor<'o, 't>, text: &str) -> Option<Cursor<'o, 't>> {
     let at = list.json.as_list()?.iter().position(|item| item.as_text() == Some(text))?;
     list.item(at)
 }

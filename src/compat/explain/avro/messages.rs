@@ -7,8 +7,8 @@ use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::avro::Rule;
 
 /// Renders a finding. `old` names the old schema, such as `version 3`.
-pub fn sentence(finding: &Finding, direction: Direction, old: &str) -> String {
-    let (finding, sides) = (finding.as_told(), Sides::new(direction, old));
+pub fn render(finding: &Finding, direction: Direction, old: &str) -> String {
+    let (finding, sides) = (finding.reported(), Sides::new(direction, old));
     let change = change(finding, sides);
     match finding.rule.of_avro() {
         Some(Rule::Exception) => format!("{change}, so the registry cannot compare this schema with {old}"),
@@ -56,12 +56,12 @@ pub(crate) fn ambiguity(exception: &Finding) -> String {
 }
 
 /// Whether the finding is a field that the writer does not have under this name.
-pub fn lacks_field(Finding { rule, facts, .. }: &Finding) -> bool {
+pub fn lacks_field(Finding { rule, facts: operands, .. }: &Finding) -> bool {
     matches!(rule.of_avro(), Some(Rule::MissingDefault | Rule::TypeMismatch))
-        && (facts.writer.is_none() || former_name(facts).is_some())
+        && (operands.writer.is_none() || former_name(operands).is_some())
 }
 
 /// The writer's name for a field that appears to be renamed.
-pub(crate) fn former_name(facts: &Operands) -> Option<&str> {
-    facts.writer.element()?.field_name()
+pub(crate) fn former_name(operands: &Operands) -> Option<&str> {
+    operands.writer.element()?.field_name()
 }

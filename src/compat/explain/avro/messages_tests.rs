@@ -2,9 +2,9 @@
 
 use rstest::rstest;
 
-use super::messages::sentence;
+use super::messages::render;
 use super::notation::*;
-use crate::compat::hint::avro::fix::mended;
+use crate::compat::hint::avro::fix::fixes;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::Finding;
@@ -23,7 +23,7 @@ fn difference(old: &str, new: &str, direction: Direction) -> Finding {
 
 /// The first hint that fixes the change.
 fn hint(old: &str, new: &str, direction: Direction) -> Option<String> {
-    let Mended { hint, text } = mended(new, old, &difference(old, new, direction), direction).into_iter().next()?;
+    let Mended { hint, text } = fixes(new, old, &difference(old, new, direction), direction).into_iter().next()?;
     let candidate = parse(&text, &[], Reading::New, &rules().parsing).unwrap();
     let (reader, writer) = match direction {
         Backward => (candidate, schema(old)),
@@ -48,186 +48,186 @@ fn in_union(fields: &[&str]) -> String {
 #[rstest]
 #[case::field_added(order(&[]), order(&["currency: string"]),
     r#"field "currency" was added without a default, so data written with version 3 cannot be read"#,
-    "give currency a default")]
+    r#"add a default to field "currency""#)]
 #[case::field_added_within(order(&[&format!("a: {}", record("Address", &[]))]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
     r#"field "Address.zip" was added without a default, so data written with version 3 cannot be read"#,
-    "give zip of Address a default")]
+    r#"add a default to field "Address.zip""#)]
 #[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
     r#"field "orderId" was added without a default, so data written with version 3 cannot be read"#,
-    "give field orderId the alias order_id")]
+    r#"add alias "order_id" to field "orderId""#)]
 #[case::enum_field_renamed(order(&[&format!("kind_: {}", symbols("Kind", "A"))]), order(&[&format!("kind: {}", symbols_or("Kind", "A", "A"))]),
     r#"field "kind" was added without a default (the default of enum "Kind" does not count), so data written with version 3 cannot be read"#,
-    "give field kind the alias kind_")]
+    r#"add alias "kind_" to field "kind""#)]
 #[case::enum_field_added(order(&[]), order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]),
     r#"field "k" was added without a default (the default of enum "Kind" does not count), so data written with version 3 cannot be read"#,
-    "give k a default")]
+    r#"add a default to field "k""#)]
 #[case::field_of_a_similar_name_is_another_one(order(&["charge: double"]), order(&["chargeback: double"]),
     r#"field "chargeback" was added without a default, so data written with version 3 cannot be read"#,
-    "give chargeback a default, unless it is charge under a new name")]
+    r#"add a default to field "chargeback", unless it was renamed from charge"#)]
 #[case::record_added(order(&[]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
     r#"field "a" was added without a default, so data written with version 3 cannot be read"#,
-    "make a nullable, with the default null")]
+    r#"make field "a" nullable, with the default null"#)]
 #[case::fixed_or_null_added(order(&[]), order(&[&format!("h: {}", union(&[&fixed("Hash", 4), "null"]))]),
     r#"field "h" was added without a default, so data written with version 3 cannot be read"#,
-    "put null first in the type of h and give h the default null")]
+    r#"put null first in the type of field "h" and set its default to null"#)]
 #[case::field_added_within_one_of_two(two_addresses(&[]), two_addresses(&["zip: int"]),
     r#"field "b.Address.zip" was added without a default, so data written with version 3 cannot be read"#,
-    "give zip of b.Address a default")]
+    r#"add a default to field "b.Address.zip""#)]
 #[case::type_changed(order(&["amount: double"]), order(&["amount: int = 1"]),
     r#"field "amount" changed from double to int, so data written with version 3 cannot be read"#,
-    "keep field amount double")]
+    r#"keep type double for field "amount""#)]
 #[case::no_longer_nullable(order(&[r#"note: ["null","string"]"#]), order(&["note: string"]),
     r#"field "note" can no longer be null (now string), so data written with version 3 cannot be read"#,
-    "keep null in field note")]
+    r#"keep null in field "note""#)]
 #[case::one_wider_type_left(order(&[r#"sum: ["int","string"]"#]), order(&["sum: long"]),
     r#"field "sum" can no longer be string (now long), so data written with version 3 cannot be read"#,
-    "keep string in field sum")]
+    r#"keep string in field "sum""#)]
 #[case::items_changed(order(&[&format!("tags: {}", array("string"))]), order(&[&format!("tags: {}", array("int"))]),
     r#"items of field "tags" changed from string to int, so data written with version 3 cannot be read"#,
-    "keep items of field tags string")]
+    r#"keep type string for items of field "tags""#)]
 #[case::whole_type_changed("\"int\"".into(), "\"string\"".into(),
     "the schema changed from int to string, so data written with version 3 cannot be read",
-    "keep the schema int")]
+    "keep type int for the schema")]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
     r#"record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
-    "give record Two the alias shop.One, unless it is another record")]
+    r#"add alias "shop.One" to record "Two", unless it is a different record"#)]
 #[case::renamed_again(record("shop.One", &[]), aka(&record("shop.Two", &[]), "Zero"),
     r#"record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
-    "give record Two the alias shop.One, unless it is another record")]
+    r#"add alias "shop.One" to record "Two", unless it is a different record"#)]
 #[case::size(
     fixed("Hash", 16),
     fixed("Hash", 32),
     r#"fixed "Hash" changed from 16 to 32 bytes, so data written with version 3 cannot be read"#,
-    "keep the size 16 of fixed Hash"
+    r#"keep size 16 for fixed "Hash""#
 )]
 #[case::symbols_gone(
     symbols("Kind", "A C B"),
     symbols("Kind", "A"),
     r#"enum "Kind" lost "B", "C" and has no default, so data written with version 3 cannot be read"#,
-    "keep B, C in enum Kind"
+    r#"keep "B", "C" in enum "Kind""#
 )]
 #[case::branch_gone(order(&[&format!("s: {}", union(&["null", "int", "string"]))]), order(&[&format!("s: {}", union(&["null", "int"]))]),
     r#"field "s" can no longer be string (now null or int), so data written with version 3 cannot be read"#,
-    "keep string in field s")]
+    r#"keep string in field "s""#)]
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
     r#"in field "s", record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
-    "give record Two the alias shop.One, unless it is another record")]
+    r#"add alias "shop.One" to record "Two", unless it is a different record"#)]
 #[case::branch_gone_beside_another_one(union(&[&record("One", &[]), &record("Two", &[])]), union(&[&record("One", &[]), "null"]),
     r#"the schema can no longer be record "Two" (now record "One" or null), so data written with version 3 cannot be read"#,
-    "keep record Two in the schema")]
+    r#"keep record "Two" in the schema"#)]
 #[case::branch_changed_inside(in_union(&["n: int"]), in_union(&["n: int", "z: int"]),
     r#"in field "s", field "S.z" was added without a default, so data written with version 3 cannot be read"#,
-    "give z of S a default")]
+    r#"add a default to field "S.z""#)]
 #[case::type_changed_inside_a_branch(in_union(&["n: int"]), in_union(&["n: string"]),
     r#"in field "s", field "S.n" changed from int to string, so data written with version 3 cannot be read"#,
-    "keep field n of S int")]
+    r#"keep type int for field "S.n""#)]
 #[case::changed_inside_a_branch_of_the_schema(union(&["null", &record("S", &["n: int"])]), union(&["null", &record("S", &["n: string"])]),
     r#"in the schema, field "S.n" changed from int to string, so data written with version 3 cannot be read"#,
-    "keep field n of S int")]
+    r#"keep type int for field "S.n""#)]
 #[case::ambiguous(order(&["x: int", "y: int"]), order(&["y: int aka x"]),
     r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
-    "take the alias x off field y")]
+    r#"remove alias "x" from field "y""#)]
 fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: &str) {
-    assert_eq!(sentence(&difference(&old, &new, Backward), Backward, "version 3"), said);
+    assert_eq!(render(&difference(&old, &new, Backward), Backward, "version 3"), said);
     assert_eq!(hint(&old, &new, Backward).unwrap_or_default(), hinted);
 }
 
 #[rstest]
 #[case::field_gone(order(&["id: int", "status: string"]), order(&["id: int"]),
     r#"field "status" was removed and had no default, so readers with version 3 cannot read new data"#,
-    Some("keep status"))]
+    Some(r#"keep field "status""#))]
 #[case::last_field_gone(order(&["tags: {\"type\":\"array\",\"items\":[\"null\",\"int\"]}"]), order(&[]),
     r#"field "tags" was removed and had no default, so readers with version 3 cannot read new data"#,
-    Some("keep tags"))]
+    Some(r#"keep field "tags""#))]
 #[case::enum_field_gone(order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]), order(&[]),
     r#"field "k" was removed and had no default (the default of enum "Kind" does not count), so readers with version 3 cannot read new data"#,
     None)]
 #[case::type_changed(order(&["amount: int"]), order(&["amount: long = 1"]),
     r#"field "amount" changed from int to long, so readers with version 3 cannot read new data"#,
-    Some("keep field amount int"))]
+    Some(r#"keep type int for field "amount""#))]
 #[case::made_nullable(order(&["amount: int"]), order(&["amount: [\"null\",\"int\"]"]),
     r#"field "amount" can now be null (previously int), so readers with version 3 cannot read new data"#,
-    Some("keep field amount int"))]
+    Some(r#"keep type int for field "amount""#))]
 #[case::made_nullable_with_a_default(order(&["amount: int = 0"]), order(&["amount: [\"null\",\"int\"] = null"]),
     r#"field "amount" can now be null (previously int), so readers with version 3 cannot read new data"#,
-    Some("keep field amount int"))]
+    Some(r#"keep type int for field "amount""#))]
 #[case::values_changed(order(&[&format!("m: {}", map("int"))]), order(&[&format!("m: {}", map("long"))]),
     r#"values of field "m" changed from int to long, so readers with version 3 cannot read new data"#,
-    Some("keep values of field m int"))]
+    Some(r#"keep type int for values of field "m""#))]
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
     r#"in field "s", record "shop.One" was renamed to "shop.Two", so readers with version 3 cannot read new data"#,
-    Some("keep the name shop.One, unless it is another record"))]
+    Some(r#"keep the name "shop.One", unless it is a different record"#))]
 #[case::nothing_but_null_would_be_left(order(&["s: [\"null\",\"int\"]"]), order(&["s: [\"null\",\"string\"]"]),
     r#"field "s" can now be string (previously null or int), so readers with version 3 cannot read new data"#,
     None)]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
     r#"record "shop.One" was renamed to "shop.Two", so readers with version 3 cannot read new data"#,
-    Some("keep the name shop.One, unless it is another record"))]
+    Some(r#"keep the name "shop.One", unless it is a different record"#))]
 #[case::size(
     fixed("Hash", 16),
     fixed("Hash", 32),
     r#"fixed "Hash" changed from 16 to 32 bytes, so readers with version 3 cannot read new data"#,
-    Some("keep the size 16 of fixed Hash")
+    Some(r#"keep size 16 for fixed "Hash""#)
 )]
 #[case::symbols_added(
     symbols("Kind", "A"),
     symbols("Kind", "A B"),
     r#"enum "Kind" gained "B" and had no default, so readers with version 3 cannot read new data"#,
-    Some("leave B out of enum Kind until its readers have a default")
+    Some(r#"remove "B" from enum "Kind" until its readers have a default"#)
 )]
 #[case::branch_added(order(&[&format!("s: {}", union(&["null", "int"]))]), order(&[&format!("s: {}", union(&["null", "int", "string"]))]),
     r#"field "s" can now be string (previously null or int), so readers with version 3 cannot read new data"#,
-    Some("leave string out of field s"))]
+    Some(r#"remove string from field "s""#))]
 #[case::branch_changed_inside(in_union(&["n: int", "z: int"]), in_union(&["n: int"]),
     r#"in field "s", field "S.z" was removed and had no default, so readers with version 3 cannot read new data"#,
-    Some("keep z of S"))]
+    Some(r#"keep field "S.z""#))]
 #[case::field_renamed(order(&["order_id: string"]), order(&["orderId: string"]),
     r#"field "order_id" was removed and had no default, so readers with version 3 cannot read new data"#,
-    Some("keep the name order_id"))]
+    Some(r#"keep the name "order_id""#))]
 #[case::ambiguous(order(&["y: int aka x"]), order(&["x: int", "y: int"]),
     r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
     None)]
 fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: Option<&str>) {
-    assert_eq!(sentence(&difference(&old, &new, Forward), Forward, "version 3"), said);
+    assert_eq!(render(&difference(&old, &new, Forward), Forward, "version 3"), said);
     assert_eq!(hint(&old, &new, Forward).as_deref(), hinted);
 }
 
 /// The registry compares with the remaining branch, but the message says that one was removed.
 #[rstest]
 #[case::all_of_it(kind("Payment"), "the schema", "is")]
-#[case::a_field(order(&["p: Payment"]), "field p", "is")]
-#[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field p", "are")]
+#[case::a_field(order(&["p: Payment"]), "field \"p\"", "is")]
+#[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field \"p\"", "are")]
 fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &str, #[case] is: &str) {
     let (card, cash) = (record("Card", &["pan: string"]), record("Cash", &["amount: double"]));
     let of = |payment: &str| schema.replace("\"Payment\"", payment);
     let (both, one) = (of(&union(&[&card, &cash])), of(&card));
-    let told = |old: &str, new: &str, direction| {
+    let reported = |old: &str, new: &str, direction| {
         let (reader, writer) = if direction == Backward { (new, old) } else { (old, new) };
         let found = compare(reader, writer);
         let rules: Vec<(&str, u32)> = found.iter().map(|one| (one.rule.name(), one.places)).collect();
         assert_eq!(rules, [("NAME_MISMATCH", 1), ("READER_FIELD_MISSING_DEFAULT_VALUE", 0)]);
-        let told = |one: &Finding| {
-            let Mended { hint, text } = mended(new, old, one, direction).remove(0);
+        let reported = |one: &Finding| {
+            let Mended { hint, text } = fixes(new, old, one, direction).remove(0);
             let (reader, writer) = if direction == Backward { (&*text, old) } else { (old, &*text) };
             assert_eq!(compare(reader, writer), [], "{text}");
-            format!("{}: {hint}", sentence(one, direction, "version 3"))
+            format!("{}: {hint}", render(one, direction, "version 3"))
         };
-        let told: Vec<String> = found.iter().map(told).collect();
-        assert_eq!(told[0], told[1]);
-        told[0].clone()
+        let reported: Vec<String> = found.iter().map(reported).collect();
+        assert_eq!(reported[0], reported[1]);
+        reported[0].clone()
     };
     assert_eq!(
-        told(&both, &one, Backward),
+        reported(&both, &one, Backward),
         format!(
-            "{place} may be record Cash in version 3, and {is} only record Card now, so data written with version 3 cannot be \
-             read: keep record Cash in {place}"
+            "{place} can no longer be record \"Cash\" (now record \"Card\"), so data written with version 3 cannot be \
+             read: keep record \"Cash\" in {place}"
         )
     );
     assert_eq!(
-        told(&one, &both, Forward),
+        reported(&one, &both, Forward),
         format!(
-            "{place} may now be record Cash, and {is} only record Card in version 3, so readers with version 3 cannot \
-             read new data: leave record Cash out of {place}"
+            "{place} can now be record \"Cash\" (previously record \"Card\"), so readers with version 3 cannot \
+             read new data: remove record \"Cash\" from {place}"
         )
     );
 }
@@ -239,17 +239,16 @@ fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
     let [both, left, before] = [union(&[&first, &second]), second, first].map(|kind| order(&[&format!("c: {kind}")]));
     let found = difference(&both, &left, Backward);
     assert_eq!(
-        sentence(&found, Backward, "version 3"),
+        render(&found, Backward, "version 3"),
         r#"field "c" can no longer be record "v1.Card" (now record "Card"), so data written with version 3 cannot be read"#
     );
-    assert_eq!(hint(&both, &left, Backward).as_deref(), Some("keep record v1.Card in field c"));
+    assert_eq!(hint(&both, &left, Backward).as_deref(), Some(r#"keep record "v1.Card" in field "c""#));
     let found = difference(&before, &both, Forward);
     assert_eq!(
-        sentence(&found, Forward, "version 3"),
-        "field c may now be record v2.Card, and is only record Card in version 3, so readers with version 3 cannot \
-         read new data"
+        render(&found, Forward, "version 3"),
+        r#"field "c" can now be record "v2.Card" (previously record "Card"), so readers with version 3 cannot read new data"#
     );
-    assert_eq!(hint(&before, &both, Forward).as_deref(), Some("leave record v2.Card out of field c"));
+    assert_eq!(hint(&before, &both, Forward).as_deref(), Some(r#"remove record "v2.Card" from field "c""#));
 }
 
 /// Old readers cannot read it all the same: they know no alias of the new schema.
@@ -257,9 +256,9 @@ fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
 fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
     let new = aka(&record("b.Y", &["d: int aka c"]), "a.X");
     let found = compare(&record("a.X", &["c: int"]), &new);
-    let told: Vec<String> = found.iter().map(|one| sentence(one, Forward, "version 3")).collect();
+    let reported: Vec<String> = found.iter().map(|one| render(one, Forward, "version 3")).collect();
     assert_eq!(
-        told,
+        reported,
         [
             r#"record "a.X" was renamed to "b.Y", so readers with version 3 cannot read new data"#,
             r#"field "c" was removed and had no default, so readers with version 3 cannot read new data"#
@@ -270,22 +269,22 @@ fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
 /// An alias would silently read every address as a default point.
 #[rstest]
 #[case::records(record("Address", &["street: string"]), record("GeoPoint", &["lat: double", "lon: double"]),
-    "field e is now record GeoPoint, which cannot be read from record Address")]
+    "field \"e\" changed from record \"Address\" to record \"GeoPoint\"")]
 #[case::enums(
     symbols("Kind", "A B"),
     symbols_or("Colour", "RED", "RED"),
-    "field e is now enum Colour, which cannot be read from enum Kind"
+    "field \"e\" changed from enum \"Kind\" to enum \"Colour\""
 )]
 #[case::branches(union(&["null", &record("Deleted", &["reason: string"])]), union(&["null", &record("Created", &[r#"mail: string = """#])]),
-    "field e is null or record Created, which lacks record Deleted")]
+    "field \"e\" can no longer be record \"Deleted\" (now null or record \"Created\")")]
 fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] new: String, #[case] said: &str) {
     let [old, new] = [old, new].map(|kind| order(&[&format!("e: {kind}")]));
     let found = compare(&new, &old);
     assert_eq!(found.iter().map(|one| one.places).sum::<u32>(), 1, "one tells all");
     for one in &found {
         let expected = format!("{said}, so data written with version 3 cannot be read");
-        assert_eq!(sentence(one, Backward, "version 3"), expected);
-        let hints: Vec<String> = mended(&new, &old, one, Backward).into_iter().map(|mended| mended.hint).collect();
+        assert_eq!(render(one, Backward, "version 3"), expected);
+        let hints: Vec<String> = fixes(&new, &old, one, Backward).into_iter().map(|fixed| fixed.hint).collect();
         assert!(!hints.iter().any(|hint| hint.contains("alias")), "{hints:?}");
     }
 }
@@ -294,8 +293,8 @@ fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] ne
 fn each_branch_that_is_gone_is_told() {
     let found = compare(&union(&["null"]), &union(&["null", "int", "string"]));
     let texts: Vec<String> = found.iter().map(|one| one.facts.writer.to_string()).collect();
-    let told: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
-    assert_eq!(told, [("int", 1), ("string", 1)]);
+    let reported: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
+    assert_eq!(reported, [("int", 1), ("string", 1)]);
 }
 
 /// Like `before` and `after` in a Debezium event.
@@ -307,8 +306,8 @@ fn what_breaks_in_one_type_is_told_once() {
     };
     let found = compare(&change("string"), &change("int"));
     let texts: Vec<String> = found.iter().map(|one| one.facts.subject.to_string()).collect();
-    let told: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
-    assert_eq!(told, [(r#"field "before""#, 0), (r#"field "after""#, 0), (r#"field "Value.id""#, 3)]);
+    let reported: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
+    assert_eq!(reported, [(r#"field "before""#, 0), (r#"field "after""#, 0), (r#"field "Value.id""#, 3)]);
 }
 
 #[test]
@@ -316,7 +315,7 @@ fn a_mended_text_keeps_all_else_as_it_was() {
     let old = record("R", &[]);
     let new = "{ \"type\": \"record\", // a comment\n  \"name\": \"R\",\n  \"fields\": [\n    { \"name\": \"a\", \"type\": \"int\" } ] }";
     let found = difference(&old, new, Backward);
-    assert_eq!(mended(new, &old, &found, Backward)[0].text, new.replace("\"int\"", "\"int\", \"default\": 0"));
+    assert_eq!(fixes(new, &old, &found, Backward)[0].text, new.replace("\"int\"", "\"int\", \"default\": 0"));
 }
 
 #[test]
@@ -324,6 +323,6 @@ fn long_lists_are_cut() {
     let names: Vec<String> = (10..60).map(|number| format!("S{number}")).collect();
     let old = symbols("Kind", &names.join(" "));
     let found = difference(&old, &symbols("Kind", "S10"), Backward);
-    assert!(found.facts.writer.to_string().ends_with("S30, 29 more"), "{}", found.facts.writer);
-    assert_eq!(mended(&symbols("Kind", "S10"), &old, &found, Backward)[0].text.matches("\"S").count(), 50);
+    assert!(found.facts.writer.to_string().ends_with("\"S30\" and 29 more"), "{}", found.facts.writer);
+    assert_eq!(fixes(&symbols("Kind", "S10"), &old, &found, Backward)[0].text.matches("\"S").count(), 50);
 }

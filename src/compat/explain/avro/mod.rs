@@ -17,7 +17,7 @@ pub mod renames;
 mod rules_tests;
 
 use crate::compat::check::avro::checker::{self, Stop};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::profile::{AmbiguousField, AvroRules};
 use crate::schema::MAX_DEPTH;
@@ -25,17 +25,17 @@ use crate::schema::avro::Schema;
 
 pub(crate) use crate::compat::source::avro::Source;
 pub(crate) use locate::{Outline, spans};
-pub use messages::{lacks_field, sentence};
+pub use messages::{lacks_field, render};
 
 /// Compares two schemas. The findings are in the library's order, repeats included; all are breaking, at most 10,000.
 pub fn differences(
     reader: &Schema,
     writer: &Schema,
     rules: &AvroRules,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Vec<Finding>, Failure> {
-    match checker::check(reader, writer, rules, effort) {
-        Ok((findings, outcome)) => Ok(describe::differences(reader, writer, &findings, outcome, effort)),
+    match checker::check(reader, writer, rules, budget) {
+        Ok((findings, outcome)) => Ok(describe::differences(reader, writer, &findings, outcome, budget)),
         Err(Stop::Throws { record, at, writer: found }) => {
             let exception = describe::exception(reader, writer, record, at, found);
             match rules.ambiguous_field {

@@ -1,6 +1,6 @@
 //! A compact notation for Avro schemas in tests.
 
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::finding::{Failure, Finding};
 use crate::compat::model::profile::{AvroRules, CONFLUENT_8_3};
 use crate::schema::Reading;
@@ -77,9 +77,9 @@ fn field(written: &str) -> String {
     format!(r#"{{"name":"{name}","type":{}{default}{aliases}}}"#, kind(written))
 }
 
-fn quoted(words: &str) -> String {
-    let words: Vec<String> = words.split(' ').map(|word| format!("\"{word}\"")).collect();
-    words.join(",")
+fn quoted(describe: &str) -> String {
+    let describe: Vec<String> = describe.split(' ').map(|word| format!("\"{word}\"")).collect();
+    describe.join(",")
 }
 
 /// Parses a stored schema.
@@ -94,11 +94,11 @@ pub(crate) fn compare(reader: &str, writer: &str) -> Vec<Finding> {
 
 /// The same for schemas that were read.
 pub(crate) fn differences(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Result<Vec<Finding>, Failure> {
-    crate::compat::explain::avro::differences(reader, writer, rules, &mut Effort::default())
+    crate::compat::explain::avro::differences(reader, writer, rules, &mut Budget::default())
 }
 
 /// The same as rules and paths: `TYPE_MISMATCH /fields/0/type, …`; empty where the reader reads the writer.
-pub(crate) fn told(reader: &str, writer: &str) -> String {
+pub(crate) fn reported(reader: &str, writer: &str) -> String {
     let lines: Vec<String> =
         compare(reader, writer).iter().map(|found| format!("{} {}", found.rule, found.path)).collect();
     lines.join(", ")

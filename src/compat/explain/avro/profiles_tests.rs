@@ -103,7 +103,7 @@ fn a_failure_names_the_field() {
     let old = read(&record("R", &["x: int", "y: int"]), profile, Reading::Stored).unwrap();
     let new = read(&record("R", &["y: int aka x"]), profile, Reading::New).unwrap();
     let failure = differences(&new, &old, &profile.avro.unwrap()).unwrap_err();
-    let words =
-        r#"the registry fails over this pair: field "y" matches more than one field by name or alias ("y", "x")"#;
-    assert_eq!(failure.to_string(), words);
+    let describe =
+        r#"the registry fails on this pair: field "y" matches more than one field by name or alias ("y", "x")"#;
+    assert_eq!(failure.to_string(), describe);
 }

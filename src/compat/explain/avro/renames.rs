@@ -6,8 +6,8 @@ use std::collections::{HashMap, HashSet};
 
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::rules::{self, Source};
-use crate::compat::model::budget::Effort;
-use crate::compat::model::names::{likeness, words};
+use crate::compat::model::budget::Budget;
+use crate::compat::model::names::{likeness, describe};
 use crate::schema::avro::{Record, Schema, TypeId};
 
 /// An unmatched reader field, and one candidate for its old name.
@@ -27,43 +27,43 @@ pub(crate) struct Renamed {
 const MAX_LEFT: usize = 8;
 
 /// Returns the renames in field order. A guess also requires compatible types, ignoring type names.
-pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), effort: &mut Effort) -> Vec<Renamed> {
+pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), budget: &mut Budget) -> Vec<Renamed> {
     let (fields, written) = (&reader.1.fields, &writer.1.fields);
-    effort.spend(fields.len() + written.len());
-    let (new, gone) = if effort.is_spent() { Default::default() } else { loose(reader.1, writer.1) };
-    if new.is_empty() || gone.is_empty() {
+    budget.spend(fields.len() + written.len());
+    let (new, removed) = if budget.is_spent() { Default::default() } else { loose(reader.1, writer.1) };
+    if new.is_empty() || removed.is_empty() {
         return Vec::new();
     }
-    let mut reads = |new: &Loose, gone: &Loose, how: Reads| {
-        let (one, other) = ((reader.0, fields[new.at].kind), (writer.0, written[gone.at].kind));
-        !effort.is_spent() && how(one, other, effort)
+    let mut reads = |new: &Loose, removed: &Loose, how: Reads| {
+        let (one, other) = ((reader.0, fields[new.at].kind), (writer.0, written[removed.at].kind));
+        !budget.is_spent() && how(one, other, budget)
     };
     let mut spelled = HashMap::new();
-    for gone in &gone {
-        spelled.entry(words(&written[gone.at].name).concat()).or_insert(*gone);
+    for removed in &removed {
+        spelled.entry(describe(&written[removed.at].name).concat()).or_insert(*removed);
     }
     let (mut found, mut new_left) = (Vec::new(), Vec::new());
     for new in new {
-        match spelled.remove(&words(&fields[new.at].name).concat()) {
-            Some(gone) => {
-                let is_readable = reads(&new, &gone, fast_path::reads_type);
-                found.push(Renamed { at: new.at, was: gone.at, by_name: true, is_readable });
+        match spelled.remove(&describe(&fields[new.at].name).concat()) {
+            Some(removed) => {
+                let is_readable = reads(&new, &removed, fast_path::reads_type);
+                found.push(Renamed { at: new.at, was: removed.at, by_name: true, is_readable });
             }
             None => new_left.push(new),
         }
     }
     let taken: HashSet<usize> = found.iter().map(|renamed| renamed.was).collect();
-    let gone_left: Vec<Loose> = gone.into_iter().filter(|gone| !taken.contains(&gone.at)).collect();
+    let gone_left: Vec<Loose> = removed.into_iter().filter(|removed| !taken.contains(&removed.at)).collect();
     if new_left.len().max(gone_left.len()) <= MAX_LEFT {
-        let gone_words: Vec<_> = gone_left.iter().map(|gone| words(&written[gone.at].name)).collect();
+        let gone_words: Vec<_> = gone_left.iter().map(|removed| describe(&written[removed.at].name)).collect();
         let mut pairs = Vec::new();
         for new in &new_left {
-            let new_words = words(&fields[new.at].name);
-            for (gone, gone_words) in gone_left.iter().zip(&gone_words) {
-                let is_readable = reads(new, gone, fast_path::reads_type);
-                if is_readable || reads(new, gone, fast_path::reads_under_other_names) {
+            let new_words = describe(&fields[new.at].name);
+            for (removed, gone_words) in gone_left.iter().zip(&gone_words) {
+                let is_readable = reads(new, removed, fast_path::reads_type);
+                if is_readable || reads(new, removed, fast_path::reads_under_other_names) {
                     let likeness = likeness(&new_words, gone_words);
-                    pairs.push(Pair { new: *new, gone: *gone, likeness, is_readable });
+                    pairs.push(Pair { new: *new, removed: *removed, likeness, is_readable });
                 }
             }
         }
@@ -74,7 +74,7 @@ pub(crate) fn renamed(reader: (&Schema, &Record), writer: (&Schema, &Record), ef
 }
 
 /// Whether a reader's type reads a writer's.
-type Reads = fn((&Schema, TypeId), (&Schema, TypeId), &mut Effort) -> bool;
+type Reads = fn((&Schema, TypeId), (&Schema, TypeId), &mut Budget) -> bool;
 
 /// The candidate old names: `tel or mobile`.
 pub(crate) fn former_names(found: &[Renamed], writer: &Record) -> String {
@@ -91,7 +91,7 @@ struct Loose {
 
 /// Those of the reader, and those of the writer.
 fn loose(reader: &Record, writer: &Record) -> (Vec<Loose>, Vec<Loose>) {
-    let (mut new, mut gone, mut after) = (Vec::new(), Vec::new(), None);
+    let (mut new, mut removed, mut after) = (Vec::new(), Vec::new(), None);
     let mut is_read = vec![false; writer.fields.len()];
     for (at, field) in reader.fields.iter().enumerate() {
         match rules::source(field, writer, at) {
@@ -106,17 +106,17 @@ fn loose(reader: &Record, writer: &Record) -> (Vec<Loose>, Vec<Loose>) {
     for (at, is_read) in is_read.into_iter().enumerate() {
         match is_read {
             true => after = Some(at),
-            false => gone.push(Loose { at, after }),
+            false => removed.push(Loose { at, after }),
         }
     }
-    (new, gone)
+    (new, removed)
 }
 
 /// A field of the reader, and one of the writer that it may have been.
 #[derive(Clone, Copy)]
 struct Pair {
     new: Loose,
-    gone: Loose,
+    removed: Loose,
     /// How many words their names share.
     likeness: usize,
     is_readable: bool,
@@ -124,12 +124,12 @@ struct Pair {
 
 impl Pair {
     fn shares_a_field(&self, other: &Pair) -> bool {
-        self.new.at == other.new.at || self.gone.at == other.gone.at
+        self.new.at == other.new.at || self.removed.at == other.removed.at
     }
 
     /// Whether both are at the same position.
     fn stands_there(&self) -> bool {
-        self.new.after == self.gone.after
+        self.new.after == self.removed.after
     }
 }
 
@@ -149,14 +149,14 @@ fn guessed(mut pairs: Vec<Pair>) -> Vec<Renamed> {
     pairs.retain(Pair::stands_there);
     let is_even = |pair: &&Pair| {
         let there = || pairs.iter().filter(|other| other.new.after == pair.new.after);
-        let came: HashSet<usize> = there().map(|pair| pair.new.at).collect();
-        let went: HashSet<usize> = there().map(|pair| pair.gone.at).collect();
-        came.len() == went.len()
+        let added: HashSet<usize> = there().map(|pair| pair.new.at).collect();
+        let went: HashSet<usize> = there().map(|pair| pair.removed.at).collect();
+        added.len() == went.len()
     };
     let all = found.iter().chain(pairs.iter().filter(is_even));
     let renamed = |pair: &Pair| {
-        let Pair { new, gone, is_readable, .. } = *pair;
-        Renamed { at: new.at, was: gone.at, by_name: false, is_readable }
+        let Pair { new, removed, is_readable, .. } = *pair;
+        Renamed { at: new.at, was: removed.at, by_name: false, is_readable }
     };
     all.map(renamed).collect()
 }

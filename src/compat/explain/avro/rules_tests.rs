@@ -8,7 +8,7 @@ use crate::schema::avro::parse;
 use crate::schema::{Reading, Reference};
 
 fn both(old: &str, new: &str) -> (String, String) {
-    (told(new, old), told(old, new))
+    (reported(new, old), reported(old, new))
 }
 
 #[track_caller]
@@ -34,7 +34,7 @@ fn primitives_are_promoted_one_way() {
     for old in all {
         for new in all {
             let reads = old == new || promoted.contains(&(old, new));
-            assert_eq!(told(new, old), if reads { OK } else { "TYPE_MISMATCH /" }, "{old} read as {new}");
+            assert_eq!(reported(new, old), if reads { OK } else { "TYPE_MISMATCH /" }, "{old} read as {new}");
         }
     }
 }
@@ -198,7 +198,7 @@ fn blind_spots(#[case] old: String, #[case] new: String) {
 fn what_happens_to_an_order(#[case] new: &[&str], #[case] backward: bool, #[case] forward: bool) {
     let old = record("Order", &["id: string", "amount: double", "status: string"]);
     let new = record("Order", new);
-    assert_eq!((told(&new, &old).is_empty(), told(&old, &new).is_empty()), (backward, forward));
+    assert_eq!((reported(&new, &old).is_empty(), reported(&old, &new).is_empty()), (backward, forward));
 }
 
 #[rstest]
@@ -211,7 +211,7 @@ fn what_happens_to_an_order_with_defaults(
     #[case] forward: bool,
 ) {
     let (old, new) = (record("Order", old), record("Order", new));
-    assert_eq!((told(&new, &old).is_empty(), told(&old, &new).is_empty()), (backward, forward));
+    assert_eq!((reported(&new, &old).is_empty(), reported(&old, &new).is_empty()), (backward, forward));
 }
 
 #[test]
@@ -233,8 +233,8 @@ fn a_pair_first_met_in_a_union_is_told_with_a_path_from_there() {
         let inner = record("In", &[&format!("f: {}", fixed("F", size))]);
         record("R", &[&format!("a: {}", union(&["null", &inner])), "b: F"])
     };
-    let told = "MISSING_UNION_BRANCH /fields/0/type/1, FIXED_SIZE_MISMATCH /fields/0/type/size";
-    says(&two(4), &two(8), told, told);
+    let reported = "MISSING_UNION_BRANCH /fields/0/type/1, FIXED_SIZE_MISMATCH /fields/0/type/size";
+    says(&two(4), &two(8), reported, reported);
 }
 
 /// A result found under an assumption is kept after the assumption fails.
@@ -249,11 +249,11 @@ fn the_librarys_assumptions_outlive_their_failure() {
     let branch = within("b", &record("L", &[]));
     let reader = record("R", &[&format!("u: {}", union(&[&reader_l, &branch])), "q: a.M"]);
     let writer = record("R", &[&format!("u: {}", union(&[&writer_l])), "q: x.M"]);
-    assert_eq!(told(&reader, &writer), OK);
+    assert_eq!(reported(&reader, &writer), OK);
     // Without the second branch nothing hides the failure.
     let reader = record("R", &[&format!("u: {reader_l}"), "q: a.M"]);
     let writer = record("R", &[&format!("u: {writer_l}"), "q: x.M"]);
-    assert_eq!(told(&reader, &writer), "TYPE_MISMATCH /fields/0/type/fields/1/type");
+    assert_eq!(reported(&reader, &writer), "TYPE_MISMATCH /fields/0/type/fields/1/type");
 }
 
 #[test]

@@ -9,21 +9,21 @@ use crate::schema::json::{
 };
 
 /// The number of branches or values that are named.
-const MOST_LISTED: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// The number of properties that identify an unnamed object.
-const MOST_PROPERTIES: usize = 3;
+const MAX_PROPERTIES: usize = 3;
 
 /// The number of properties to choose them from.
-const MOST_LOOKED_AT: usize = 50;
+const MAX_CANDIDATES: usize = 50;
 
 /// The depth to which nested combinations are described.
-const MOST_LEVELS: usize = 2;
+const MAX_LEVELS: usize = 2;
 
 const OR: &str = " or ";
 
-pub fn words(schema: &Schema, id: NodeId) -> Description {
-    words_to(schema, id, MOST_LEVELS)
+pub fn describe(schema: &Schema, id: NodeId) -> Description {
+    words_to(schema, id, MAX_LEVELS)
 }
 
 /// A branch's name from its `$ref` or title.
@@ -33,14 +33,14 @@ pub fn name(schema: &Schema, branch: NodeId) -> Option<&str> {
         Kind::Reference(reference) => reference.reference.rsplit(['/', '#']).find(|part| !part.is_empty()),
         _ => None,
     };
-    of_reference.or_else(|| node.notes.as_ref()?.title.as_deref())
+    of_reference.or_else(|| node.annotations.as_ref()?.title.as_deref())
 }
 
 /// The discriminator property of object branches.
 pub fn tag<'s>(schema: &'s Schema, branches: &[NodeId]) -> Option<&'s str> {
     let objects = branches.iter().filter_map(|id| object(schema, *id));
     let value = |object: &'s ObjectNode, of: &Property| only_value(schema, object.property(&of.name, of.hash)?.schema);
-    let first = objects.clone().next()?.properties.iter().take(MOST_LOOKED_AT);
+    let first = objects.clone().next()?.properties.iter().take(MAX_CANDIDATES);
     let tells_apart = |property: &&Property| {
         let mut seen = HashSet::new();
         objects.clone().all(|object| value(object, property).is_some_and(|value| seen.insert(value)))
@@ -90,12 +90,12 @@ pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
     }
     let (only, others) = (branches(of), branches(other));
     let tag = if only.len() < others.len() { tag(other.0, &others) } else { tag(of.0, &only) };
-    let words =
-        |schema, ids: Vec<NodeId>| ids.into_iter().map(move |id| branch(schema, id, MOST_LEVELS, tag).to_string());
-    let others: HashSet<String> = words(other.0, others).collect();
-    let mut only: Vec<String> = words(of.0, only).collect();
-    only.retain(|words| !others.contains(words));
-    lists::first(MOST_LISTED, only.into_iter(), OR)
+    let describe =
+        |schema, ids: Vec<NodeId>| ids.into_iter().map(move |id| branch(schema, id, MAX_LEVELS, tag).to_string());
+    let others: HashSet<String> = describe(other.0, others).collect();
+    let mut only: Vec<String> = describe(of.0, only).collect();
+    only.retain(|describe| !others.contains(describe));
+    lists::first(MAX_LISTED, only.into_iter(), OR)
 }
 
 /// Whether two descriptions are equal, ignoring branch order.
@@ -164,8 +164,8 @@ fn words_to(schema: &Schema, id: NodeId, levels: usize) -> Description {
                 other => [other.to_string()],
             };
             let listed = match combined.criterion {
-                Criterion::All => lists::cut(MOST_LISTED, ids.map(grouped)),
-                _ => lists::cut(MOST_LISTED, ids.map(|id| choices(schema, *id, levels - 1, tag))),
+                Criterion::All => lists::cut(MAX_LISTED, ids.map(grouped)),
+                _ => lists::cut(MAX_LISTED, ids.map(|id| choices(schema, *id, levels - 1, tag))),
             };
             match combined.criterion {
                 _ if listed.len() == 1 => describe(&combined.branches[0]),
@@ -175,7 +175,7 @@ fn words_to(schema: &Schema, id: NodeId, levels: usize) -> Description {
         }
         Kind::Enum(values) => match values.keys.as_slice() {
             [only] => Only(value(only)),
-            keys => Other(format!("one of {}", lists::first(MOST_LISTED, keys.iter().map(|key| value(key)), ", "))),
+            keys => Other(format!("one of {}", lists::first(MAX_LISTED, keys.iter().map(|key| value(key)), ", "))),
         },
         Kind::Const(only) => Only(value(only.key.as_deref().unwrap_or("n"))),
     }
@@ -228,8 +228,8 @@ fn no_type(kind: &Kind) -> Option<&'static str> {
 }
 
 /// Describes a branch distinctly from its siblings.
-pub fn branch_words(schema: &Schema, id: NodeId) -> Description {
-    branch(schema, id, MOST_LEVELS, None)
+pub fn describe_branch(schema: &Schema, id: NodeId) -> Description {
+    branch(schema, id, MAX_LEVELS, None)
 }
 
 /// The names of a branch or of its nested alternatives.
@@ -239,7 +239,7 @@ fn choices(schema: &Schema, id: NodeId, levels: usize, tag: Option<&str>) -> Vec
             if levels > 0
                 && name(schema, id).is_none()
                 && inner.criterion != Criterion::All
-                && inner.branches.len() <= MOST_LISTED =>
+                && inner.branches.len() <= MAX_LISTED =>
         {
             let tag = self::tag(schema, &inner.branches);
             inner.branches.iter().flat_map(|id| choices(schema, *id, levels - 1, tag)).collect()
@@ -298,14 +298,14 @@ fn limits_of_number(number: &NumberNode) -> String {
 }
 
 fn limits<const N: usize>(all: [(&str, Option<String>); N]) -> String {
-    let given = all.into_iter().filter_map(|(keyword, limit)| Some(format!("{keyword} {}", limit?)));
-    given.collect::<Vec<_>>().join(" and ")
+    let collected = all.into_iter().filter_map(|(keyword, limit)| Some(format!("{keyword} {}", limit?)));
+    collected.collect::<Vec<_>>().join(" and ")
 }
 
 /// In alphabetical order: that of the text is not known.
 fn with_properties(object: &ObjectNode) -> String {
-    let mut names: Vec<&str> = object.properties.iter().take(MOST_LOOKED_AT).map(|property| &*property.name).collect();
+    let mut names: Vec<&str> = object.properties.iter().take(MAX_CANDIDATES).map(|property| &*property.name).collect();
     names.sort_unstable();
-    names.truncate(MOST_PROPERTIES);
+    names.truncate(MAX_PROPERTIES);
     if names.is_empty() { String::new() } else { format!(" with {}", names.join(", ")) }
 }

@@ -1,33 +1,33 @@
 //! Reads `format` from the raw text, because the registry's loader drops it from draft 2019-09 on.
 
-use super::subsumption::Taking;
+use super::subsumption::Subsumption;
 use super::types::STRING;
-use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::model::json_path::name;
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Dialect, Part, Value, Written};
+use crate::schema::json::{Dialect, Subschema, Value, RawSchema};
 
 /// How many `$ref`s are followed to one part.
 const MAX_REFERENCES: usize = 100;
 
 /// Whether a difference concerns the whole subschema, including its format.
-pub fn is_of_whole(found: &Found) -> bool {
+pub fn is_of_whole(found: &RawFinding) -> bool {
     matches!(found.rule, Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged)
 }
 
 /// Whether only the reader has a string format at such a difference.
-pub fn may_refuse(
-    found: &Found,
-    (reader, writer): (&mut Written<'_>, &mut Written<'_>),
-    taking: &mut Taking<'_>,
+pub fn may_reject(
+    found: &RawFinding,
+    (reader, writer): (&mut RawSchema<'_>, &mut RawSchema<'_>),
+    subsumption: &mut Subsumption<'_>,
 ) -> bool {
-    let may_be_text = |taking: &mut Taking<'_>| found.old.is_some_and(|old| taking.types(old) & STRING != 0);
+    let may_be_text = |subsumption: &mut Subsumption<'_>| found.old.is_some_and(|old| subsumption.types(old) & STRING != 0);
     let format = format_at(reader, &found.path);
-    format.is_some() && format != format_at(writer, &found.path) && may_be_text(taking)
+    format.is_some() && format != format_at(writer, &found.path) && may_be_text(subsumption)
 }
 
 /// The format of the part that a path leads to.
-fn format_at<'v>(written: &mut Written<'v>, path: &str) -> Option<&'v str> {
+fn format_at<'v>(written: &mut RawSchema<'v>, path: &str) -> Option<&'v str> {
     let mut part = written.root();
     for segment in path.split('/').filter(|segment| !segment.is_empty()) {
         let (of, value) = held(written, part, &name(segment))?;
@@ -38,7 +38,7 @@ fn format_at<'v>(written: &mut Written<'v>, path: &str) -> Option<&'v str> {
 }
 
 /// A keyword's value and its owner, following `$ref`s.
-fn held<'v>(written: &mut Written<'v>, part: Part<'v>, key: &str) -> Option<(Part<'v>, &'v Value<'v>)> {
+fn held<'v>(written: &mut RawSchema<'v>, part: Subschema<'v>, key: &str) -> Option<(Subschema<'v>, &'v Value<'v>)> {
     let mut part = part;
     for _ in 0..MAX_REFERENCES {
         let value = match part.value {

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::check::json::node::{At, Side};
 use crate::compat::model::finding::{Others, Unlisted, Whose};
 use crate::compat::model::profile::Policy;
@@ -29,25 +29,25 @@ fn place(at: At, reader: &Schema, writer: &Schema) -> Place {
 }
 
 /// The shallowest difference represents each group.
-pub fn causes(all: &[Found], reader: &Schema, writer: &Schema, policy: Policy) -> Vec<Cause> {
+pub fn causes(all: &[RawFinding], reader: &Schema, writer: &Schema, policy: Policy) -> Vec<Cause> {
     let mut causes = vec![Cause { places: 0, unlisted: None }; all.len()];
     let is_told_within = listed_nowhere(all, policy, &mut causes);
     let place = |at: Option<At>| at.map(|at| place(at, reader, writer));
     let mut first = HashMap::new();
     for (at, found) in all.iter().enumerate().filter(|(at, _)| !is_told_within[*at]) {
         let last = found.path.rsplit('/').next().unwrap_or_default();
-        let told = first.entry((found.rule, place(found.old), place(found.new), last)).or_insert(at);
-        if found.path.len() < all[*told].path.len() {
-            causes[at].places = std::mem::take(&mut causes[*told].places);
-            *told = at;
+        let reported = first.entry((found.rule, place(found.old), place(found.new), last)).or_insert(at);
+        if found.path.len() < all[*reported].path.len() {
+            causes[at].places = std::mem::take(&mut causes[*reported].places);
+            *reported = at;
         }
-        causes[*told].places += 1;
+        causes[*reported].places += 1;
     }
     causes
 }
 
 /// Marks one-sided properties and items. Returns the differences that nested ones explain.
-fn listed_nowhere(all: &[Found], policy: Policy, causes: &mut [Cause]) -> Vec<bool> {
+fn listed_nowhere(all: &[RawFinding], policy: Policy, causes: &mut [Cause]) -> Vec<bool> {
     let mut is_told_within = vec![false; all.len()];
     let mut rest = all.len();
     while let Some(at) = rest.checked_sub(1) {
@@ -64,7 +64,7 @@ fn listed_nowhere(all: &[Found], policy: Policy, causes: &mut [Cause]) -> Vec<bo
 }
 
 /// The catch-all schema that a one-sided property or item was compared with.
-fn unlisted(found: &Found) -> Option<Unlisted> {
+fn unlisted(found: &RawFinding) -> Option<Unlisted> {
     let Rule::Listed(part, listing) = found.rule else { return None };
     let rest = match listing {
         Listing::AddedIsCovered | Listing::AddedNotCovered => found.old,
@@ -96,30 +96,30 @@ mod tests {
     const LATER: &str = r#""$schema":"https://json-schema.org/draft/2020-12/schema","#;
 
     /// The reported findings and their counts when `integer` becomes `string`.
-    fn told(text: &str) -> Vec<String> {
+    fn reported(text: &str) -> Vec<String> {
         let read = |text: &str| read(SchemaType::Json, text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
         let (old, new) = (read(text), read(&text.replace("integer", "string")));
         let all = differences(&new, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
-        let told = all.iter().filter(|one| !one.is_told_elsewhere());
-        told.map(|Finding { facts, places, .. }| format!("{} ({places})", facts.subject)).collect()
+        let reported = all.iter().filter(|one| !one.is_duplicate());
+        reported.map(|Finding { facts: operands, places, .. }| format!("{} ({places})", operands.subject)).collect()
     }
 
     #[rstest]
     #[case::shared(
         r##""properties":{"a":{"$ref":"#/definitions/D"},"b":{"$ref":"#/definitions/D"}},"definitions":{"D":{"properties":{"x":{"type":"integer"}}}}"##,
-        &["property a.x (2)"]
+        &[r#"property "a.x" (2)"#]
     )]
     #[case::recursive(
         r##""properties":{"next":{"$ref":"#"},"x":{"type":"integer"}}"##,
-        &["property x (2)"]
+        &[r#"property "x" (2)"#]
     )]
     #[case::written_twice(
         r#""properties":{"a":{"properties":{"x":{"type":"integer"}}},"b":{"properties":{"x":{"type":"integer"}}}}"#,
-        &["property a.x (1)", "property b.x (1)"]
+        &[r#"property "a.x" (1)"#, r#"property "b.x" (1)"#]
     )]
     fn what_is_one_part_is_told_once(#[case] body: &str, #[case] expected: &[&str]) {
-        assert_eq!(told(&format!("{{{body}}}")), expected);
-        assert_eq!(told(&format!("{{{LATER}{body}}}")), expected, "in later drafts");
+        assert_eq!(reported(&format!("{{{body}}}")), expected);
+        assert_eq!(reported(&format!("{{{LATER}{body}}}")), expected, "in later drafts");
     }
 
     #[test]
@@ -129,8 +129,8 @@ mod tests {
         let new = read(r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#);
         for (reader, writer) in [(&new, &old), (&old, &new)] {
             let all = differences(reader, writer, &CONFLUENT_8_3, Policy::Strict).unwrap();
-            let told: Vec<_> = all.iter().filter(|one| one.breaks && !one.is_told_elsewhere()).collect();
-            assert!(matches!(told[..], [only] if only.rule.name() == "TYPE_CHANGED"), "{told:?}");
+            let reported: Vec<_> = all.iter().filter(|one| one.breaks && !one.is_duplicate()).collect();
+            assert!(matches!(reported[..], [only] if only.rule.name() == "TYPE_CHANGED"), "{reported:?}");
         }
     }
 }

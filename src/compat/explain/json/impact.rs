@@ -1,13 +1,13 @@
 //! Determines whether a rejected difference affects any data. Some are false positives.
 
-use super::subsumption::{Taking, takes_limits, takes_multiples};
-use crate::compat::check::json::findings::Found;
+use super::subsumption::{Subsumption, accepts_limits, accepts_multiples};
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::check::json::node::{At, Side};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::rule::json::{Bound, Listing, Opening, Part, Rest, Rule};
 use crate::schema::json::{ArrayNode, Kind, NodeId, Number, NumberNode, Property, Schema};
 
-pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking<'_>) -> Harm {
+pub fn impact(found: &RawFinding, reader: &Schema, writer: &Schema, subsumption: &mut Subsumption<'_>) -> Impact {
     let kind = |at: At| match at.side {
         Side::Reader => &reader.node(at.id).kind,
         Side::Writer => &writer.node(at.id).kind,
@@ -18,17 +18,17 @@ pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking
         Rule::MultipleOfChanged => new.zip(old).is_some_and(|(new, old)| !limits(Bound::MultipleOf, new, old)),
         Rule::Listed(Part::Property, Listing::RemovedFromClosed) => new.is_some_and(is_closed_by_patterns),
         Rule::Rest(of, opening) => match new.zip(old) {
-            Some((new, old)) if is_closed(old, writer) => return harm_of_closing(new, old),
+            Some((new, old)) if is_closed(old, writer) => return impact_of_closing(new, old),
             Some((new, old)) if opening == Opening::Narrowed => {
                 let at = |side: Side, id: Option<NodeId>| id.map(|id| side.at(id));
                 let (new, old) = (at(Side::Reader, rest(of, new)), at(Side::Writer, rest_or_all(of, old)));
-                return harm_of_whole(new, old, taking, reader, writer);
+                return harm_of_whole(new, old, subsumption, reader, writer);
             }
             _ => false,
         },
         Rule::SchemaAdded => match (found.new, old) {
-            (Some(all), Some(Kind::Array(listed))) => return harm_to_listed(all, listed, taking),
-            (all, _) => return harm_of_whole(all, None, taking, reader, writer),
+            (Some(all), Some(Kind::Array(listed))) => return impact_on_tuple(all, listed, subsumption),
+            (all, _) => return harm_of_whole(all, None, subsumption, reader, writer),
         },
         Rule::SchemaRemoved
         | Rule::TypeExtended
@@ -50,7 +50,7 @@ pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking
         | Rule::SumExtended
         | Rule::SumNarrowed
         | Rule::NotExtended
-        | Rule::NotNarrowed => return harm_of_whole(found.new, found.old, taking, reader, writer),
+        | Rule::NotNarrowed => return harm_of_whole(found.new, found.old, subsumption, reader, writer),
         Rule::IdChanged
         | Rule::TitleChanged
         | Rule::DescriptionChanged
@@ -75,9 +75,9 @@ pub fn harm(found: &Found, reader: &Schema, writer: &Schema, taking: &mut Taking
         | Rule::UniqueItemsRemoved => false,
     };
     match () {
-        () if is_harmless => Harm::None,
-        () if old.is_some_and(|old| may_say_as_much(found.rule, old)) => Harm::Possible,
-        () => Harm::Certain,
+        () if is_harmless => Impact::None,
+        () if old.is_some_and(|old| may_say_as_much(found.rule, old)) => Impact::Possible,
+        () => Impact::Certain,
     }
 }
 
@@ -119,7 +119,7 @@ fn most_listed(array: &ArrayNode) -> Option<usize> {
 }
 
 /// Closing an already closed model is harmless if all declarations remain.
-fn harm_of_closing(new: &Kind, old: &Kind) -> Harm {
+fn impact_of_closing(new: &Kind, old: &Kind) -> Impact {
     let is_harmless = match (new, old) {
         (Kind::Object(new), Kind::Object(old)) => {
             let is_listed = |one: &Property| new.property(&one.name, one.hash).is_some();
@@ -130,39 +130,39 @@ fn harm_of_closing(new: &Kind, old: &Kind) -> Harm {
         }
         _ => false,
     };
-    if is_harmless { Harm::None } else { Harm::Possible }
+    if is_harmless { Impact::None } else { Impact::Possible }
 }
 
 /// The impact of replacing a tuple with one schema for all items.
-fn harm_to_listed(all: At, old: &ArrayNode, taking: &mut Taking<'_>) -> Harm {
+fn impact_on_tuple(all: At, old: &ArrayNode, subsumption: &mut Subsumption<'_>) -> Impact {
     let (listed, rest) = (old.items.as_deref().unwrap_or_default(), old.additional.or(old.unevaluated));
     let has_room = old.max_items.is_none_or(|most| usize::try_from(most).is_ok_and(|most| most > listed.len()));
-    if taking.takes_anything(all) {
-        return Harm::None;
+    if subsumption.accepts_anything(all) {
+        return Impact::None;
     }
     if old.permits_additional && rest.is_none() && has_room {
-        return Harm::Certain;
+        return Impact::Certain;
     }
     let mut items = listed.iter().chain(&rest).map(|id| Side::Writer.at(*id));
-    match items.find(|item| !taking.takes(all, *item)) {
-        None => Harm::None,
-        Some(item) if taking.loses(all, item) => Harm::Certain,
-        Some(_) => Harm::Possible,
+    match items.find(|item| !subsumption.accepts(all, *item)) {
+        None => Impact::None,
+        Some(item) if subsumption.loses(all, item) => Impact::Certain,
+        Some(_) => Impact::Possible,
     }
 }
 
-fn harm_of_whole(new: Option<At>, old: Option<At>, taking: &mut Taking<'_>, reader: &Schema, writer: &Schema) -> Harm {
-    let Some(new) = new else { return Harm::Certain };
+fn harm_of_whole(new: Option<At>, old: Option<At>, subsumption: &mut Subsumption<'_>, reader: &Schema, writer: &Schema) -> Impact {
+    let Some(new) = new else { return Impact::Certain };
     // The old schema allowed any value here.
     let Some(old) = old else {
-        return if taking.takes_anything(new) { Harm::None } else { Harm::Certain };
+        return if subsumption.accepts_anything(new) { Impact::None } else { Impact::Certain };
     };
     // Split branches do not reflect the source.
     let is_whole = !reader.has_split_branches() && !writer.has_split_branches();
     match () {
-        () if is_whole && taking.takes(new, old) => Harm::None,
-        () if taking.loses(new, old) => Harm::Certain,
-        () => Harm::Possible,
+        () if is_whole && subsumption.accepts(new, old) => Impact::None,
+        () if subsumption.loses(new, old) => Impact::Certain,
+        () => Impact::Possible,
     }
 }
 
@@ -181,7 +181,7 @@ fn limits(bound: Bound, new: &Kind, old: &Kind) -> bool {
         (Bound::MaxItems, Kind::Array(new), Kind::Array(old)) => {
             most_listed(old).is_none_or(|most| new.max_items < i32::try_from(most).ok())
         }
-        (Bound::MultipleOf, Kind::Number(new), Kind::Number(old)) => !takes_multiples(new, old),
+        (Bound::MultipleOf, Kind::Number(new), Kind::Number(old)) => !accepts_multiples(new, old),
         (
             Bound::Minimum | Bound::Maximum | Bound::ExclusiveMinimum | Bound::ExclusiveMaximum,
             Kind::Number(new),
@@ -195,7 +195,7 @@ fn limits(bound: Bound, new: &Kind, old: &Kind) -> bool {
                 exclusive_maximum: only(Bound::ExclusiveMaximum, &new.exclusive_maximum),
                 ..NumberNode::default()
             };
-            !takes_limits(&limited, old)
+            !accepts_limits(&limited, old)
         }
         _ => true,
     }

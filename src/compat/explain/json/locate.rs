@@ -31,7 +31,7 @@ pub(crate) struct Source<'t> {
 
 /// A cursor in the text.
 #[derive(Clone, Copy)]
-struct Here<'s, 't> {
+struct Cursor<'s, 't> {
     json: &'s Json<'t>,
     /// The key that it is the value of.
     member: Option<&'s Member<'t>>,
@@ -47,7 +47,7 @@ impl<'t> Source<'t> {
     }
 
     /// The target of a path, if it is unique.
-    fn find(&self, path: &str, knows_branches: bool) -> Option<Here<'_, 't>> {
+    fn find(&self, path: &str, knows_branches: bool) -> Option<Cursor<'_, 't>> {
         let path = path.strip_prefix("#/")?;
         let segments: Vec<&str> = if path.is_empty() { Vec::new() } else { path.split('/').collect() };
         if segments.len() > MAX_SEGMENTS {
@@ -61,17 +61,17 @@ impl<'t> Source<'t> {
         }
     }
 
-    fn span(&self, here: Here<'_, 't>) -> Range<usize> {
+    fn span(&self, here: Cursor<'_, 't>) -> Range<usize> {
         let span = here.member.map_or_else(|| here.json.span(), Member::span);
         span.start + self.skipped..span.end + self.skipped
     }
 
-    fn root(&self) -> Here<'_, 't> {
-        Here { json: &self.json, member: None, is_apart: false }
+    fn root(&self) -> Cursor<'_, 't> {
+        Cursor { json: &self.json, member: None, is_apart: false }
     }
 
     /// Descends to a rule's keyword if the path omits it.
-    fn keyword<'s>(&'s self, difference: &Finding, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
+    fn keyword<'s>(&'s self, difference: &Finding, here: Cursor<'s, 't>) -> Option<Cursor<'s, 't>> {
         let schema = self.referred(here)?;
         match difference.rule.of_json()? {
             Rule::TypeExtended | Rule::TypeNarrowed | Rule::TypeChanged => schema.member("type"),
@@ -125,7 +125,7 @@ impl<'t> Source<'t> {
     }
 
     /// Follows `$ref`s. None if the target is external or ambiguous.
-    fn referred<'s>(&'s self, here: Here<'s, 't>) -> Option<Here<'s, 't>> {
+    fn referred<'s>(&'s self, here: Cursor<'s, 't>) -> Option<Cursor<'s, 't>> {
         let mut here = here;
         for _ in 0..MAX_REFERENCES {
             let Some(reference) = here.json.get_text("$ref") else { return Some(here) };
@@ -135,7 +135,7 @@ impl<'t> Source<'t> {
     }
 
     /// `#`, `#/definitions/x`, `#name`, or one of these after the schema's own `$id`.
-    fn named(&self, reference: &str) -> Option<Here<'_, 't>> {
+    fn named(&self, reference: &str) -> Option<Cursor<'_, 't>> {
         let (document, fragment) = reference.split_once('#').unwrap_or((reference, ""));
         let is_own = |key: &str| self.json.get_text(key).is_some_and(|id| id.trim_end_matches('#') == document);
         if !document.is_empty() && !is_own("$id") && !is_own("id") {
@@ -148,7 +148,7 @@ impl<'t> Source<'t> {
         }
     }
 
-    fn pointed(&self, pointer: &str) -> Option<Here<'_, 't>> {
+    fn pointed(&self, pointer: &str) -> Option<Cursor<'_, 't>> {
         let mut here = self.root();
         for token in pointer.split('/') {
             let token = percent_encoding::percent_decode_str(token).decode_utf8().ok()?;
@@ -162,7 +162,7 @@ impl<'t> Source<'t> {
     }
 
     /// The unique subschema with this anchor.
-    fn anchored(&self, name: &str) -> Option<Here<'_, 't>> {
+    fn anchored(&self, name: &str) -> Option<Cursor<'_, 't>> {
         let is_called = |json: &Json| {
             let id = |key| json.get_text(key).and_then(|id: &str| id.strip_prefix('#')) == Some(name);
             id("$id") || id("id") || json.get_text("$anchor") == Some(name)
@@ -183,19 +183,19 @@ impl<'t> Source<'t> {
     }
 }
 
-impl<'s, 't> Here<'s, 't> {
-    fn entered(self, member: &'s Member<'t>) -> Here<'s, 't> {
+impl<'s, 't> Cursor<'s, 't> {
+    fn entered(self, member: &'s Member<'t>) -> Cursor<'s, 't> {
         let id = member.json.get_text("$id").or_else(|| member.json.get_text("id"));
         let is_apart = self.is_apart || id.is_some_and(|id| !id.starts_with('#'));
-        Here { json: &member.json, member: Some(member), is_apart }
+        Cursor { json: &member.json, member: Some(member), is_apart }
     }
 
-    fn member(self, key: &str) -> Option<Here<'s, 't>> {
+    fn member(self, key: &str) -> Option<Cursor<'s, 't>> {
         self.json.member(key).map(|member| self.entered(member))
     }
 
-    fn item(self, at: usize) -> Option<Here<'s, 't>> {
-        Some(Here { json: self.json.as_list()?.get(at)?, member: None, ..self })
+    fn item(self, at: usize) -> Option<Cursor<'s, 't>> {
+        Some(Cursor { json: self.json.as_list()?.get(at)?, member: None, ..self })
     }
 
     fn key(self) -> Option<&'s str> {
@@ -227,12 +227,12 @@ struct Search<'s, 't> {
     source: &'s Source<'t>,
     /// Branches have the numbers of this text.
     knows_branches: bool,
-    found: Vec<Here<'s, 't>>,
+    found: Vec<Cursor<'s, 't>>,
     steps_left: usize,
 }
 
 impl<'s, 't> Search<'s, 't> {
-    fn go(&mut self, here: Here<'s, 't>, segments: &[&str]) {
+    fn go(&mut self, here: Cursor<'s, 't>, segments: &[&str]) {
         let Some((&first, rest)) = segments.split_first() else {
             self.found.push(here);
             return;
@@ -273,20 +273,20 @@ impl<'s, 't> Search<'s, 't> {
         }
     }
 
-    fn go_by_key(&mut self, here: Here<'s, 't>, key: &str, rest: &[&str]) {
+    fn go_by_key(&mut self, here: Cursor<'s, 't>, key: &str, rest: &[&str]) {
         if let Some(next) = here.member(key) {
             self.go(next, rest);
         }
     }
 
-    fn go_by_name(&mut self, map: Option<Here<'s, 't>>, segments: &[&str]) {
+    fn go_by_name(&mut self, map: Option<Cursor<'s, 't>>, segments: &[&str]) {
         if let (Some(map), Some((segment, rest))) = (map, segments.split_first()) {
             self.go_by_key(map, &name(segment), rest);
         }
     }
 
     /// An undeclared property was compared with the catch-all schema.
-    fn go_to_cover(&mut self, here: Here<'s, 't>, segments: &[&str]) {
+    fn go_to_cover(&mut self, here: Cursor<'s, 't>, segments: &[&str]) {
         let Some((segment, rest)) = segments.split_first().filter(|(_, rest)| !rest.is_empty()) else { return };
         let is_declared =
             here.json.get("properties").is_some_and(|properties| properties.get(&name(segment)).is_some());
@@ -296,7 +296,7 @@ impl<'s, 't> Search<'s, 't> {
     }
 
     /// One schema for all items, or one for each place.
-    fn go_to_items(&mut self, here: Here<'s, 't>, rest: &[&str]) {
+    fn go_to_items(&mut self, here: Cursor<'s, 't>, rest: &[&str]) {
         let places =
             here.member("prefixItems").or_else(|| here.member("items")).filter(|at| at.json.as_list().is_some());
         let place = rest.first().and_then(|place| place.parse().ok());

@@ -5,21 +5,21 @@ use std::borrow::Cow;
 use crate::compat::explain::sides::Sides;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::{Finding, Others, Unlisted, Whose};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::{Description, Operand};
 use crate::compat::model::rule::json::{Bound, Change, Listing, Opening, Part, Rest, Rule};
 
 /// Renders a finding, or its root cause if it has one.
-pub fn sentence(difference: &Finding, sides: Sides<'_>) -> String {
-    let told = difference.reason().unwrap_or(difference);
-    match told.rule.of_json() {
-        Some(rule) => Told::of(told, sides).sentence(rule),
-        None => told.rule.to_string(),
+pub fn render(difference: &Finding, sides: Sides<'_>) -> String {
+    let reported = difference.reason().unwrap_or(difference);
+    match reported.rule.of_json() {
+        Some(rule) => Message::of(reported, sides).render(rule),
+        None => reported.rule.to_string(),
     }
 }
 
 /// The arguments of a message.
-struct Told<'a> {
+struct Message<'a> {
     sides: Sides<'a>,
     subject: &'a Element,
     /// The reader's value.
@@ -32,13 +32,13 @@ struct Told<'a> {
     /// The name of each schema, or of its catch-all for undeclared members.
     at_reader: Cow<'a, str>,
     at_writer: Cow<'a, str>,
-    harm: Harm,
+    impact: Impact,
     /// The consequence of a breaking change.
     so: String,
 }
 
-impl<'a> Told<'a> {
-    fn of(difference: &'a Finding, sides: Sides<'a>) -> Told<'a> {
+impl<'a> Message<'a> {
+    fn of(difference: &'a Finding, sides: Sides<'a>) -> Message<'a> {
         let Sides { reader, writer, .. } = sides;
         let place = |whose: Whose, name: &'a str| match difference.unlisted {
             Some(Unlisted { by, others: Others::Properties }) if by == whose => {
@@ -47,24 +47,24 @@ impl<'a> Told<'a> {
             Some(Unlisted { by, others: Others::Items }) if by == whose => format!("additional items of {name}").into(),
             _ => name.into(),
         };
-        let facts = &difference.facts;
-        Told {
+        let operands = &difference.facts;
+        Message {
             sides,
-            subject: &facts.subject,
-            here: &facts.reader,
-            there: &facts.writer,
+            subject: &operands.subject,
+            here: &operands.reader,
+            there: &operands.writer,
             reader,
             writer,
             unlisted: difference.unlisted,
             at_reader: place(Whose::Reader, reader),
             at_writer: place(Whose::Writer, writer),
-            harm: difference.harm,
+            impact: difference.harm,
             so: consequence(difference.harm, reader, writer),
         }
     }
 
-    fn sentence(&self, rule: Rule) -> String {
-        let Told { subject, here, there, writer, at_reader, at_writer, so, .. } = self;
+    fn render(&self, rule: Rule) -> String {
+        let Message { subject, here, there, writer, at_reader, at_writer, so, .. } = self;
         let (is, has, s) = if subject.is_plural() { ("are", "have", "") } else { ("is", "has", "s") };
         match rule {
             Rule::IdChanged => format!("{subject} {has} a different $id in {at_reader} than in {at_writer}"),
@@ -87,7 +87,7 @@ impl<'a> Told<'a> {
                 "{subject} must match {there} in {at_writer} but {here} in {at_reader}; the registry rejects any \
                  pattern change, even a wider one"
             ),
-            Rule::RequiredAdded if self.harm != Harm::Certain => {
+            Rule::RequiredAdded if self.impact != Impact::Certain => {
                 format!("{subject} is optional in {at_writer} but required in {at_reader}, {so}")
             }
             Rule::RequiredAdded => format!(
@@ -114,10 +114,10 @@ impl<'a> Told<'a> {
             Rule::OptionalAddedToOpen | Rule::RequiredWithDefaultAddedToOpen => {
                 self.listed(Part::Property, Listing::AddedToOpen)
             }
-            Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen if self.harm == Harm::None => {
+            Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen if self.impact == Impact::None => {
                 self.listed(Part::Property, Listing::AddedToOpen)
             }
-            Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen if self.harm == Harm::Possible => {
+            Rule::RequiredAddedToOpen | Rule::RequiredAddedToUnopen if self.impact == Impact::Possible => {
                 format!("{subject} is undeclared in {at_writer} but required in {at_reader}, {so}")
             }
             Rule::RequiredAddedToOpen => format!(
@@ -140,7 +140,7 @@ impl<'a> Told<'a> {
             }
             Rule::EnumExtended => format!("{subject} allow{s} {here} in {at_reader} but not in {at_writer}"),
             // 1 for 1.0.
-            Rule::EnumNarrowed | Rule::EnumChanged if self.harm == Harm::None => {
+            Rule::EnumNarrowed | Rule::EnumChanged if self.impact == Impact::None => {
                 format!("{subject} spell{s} the number {there} of {at_writer} differently in {at_reader}, {so}")
             }
             Rule::EnumNarrowed | Rule::EnumChanged => {
@@ -149,7 +149,7 @@ impl<'a> Told<'a> {
             Rule::SumExtended => branches(subject, &format!("list{s}"), here, (at_reader, at_writer)),
             Rule::SumNarrowed => {
                 // Another branch may still allow the removed one's data.
-                let verb = if self.harm == Harm::Certain { "may be".to_owned() } else { format!("list{s}") };
+                let verb = if self.impact == Impact::Certain { "may be".to_owned() } else { format!("list{s}") };
                 branches(subject, &verb, there, (at_writer, at_reader)) + ", " + so
             }
             Rule::ProductExtended => branches(subject, "must match", here, (at_reader, at_writer)) + ", " + so,
@@ -171,7 +171,7 @@ impl<'a> Told<'a> {
 
     /// Describes both sides. One may be a catch-all for undeclared members.
     fn both(&self, is: &str) -> String {
-        let Told { subject, here, there, reader, writer, .. } = self;
+        let Message { subject, here, there, reader, writer, .. } = self;
         let of_others = |side: &str, what: &Operand, others: Others| {
             let only = if matches!(
                 what,
@@ -205,13 +205,13 @@ impl<'a> Told<'a> {
 
     /// Describes a tuple item of the reader against the writer's schema for all items.
     fn one_of_all(&self) -> String {
-        let Told { subject, here, there, reader, writer, .. } = self;
+        let Message { subject, here, there, reader, writer, .. } = self;
         let is = if subject.is_plural() { "are" } else { "is" };
         format!("{subject} {is} {here} in {reader}, but every item is {there} in {writer}")
     }
 
     fn limit(&self, bound: Bound, change: Change) -> String {
-        let Told { subject, here, there, at_reader, at_writer, so, .. } = self;
+        let Message { subject, here, there, at_reader, at_writer, so, .. } = self;
         let (has, keyword) = (if subject.is_plural() { "have" } else { "has" }, bound.keyword());
         match change {
             // `contains` implies `minContains: 1`.
@@ -235,7 +235,7 @@ impl<'a> Told<'a> {
 
     /// Describes a property or item that only one side declares.
     fn listed(&self, part: Part, listing: Listing) -> String {
-        let Told { subject, writer, at_reader, at_writer, so, .. } = self;
+        let Message { subject, writer, at_reader, at_writer, so, .. } = self;
         let is_new = format!("{subject} is declared in {at_reader} but not in {at_writer}");
         let is_gone = format!("{subject} is declared in {at_writer} but not in {at_reader}");
         let is_missing = match subject.0.len() > 1 {
@@ -246,11 +246,11 @@ impl<'a> Told<'a> {
             Part::Property => ("undeclared properties", "an undeclared property"),
             Part::Item => ("additional items", "an additional item"),
         };
-        let is_harmless = self.harm == Harm::None;
+        let is_harmless = self.impact == Impact::None;
         match listing {
-            Listing::AddedToOpen if part == Part::Item && demands(self.there) => self.one_of_all() + ", " + so,
+            Listing::AddedToOpen if part == Part::Item && constrains(self.there) => self.one_of_all() + ", " + so,
             // Another keyword may constrain it.
-            Listing::AddedToOpen if self.harm != Harm::Certain => format!("{is_new}, {so}"),
+            Listing::AddedToOpen if self.impact != Impact::Certain => format!("{is_new}, {so}"),
             Listing::AddedNotCovered if is_harmless => format!("{is_new}, {so}"),
             Listing::RemovedFromClosed | Listing::RemovedNotCovered if is_harmless => format!("{is_gone}, {so}"),
             Listing::AddedToOpen => {
@@ -270,15 +270,15 @@ impl<'a> Told<'a> {
 
     /// Describes a change to the rule for undeclared properties or items.
     fn rest(&self, rest: Rest, opening: Opening) -> String {
-        let Told { subject, here, there, reader, writer, at_reader, at_writer, so, .. } = self;
-        let is_limited_anew = opening == Opening::Removed || opening == Opening::Narrowed && !here.is_anything();
+        let Message { subject, here, there, reader, writer, at_reader, at_writer, so, .. } = self;
+        let is_newly_limited = opening == Opening::Removed || opening == Opening::Narrowed && !here.is_anything();
         match opening {
-            Opening::Narrowed if demands(there) => self.one_of_all() + ", " + so,
-            Opening::Extended if demands(here) => {
+            Opening::Narrowed if constrains(there) => self.one_of_all() + ", " + so,
+            Opening::Extended if constrains(here) => {
                 format!("{subject} are {there} in {writer}, and every item is {here} in {reader}")
             }
             // Another keyword may have had the same effect.
-            _ if is_limited_anew && self.harm != Harm::Certain => {
+            _ if is_newly_limited && self.impact != Impact::Certain => {
                 format!("{} limits {subject} in {at_reader} but not in {at_writer}, {so}", rest.keyword())
             }
             Opening::Added => format!("{subject} are forbidden in {at_writer} but allowed in {at_reader}"),
@@ -289,11 +289,11 @@ impl<'a> Told<'a> {
     }
 }
 
-fn consequence(harm: Harm, reader: &str, writer: &str) -> String {
-    match harm {
-        Harm::Certain => format!("so {reader} rejects data that {writer} allows"),
-        Harm::Possible => format!("so {reader} may reject data that {writer} allows"),
-        Harm::None => "which the registry rejects although all data stays valid".to_owned(),
+fn consequence(impact: Impact, reader: &str, writer: &str) -> String {
+    match impact {
+        Impact::Certain => format!("so {reader} rejects data that {writer} allows"),
+        Impact::Possible => format!("so {reader} may reject data that {writer} allows"),
+        Impact::None => "which the registry rejects although all data stays valid".to_owned(),
     }
 }
 
@@ -307,7 +307,7 @@ fn branches(subject: &Element, verb: &str, names: &Operand, (with, without): (&s
 }
 
 /// Whether a schema for all items constrains anything.
-fn demands(of_all: &Operand) -> bool {
+fn constrains(of_all: &Operand) -> bool {
     !of_all.is_none() && !of_all.is_anything()
 }
 

@@ -10,9 +10,9 @@ use crate::compat::advice::{Change, Code, of_change};
 use crate::compat::formats::{self, differences};
 use crate::compat::hint;
 use crate::compat::hint::model::{Candidate, Older, Terms};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::impact::Taken;
+use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::Violation;
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Policy, Profile};
 use crate::schema::{Reading, Version};
@@ -26,12 +26,12 @@ fn of_a(schema: &str, draft: &str) -> String {
 }
 
 /// The message and hint for a rule, from the first draft and release that report it.
-fn told(rule: &str, old: &str, new: &str) -> (String, String) {
+fn reported(rule: &str, old: &str, new: &str) -> (String, String) {
     for (draft, profile) in
         [FIRST_DRAFT, LATER].into_iter().flat_map(|draft| [(draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
     {
-        if let Some(told) = told_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
-            return told;
+        if let Some(reported) = told_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
+            return reported;
         }
     }
     panic!("nobody tells {rule} between {old} and {new}");
@@ -46,14 +46,14 @@ fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(Strin
     let difference = all.iter().find(|one| one.rule.name() == rule)?.clone();
     let mut violations: Vec<Violation> = all.into_iter().filter(|one| one.breaks).map(violation).collect();
     violations.sort_by_key(|one| one.difference.rule.name() != rule);
-    let sentence = formats::sentence(&difference, Direction::Backward, version);
+    let render = formats::render(&difference, Direction::Backward, version);
     let hint = difference.breaks.then(|| {
         let candidate = Candidate { schema_type: Json, text: new, references: &[] };
         let older = Older { version, schema: &old_schema, text: old, name: "version 3" };
         let terms = Terms { level: Level::Backward, profile, policy: Policy::Strict };
-        hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Effort::default()).remove(0)
+        hint::suggest(&candidate, &[older], &violations, 1, &terms, &mut Budget::default()).remove(0)
     });
-    Some((sentence, hint.flatten().unwrap_or_default()))
+    Some((render, hint.flatten().unwrap_or_default()))
 }
 
 /// Breaking changes: rule, old and new schema of property `a`, message, hint.
@@ -61,360 +61,360 @@ fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(Strin
 const BREAKING: &[[&str; 5]] = &[
     ["TYPE_CHANGED",
         r#"{"type":"string"}"#, r#"{"type":"number"}"#,
-        "property a is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
-        "keep type string of property a"],
+        r#"property "a" changed from string to number, so this schema rejects data that version 3 allows"#,
+        r#"keep type string for property "a""#],
     ["TYPE_CHANGED",
         r#"{"type":["string","null"]}"#, r#"{"type":"string"}"#,
-        "property a is string in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
-        "keep type of property a as in version 3"],
+        r#"property "a" changed from string or null to string, so this schema rejects data that version 3 allows"#,
+        r#"revert type of property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"type":"string"}"#, r#"{"type":"string","enum":["x","y"]}"#,
-        "property a is one of x, y in this schema and string in version 3, so this schema refuses data that version 3 allows",
-        "leave enum out of property a"],
+        r#"property "a" changed from string to one of "x", "y", so this schema rejects data that version 3 allows"#,
+        r#"remove enum from property "a""#],
     ["TYPE_CHANGED",
         r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"string"}}}]}"#, r#"{"properties":{"x":{"type":"number"}}}"#,
-        "property a.x is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
-        "keep property a as in version 3"],
+        r#"property "a.x" changed from string to number, so this schema rejects data that version 3 allows"#,
+        r#"revert property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"enum":["x","y"]}"#, r#"{"type":"string"}"#,
-        "property a is string in this schema and one of x, y in version 3, a change that the registry refuses though it rules out no data",
-        "keep enum of property a as in version 3, without type"],
+        r#"property "a" changed from one of "x", "y" to string, which the registry rejects although all data stays valid"#,
+        r#"revert enum of property "a" to version 3, and remove type"#],
     ["TYPE_CHANGED",
         r#"{"type":"integer","minimum":1,"maximum":3}"#, r#"{"enum":[1,2,3]}"#,
-        "property a is one of 1, 2, 3 in this schema and integer in version 3, a change that the registry refuses though it rules out no data",
-        "keep type, minimum and maximum of property a as in version 3, without enum"],
+        r#"property "a" changed from integer to one of 1, 2, 3, which the registry rejects although all data stays valid"#,
+        r#"revert type, minimum and maximum of property "a" to version 3, and remove enum"#],
     ["TYPE_CHANGED",
         r#"{"enum":[1,2,3]}"#, r#"{"type":"integer","minimum":1,"maximum":3}"#,
-        "property a is integer in this schema and one of 1, 2, 3 in version 3, a change that the registry refuses though it rules out no data",
-        "keep enum of property a as in version 3, without type, minimum and maximum"],
+        r#"property "a" changed from one of 1, 2, 3 to integer, which the registry rejects although all data stays valid"#,
+        r#"revert enum of property "a" to version 3, and remove type, minimum and maximum"#],
     ["TYPE_CHANGED",
         r#"{"anyOf":[{"type":"integer"},{"type":"number"}]}"#, r#"{"type":"number"}"#,
-        "property a is number in this schema and integer or number in version 3, a change that the registry refuses though it rules out no data",
-        "keep anyOf of property a as in version 3, without type"],
+        r#"property "a" changed from integer or number to number, which the registry rejects although all data stays valid"#,
+        r#"revert anyOf of property "a" to version 3, and remove type"#],
     ["TYPE_NARROWED",
         r#"{"type":"number"}"#, r#"{"type":"integer"}"#,
-        "property a is integer in this schema and number in version 3, so this schema refuses data that version 3 allows",
-        "keep type number of property a"],
+        r#"property "a" changed from number to integer, so this schema rejects data that version 3 allows"#,
+        r#"keep type number for property "a""#],
     ["SCHEMA_ADDED",
         r#"{"type":"array"}"#, r#"{"type":"array","items":{"type":"string"}}"#,
-        "items of property a must be string in this schema and may be anything in version 3, so this schema refuses data that version 3 allows",
-        "leave items out of property a"],
+        r#"items of property "a" must be string in this schema but may be anything in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove items from property "a""#],
     ["SCHEMA_ADDED",
         r#"{"type":"array"}"#, r#"{"type":"array","items":{}}"#,
-        "items of property a have a schema that takes anything in this schema and none in version 3, a change that the registry refuses though it rules out no data",
-        "leave items out of property a"],
+        r#"items of property "a" have an empty schema in this schema but none in version 3, which the registry rejects although all data stays valid"#,
+        r#"remove items from property "a""#],
     ["MIN_LENGTH_ADDED",
         r#"{"type":"string"}"#, r#"{"type":"string","minLength":0}"#,
-        "property a has minLength 0 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
-        "leave minLength out of property a"],
+        r#"property "a" has minLength 0 in this schema but none in version 3, which the registry rejects although all data stays valid"#,
+        r#"remove minLength from property "a""#],
     ["MIN_CONTAINS_ADDED",
         r#"{"type":"array"}"#, r#"{"type":"array","contains":{"type":"string"}}"#,
-        "property a must hold an item that fits contains in this schema and need not in version 3, so this schema refuses data that version 3 allows",
-        "leave contains out of property a"],
+        r#"property "a" must have an item that matches "contains" in this schema but not in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove contains from property "a""#],
     ["MIN_CONTAINS_INCREASED",
         r#"{"type":"array","contains":{}}"#, r#"{"type":"array","contains":{},"minContains":2}"#,
-        "minContains of property a is 2 in this schema and 1 in version 3, so this schema refuses data that version 3 allows",
-        "keep minContains 1 of property a"],
+        r#"minContains of property "a" is 1 in version 3 but 2 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep minContains 1 for property "a""#],
     ["MULTIPLE_OF_ADDED",
         r#"{"type":"integer"}"#, r#"{"type":"integer","multipleOf":2}"#,
-        "property a has multipleOf 2 in this schema and none in version 3, so this schema refuses data that version 3 allows",
-        "leave multipleOf out of property a"],
+        r#"property "a" has multipleOf 2 in this schema but none in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove multipleOf from property "a""#],
     ["MULTIPLE_OF_EXPANDED",
         r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer","multipleOf":4}"#,
-        "multipleOf of property a is 4 in this schema and 2 in version 3, so this schema refuses data that version 3 allows",
-        "keep multipleOf 2 of property a"],
+        r#"multipleOf of property "a" is 2 in version 3 but 4 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep multipleOf 2 for property "a""#],
     ["MULTIPLE_OF_CHANGED",
         r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer","multipleOf":3}"#,
-        "multipleOf of property a is 3 in this schema and 2 in version 3, so this schema refuses data that version 3 allows",
-        "keep multipleOf 2 of property a"],
+        r#"multipleOf of property "a" is 2 in version 3 but 3 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep multipleOf 2 for property "a""#],
     ["EXCLUSIVE_MAXIMUM_ADDED",
         r#"{"type":"number"}"#, r#"{"type":"number","exclusiveMaximum":3}"#,
-        "property a has exclusiveMaximum 3 in this schema and none in version 3, so this schema refuses data that version 3 allows",
-        "leave exclusiveMaximum out of property a"],
+        r#"property "a" has exclusiveMaximum 3 in this schema but none in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove exclusiveMaximum from property "a""#],
     ["EXCLUSIVE_MAXIMUM_DECREASED",
         r#"{"type":"number","exclusiveMaximum":9,"maximum":5}"#, r#"{"type":"number","exclusiveMaximum":3,"maximum":5}"#,
-        "exclusiveMaximum of property a is 3 in this schema and 9 in version 3, so this schema refuses data that version 3 allows",
-        "keep exclusiveMaximum 9 of property a"],
+        r#"exclusiveMaximum of property "a" is 9 in version 3 but 3 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep exclusiveMaximum 9 for property "a""#],
     ["PATTERN_ADDED",
         r#"{"type":"string"}"#, r#"{"type":"string","pattern":"^a"}"#,
-        "property a must match ^a in this schema and no pattern in version 3, so this schema refuses data that version 3 allows",
-        "leave pattern out of property a"],
+        r#"property "a" has no pattern in version 3 but must match ^a in this schema, so this schema rejects data that version 3 allows"#,
+        r#"remove pattern from property "a""#],
     ["PATTERN_CHANGED",
         r#"{"type":"string","pattern":"^a"}"#, r#"{"type":"string","pattern":"^b"}"#,
-        "property a must match ^b in this schema and ^a in version 3, and the registry takes no other pattern, not even one that allows more",
-        "keep pattern ^a of property a"],
+        r#"property "a" must match ^a in version 3 but ^b in this schema; the registry rejects any pattern change, even a wider one"#,
+        r#"keep pattern ^a for property "a""#],
     ["ENUM_ARRAY_NARROWED",
         r#"{"enum":["x","y"]}"#, r#"{"enum":["x"]}"#,
-        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep y in property a"],
+        r#"property "a" allows "y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep "y" in property "a""#],
     ["ENUM_ARRAY_CHANGED",
         r#"{"enum":["x","y"]}"#, r#"{"enum":["x","z"]}"#,
-        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep y in property a"],
+        r#"property "a" allows "y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep "y" in property "a""#],
     ["ENUM_ARRAY_CHANGED",
         r#"{"enum":["x",1]}"#, r#"{"enum":["x",1.0]}"#,
-        "property a writes 1 of version 3 as another number in this schema, a change that the registry refuses though it rules out no data",
-        "keep 1 in property a"],
+        r#"property "a" spells the number 1 of version 3 differently in this schema, which the registry rejects although all data stays valid"#,
+        r#"keep 1 in property "a""#],
     ["ENUM_ARRAY_CHANGED",
         r#"{"const":"x"}"#, r#"{"const":"y"}"#,
-        "property a allows x in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep const of property a as in version 3"],
+        r#"property "a" allows "x" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"revert const of property "a" to version 3"#],
     ["UNIQUE_ITEMS_ADDED",
         r#"{"type":"array"}"#, r#"{"type":"array","uniqueItems":true}"#,
-        "property a may hold an item twice in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "leave uniqueItems out of property a"],
+        r#"property "a" allows duplicate items in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"remove uniqueItems from property "a""#],
     ["COMBINED_TYPE_CHANGED",
         r#"{"type":["string","null"]}"#, r#"{"allOf":[{"type":["string","null"]}]}"#,
-        "property a is string or null (allOf) in this schema and string or null (type) in version 3, a change that the registry refuses though it rules out no data",
-        "keep property a in one piece, without allOf"],
+        r#"property "a" changed from string or null (type) to string or null (allOf), which the registry rejects although all data stays valid"#,
+        r#"define property "a" without allOf"#],
     ["NOT_TYPE_EXTENDED",
         r#"{"not":{"type":"string"}}"#, r#"{"not":{"type":["string","null"]}}"#,
-        "property a is anything but string or null in this schema and anything but string in version 3, so this schema refuses data that version 3 allows",
-        "keep not of property a as in version 3"],
+        r#"property "a" changed from anything but string to anything but string or null, so this schema rejects data that version 3 allows"#,
+        r#"revert not of property "a" to version 3"#],
     ["REQUIRED_ATTRIBUTE_ADDED",
         r#"{"properties":{"b":{}}}"#, r#"{"properties":{"b":{}},"required":["b"]}"#,
-        "property a.b is required in this schema and optional in version 3, so data written with version 3 may lack it",
-        "leave property a.b optional"],
+        r#"property "a.b" is optional in version 3 but required in this schema, so data written with version 3 may lack it"#,
+        r#"make property "a.b" optional"#],
     ["DEPENDENCY_ARRAY_ADDED",
         r#"{"type":"object"}"#, r#"{"type":"object","dependencies":{"b":["c"]}}"#,
-        "property a.b needs c beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
-        "leave dependencies out of property a"],
+        r#"property "a.b" requires "c" in this schema but not in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove dependencies from property "a""#],
     ["DEPENDENCY_ARRAY_EXTENDED",
         r#"{"dependencies":{"b":["c"]}}"#, r#"{"dependencies":{"b":["c","d"]}}"#,
-        "property a.b needs d beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
-        "keep dependencies of property a as in version 3"],
+        r#"property "a.b" requires "d" in this schema but not in version 3, so this schema rejects data that version 3 allows"#,
+        r#"revert dependencies of property "a" to version 3"#],
     ["DEPENDENCY_ARRAY_CHANGED",
         r#"{"dependencies":{"b":["c"]}}"#, r#"{"dependencies":{"b":["d"]}}"#,
-        "property a.b needs d beside it in this schema and not in version 3, so this schema refuses data that version 3 allows",
-        "keep dependencies of property a as in version 3"],
+        r#"property "a.b" requires "d" in this schema but not in version 3, so this schema rejects data that version 3 allows"#,
+        r#"revert dependencies of property "a" to version 3"#],
     ["DEPENDENCY_SCHEMA_ADDED",
         r#"{"type":"object"}"#, r#"{"type":"object","dependencies":{"b":{"required":["c"]}}}"#,
-        "where property a.b is set, this schema asks for more than version 3, so this schema refuses data that version 3 allows",
-        "leave dependencies out of property a"],
+        r#"when property "a.b" is set, this schema has more constraints than version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove dependencies from property "a""#],
     ["OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#,
-        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
-        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type"],
+        r#"property "a.b" is declared in this schema but not in version 3, which allows undeclared properties, so data written with version 3 may have any value there"#,
+        r#"set the policy to LENIENT, which accepts new optional properties, or declare property "a.b" as {}, without a type"#],
     ["REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}},"required":["b"]}"#,
-        "property a.b is required in this schema and not declared in version 3, so data written with version 3 may hold anything there, or lack it",
-        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type, and leave it optional"],
+        r#"property "a.b" is undeclared in version 3 but required in this schema, so data written with version 3 may lack it or have any value there"#,
+        r#"set the policy to LENIENT, which accepts new optional properties, or declare property "a.b" as {}, without a type, and make it optional"#],
     ["REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string","default":""}},"required":["b"]}"#,
-        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
-        "set the policy LENIENT, which accepts new optional properties, or declare property a.b as {}, without a type, and leave it optional"],
+        r#"property "a.b" is declared in this schema but not in version 3, which allows undeclared properties, so data written with version 3 may have any value there"#,
+        r#"set the policy to LENIENT, which accepts new optional properties, or declare property "a.b" as {}, without a type, and make it optional"#],
     ["PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#,
-        "property a.b is declared in this schema and not in version 3, which leaves undeclared properties free, so data written with version 3 may hold anything there",
-        "declare property a.b as {}, without a type"],
+        r#"property "a.b" is declared in this schema but not in version 3, which allows undeclared properties, so data written with version 3 may have any value there"#,
+        r#"declare property "a.b" as {}, without a type"#],
     ["REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL",
         r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{}},"required":["b"],"additionalProperties":false}"#,
-        "property a.b is required in this schema and not declared in version 3, so data written with version 3 may lack it",
-        "leave property a.b optional"],
+        r#"property "a.b" is undeclared in version 3 but required in this schema, so data written with version 3 may lack it"#,
+        r#"make property "a.b" optional"#],
     ["PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"number"}},"additionalProperties":{"type":"string"}}"#,
-        "property a.b is declared in this schema and does not take all that version 3 allows there, so this schema refuses data that version 3 allows",
-        "leave property a.b out"],
+        r#"property "a.b" is declared in this schema and is stricter than version 3 at that position, so this schema rejects data that version 3 allows"#,
+        r#"remove property "a.b""#],
     ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"properties":{"b":{}},"additionalProperties":false}"#, r#"{"additionalProperties":false}"#,
-        "property a.b of version 3 is missing in this schema, which takes no undeclared properties, so this schema refuses data that version 3 allows",
-        "keep property a.b"],
+        r#"property "a.b" of version 3 is missing in this schema, which allows no undeclared properties, so this schema rejects data that version 3 allows"#,
+        r#"keep property "a.b""#],
     ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"properties":{"b":{}},"patternProperties":{"^x":{}}}"#, r#"{"patternProperties":{"^x":{}}}"#,
-        "property a.b is declared in version 3 and not in this schema, a change that the registry refuses though it rules out no data",
-        "keep property a.b"],
+        r#"property "a.b" is declared in version 3 but not in this schema, which the registry rejects although all data stays valid"#,
+        r#"keep property "a.b""#],
     ["PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"properties":{"b":{"type":"number"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
-        "property a.b of version 3 is missing in this schema, which does not take all of it as an undeclared property, so this schema refuses data that version 3 allows",
-        "keep property a.b"],
+        r#"property "a.b" of version 3 is missing in this schema, which does not accept all of its values as an undeclared property, so this schema rejects data that version 3 allows"#,
+        r#"keep property "a.b""#],
     ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"items":[{}]}"#, r#"{"items":[{},{"type":"string"}]}"#,
-        "item 2 of property a is declared in this schema and not in version 3, which leaves further items free, so data written with version 3 may hold anything there",
-        "keep items of property a as in version 3"],
+        r#"item 2 of property "a" is declared in this schema but not in version 3, which allows additional items, so data written with version 3 may have any value there"#,
+        r#"revert items of property "a" to version 3"#],
     ["ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"items":[{}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{},{"type":"number"}],"additionalItems":{"type":"string"}}"#,
-        "item 2 of property a is declared in this schema and does not take all that version 3 allows there, so this schema refuses data that version 3 allows",
-        "keep items of property a as in version 3"],
+        r#"item 2 of property "a" is declared in this schema and is stricter than version 3 at that position, so this schema rejects data that version 3 allows"#,
+        r#"revert items of property "a" to version 3"#],
     ["ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"items":[{},{}],"additionalItems":false}"#, r#"{"items":[{}],"additionalItems":false}"#,
-        "item 2 of property a is declared in version 3 and missing in this schema, which takes no further items, so this schema refuses data that version 3 allows",
-        "keep items of property a as in version 3"],
+        r#"item 2 of property "a" is declared in version 3 but missing in this schema, which allows no additional items, so this schema rejects data that version 3 allows"#,
+        r#"revert items of property "a" to version 3"#],
     ["ITEM_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"items":[{},{"type":"number"}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{}],"additionalItems":{"type":"string"}}"#,
-        "item 2 of property a is declared in version 3 and missing in this schema, which does not take all of it as a further item, so this schema refuses data that version 3 allows",
-        "keep items of property a as in version 3"],
+        r#"item 2 of property "a" is declared in version 3 but missing in this schema, which does not accept all of its values as an additional item, so this schema rejects data that version 3 allows"#,
+        r#"revert items of property "a" to version 3"#],
     ["COMBINED_TYPE_CHANGED",
         r#"{"oneOf":[{"type":"string"},{"type":"number"}]}"#, r#"{"allOf":[{"type":"string"},{"type":"number"}]}"#,
-        "property a is string and number in this schema and string or number in version 3, so this schema refuses data that version 3 allows",
-        "keep oneOf of property a as in version 3, without allOf"],
+        r#"property "a" changed from string or number to string and number, so this schema rejects data that version 3 allows"#,
+        r#"revert oneOf of property "a" to version 3, and remove allOf"#],
     ["COMBINED_TYPE_CHANGED",
         r#"{"anyOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#,
-        "property a is string or null (oneOf) in this schema and string or null (anyOf) in version 3, a change that the registry refuses though it rules out no data",
-        "keep anyOf of property a as in version 3, without oneOf"],
+        r#"property "a" changed from string or null (anyOf) to string or null (oneOf), which the registry rejects although all data stays valid"#,
+        r#"revert anyOf of property "a" to version 3, and remove oneOf"#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"string"}}}]}"#, r#"{"oneOf":[{"type":"null"},{"properties":{"x":{"type":"number"}}}]}"#,
-        "property a.x is number in this schema and string in version 3, so this schema refuses data that version 3 allows",
-        "keep type string of property a.x"],
+        r#"property "a.x" changed from string to number, so this schema rejects data that version 3 allows"#,
+        r#"keep type string for property "a.x""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"type":["string","null"],"maxLength":5}"#, r#"{"type":["string","null"],"maxLength":3}"#,
-        "maxLength of property a is 3 in this schema and 5 in version 3, so this schema refuses data that version 3 allows",
-        "keep maxLength 5 of property a"],
+        r#"maxLength of property "a" is 5 in version 3 but 3 in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep maxLength 5 for property "a""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"type":"string","enum":["x","y"]}"#, r#"{"type":"string","enum":["x"]}"#,
-        "property a allows y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep y in property a"],
+        r#"property "a" allows "y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep "y" in property "a""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"boolean"}]}"#,
-        "property a is string or boolean in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
-        "keep oneOf of property a as in version 3"],
+        r#"property "a" changed from string or null to string or boolean, so this schema rejects data that version 3 allows"#,
+        r#"revert oneOf of property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"oneOf":[{"properties":{"t":{"const":"card"},"x":{}},"required":["t","x"]},{"properties":{"t":{"const":"iban"}},"required":["t"]}]}"#,
         r#"{"properties":{"t":{"const":"card"},"x":{}},"required":["t","x"]}"#,
-        "property a may be object whose t is iban in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep property a as in version 3"],
+        r#"property "a" may be object whose t is "iban" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"revert property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"anyOf":[{"title":"Card","properties":{"x":{"type":"null"}}},{"title":"Iban","properties":{"y":{}}}]}"#,
         r#"{"title":"Card","properties":{"x":{"type":"null"}}}"#,
-        "property a lists Iban in version 3 and not in this schema, so this schema may refuse data that version 3 allows",
-        "keep property a as in version 3"],
+        r#"property "a" lists Iban in version 3 but not in this schema, so this schema may reject data that version 3 allows"#,
+        r#"revert property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"type":"object"}"#, r#"{"type":"object","if":{"required":["x"]},"then":{"required":["y"]}}"#,
-        "property a is object with if in this schema and object in version 3, so this schema may refuse data that version 3 allows",
-        "leave if and then out of property a"],
+        r#"property "a" changed from object to object with if, so this schema may reject data that version 3 allows"#,
+        r#"remove if and then from property "a""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"oneOf":[{"properties":{"t":{"const":"e1"},"x":{"type":"string"}}},{"properties":{"t":{"const":"e2"},"x":{"type":"string"}}}]}"#,
         r#"{"oneOf":[{"properties":{"t":{"const":"e1"},"x":{"type":"string"}}},{"properties":{"t":{"const":"e2"},"x":{"type":"null"}}}]}"#,
-        "property a.x of the object whose t is e2 is null in this schema and string in version 3, so this schema may refuse data that version 3 allows",
-        "keep type string of property a.x of the object whose t is e2"],
+        r#"property "a.x" of the object whose t is "e2" changed from string to null, so this schema may reject data that version 3 allows"#,
+        r#"keep type string for property "a.x" of the object whose t is "e2""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"oneOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"y":{"type":"string"}}}]}"#,
         r#"{"oneOf":[{"properties":{"x":{"type":"string"}}},{"properties":{"y":{"type":"null"}}}]}"#,
-        "property a.y of branch 2 is null in this schema and string in version 3, so this schema may refuse data that version 3 allows",
-        "keep type string of property a.y of branch 2"],
+        r#"property "a.y" of branch 2 changed from string to null, so this schema may reject data that version 3 allows"#,
+        r#"keep type string for property "a.y" of branch 2"#],
     ["ENUM_ARRAY_CHANGED",
         r#"{"enum":["1.0","x, y",""]}"#, r#"{"enum":[1.0,""]}"#,
-        "property a allows \"1.0\", \"x, y\" in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep \"1.0\", \"x, y\" in property a"],
+        r#"property "a" allows "1.0", "x, y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep "1.0", "x, y" in property "a""#],
     ["ENUM_ARRAY_NARROWED",
         r#"{"items":{"enum":["x","y"]}}"#, r#"{"items":{"enum":["x"]}}"#,
-        "items of property a allow y in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep y in items of property a"],
+        r#"items of property "a" allow "y" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"keep "y" in items of property "a""#],
     ["MAX_LENGTH_ADDED",
         r#"{"properties":{"x/y~1":{"type":"string"}}}"#, r#"{"properties":{"x/y~1":{"type":"string","maxLength":5}}}"#,
-        "property a.x/y~1 has maxLength 5 in this schema and none in version 3, so this schema refuses data that version 3 allows",
-        "leave maxLength out of property a.x/y~1"],
+        r#"property "a.x/y~1" has maxLength 5 in this schema but none in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove maxLength from property "a.x/y~1""#],
     ["REQUIRED_ATTRIBUTE_ADDED",
         r#"{"additionalProperties":{"properties":{"x":{}}}}"#, r#"{"additionalProperties":{"properties":{"x":{}},"required":["x"]}}"#,
-        "property a.*.x is required in this schema and optional in version 3, so data written with version 3 may lack it",
-        "leave property a.*.x optional"],
+        r#"property "a.*.x" is optional in version 3 but required in this schema, so data written with version 3 may lack it"#,
+        r#"make property "a.*.x" optional"#],
     ["UNEVALUATED_PROPERTIES_REMOVED",
         r#"{"type":"object","additionalProperties":false}"#, r#"{"type":"object","unevaluatedProperties":false}"#,
-        "unevaluatedProperties limits other properties of property a in this schema and not in version 3, a change that the registry refuses though it rules out no data",
-        "keep additionalProperties of property a as in version 3, without unevaluatedProperties"],
+        r#"unevaluatedProperties limits other properties of property "a" in this schema but not in version 3, which the registry rejects although all data stays valid"#,
+        r#"revert additionalProperties of property "a" to version 3, and remove unevaluatedProperties"#],
     ["PRODUCT_TYPE_EXTENDED",
         r#"{"allOf":[{"type":"string"}]}"#, r#"{"allOf":[{"type":"string"},{"maxLength":9}]}"#,
-        "property a must fit maxLength 9 in this schema and not in version 3, so this schema may refuse data that version 3 allows",
-        "keep allOf of property a as in version 3"],
+        r#"property "a" must match maxLength 9 in this schema but not in version 3, so this schema may reject data that version 3 allows"#,
+        r#"revert allOf of property "a" to version 3"#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"type":"string","enum":["x","y",1]}"#, r#"{"type":"string","enum":["x","y"]}"#,
-        "property a is one of x, y in this schema and one of x, y, 1 in version 3, a change that the registry refuses though it rules out no data",
-        "keep enum of property a as in version 3"],
+        r#"property "a" changed from one of "x", "y", 1 to one of "x", "y", which the registry rejects although all data stays valid"#,
+        r#"revert enum of property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"const":"x"}"#, r#"{"const":"x","enum":["y"]}"#,
-        "property a is only x with enum in this schema and only x in version 3, so this schema refuses data that version 3 allows",
-        "leave enum out of property a"],
+        r#"property "a" changed from only "x" to only "x" with enum, so this schema rejects data that version 3 allows"#,
+        r#"remove enum from property "a""#],
     ["MAX_ITEMS_ADDED",
         r#"{"type":"array","items":[{}],"additionalItems":false}"#, r#"{"type":"array","items":[{}],"additionalItems":false,"maxItems":1}"#,
-        "property a has maxItems 1 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
-        "leave maxItems out of property a"],
+        r#"property "a" has maxItems 1 in this schema but none in version 3, which the registry rejects although all data stays valid"#,
+        r#"remove maxItems from property "a""#],
     ["TYPE_CHANGED",
         r#"{"anyOf":[{"type":"string"},{"type":"string","minLength":3}]}"#, r#"{"type":"string"}"#,
-        "property a is string (type) in this schema and string (anyOf) in version 3, a change that the registry refuses though it rules out no data",
-        "keep anyOf of property a as in version 3, without type"],
+        r#"property "a" changed from string (anyOf) to string (type), which the registry rejects although all data stays valid"#,
+        r#"revert anyOf of property "a" to version 3, and remove type"#],
     ["TYPE_CHANGED",
         r#"{"oneOf":[{"type":"string","maxLength":3},{"type":"string","minLength":5}]}"#, r#"{"type":"string","maxLength":3}"#,
-        "property a lists string (branch 2) in version 3 and not in this schema, so this schema may refuse data that version 3 allows",
-        "keep property a as in version 3"],
+        r#"property "a" lists string (branch 2) in version 3 but not in this schema, so this schema may reject data that version 3 allows"#,
+        r#"revert property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"enum":["x","y"]}"#, r#"{"type":"string","enum":["x","y"]}"#,
-        "property a is one of x, y (enum and type) in this schema and one of x, y (enum) in version 3, a change that the registry refuses though it rules out no data",
-        "leave type out of property a"],
+        r#"property "a" changed from one of "x", "y" (enum) to one of "x", "y" (enum and type), which the registry rejects although all data stays valid"#,
+        r#"remove type from property "a""#],
     ["COMBINED_TYPE_CHANGED",
         r#"{"oneOf":[{"type":["string","null"]},{"type":"string","minLength":3}]}"#, r#"{"allOf":[{"type":["string","null"]},{"type":"string"}]}"#,
-        "property a is (string or null) and string in this schema and string or null in version 3, so this schema refuses data that version 3 allows",
-        "keep oneOf of property a as in version 3, without allOf"],
+        r#"property "a" changed from string or null to (string or null) and string, so this schema rejects data that version 3 allows"#,
+        r#"revert oneOf of property "a" to version 3, and remove allOf"#],
     ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"integer"}]}"#,
-        "item 1 of property a is integer in this schema, and every item is string in version 3, so this schema refuses data that version 3 allows",
-        "keep items of property a as in version 3"],
+        r#"item 1 of property "a" is integer in this schema, but every item is string in version 3, so this schema rejects data that version 3 allows"#,
+        r#"revert items of property "a" to version 3"#],
     ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"string"}]}"#,
-        "item 1 of property a is string in this schema, and every item is string in version 3, a change that the registry refuses though it rules out no data",
-        "keep items of property a as in version 3"],
+        r#"item 1 of property "a" is string in this schema, but every item is string in version 3, which the registry rejects although all data stays valid"#,
+        r#"revert items of property "a" to version 3"#],
     ["ITEM_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"items":{}}"#, r#"{"items":[{"type":"string"}]}"#,
-        "item 1 of property a is declared in this schema and not in version 3, which leaves further items free, so data written with version 3 may hold anything there",
-        "keep items of property a as in version 3"],
+        r#"item 1 of property "a" is declared in this schema but not in version 3, which allows additional items, so data written with version 3 may have any value there"#,
+        r#"revert items of property "a" to version 3"#],
     ["SCHEMA_ADDED",
         r#"{"items":[{"type":"integer"}]}"#, r#"{"items":{"type":"string"}}"#,
-        "items of property a must be string in this schema and are listed one by one in version 3, so this schema refuses data that version 3 allows",
-        "keep items of property a as in version 3"],
+        r#"items of property "a" must be string in this schema and are listed one by one in version 3, so this schema rejects data that version 3 allows"#,
+        r#"revert items of property "a" to version 3"#],
     ["SCHEMA_ADDED",
         r#"{"items":[{"type":"string"}],"additionalItems":false}"#, r#"{"items":{"type":"string"}}"#,
-        "items of property a must be string in this schema and are listed one by one in version 3, a change that the registry refuses though it rules out no data",
-        "keep items of property a as in version 3"],
+        r#"items of property "a" must be string in this schema and are listed one by one in version 3, which the registry rejects although all data stays valid"#,
+        r#"revert items of property "a" to version 3"#],
     ["ADDITIONAL_ITEMS_NARROWED",
         r#"{"items":{"type":"string"}}"#, r#"{"items":[{"type":"integer"}],"additionalItems":{"type":"string"}}"#,
-        "other items of property a are string in this schema, and every item is string in version 3, a change that the registry refuses though it rules out no data",
-        "keep items of property a as in version 3, without additionalItems"],
+        r#"other items of property "a" are string in this schema, but every item is string in version 3, which the registry rejects although all data stays valid"#,
+        r#"revert items of property "a" to version 3, and remove additionalItems"#],
     ["MAX_ITEMS_ADDED",
         r#"{"type":"array","additionalItems":false}"#, r#"{"type":"array","additionalItems":false,"maxItems":3}"#,
-        "property a has maxItems 3 in this schema and none in version 3, so this schema refuses data that version 3 allows",
-        "leave maxItems out of property a"],
+        r#"property "a" has maxItems 3 in this schema but none in version 3, so this schema rejects data that version 3 allows"#,
+        r#"remove maxItems from property "a""#],
     ["MAX_LENGTH_ADDED",
         r#"{"type":"string","pattern":"^[A-Z]{3}$"}"#, r#"{"type":"string","pattern":"^[A-Z]{3}$","maxLength":3}"#,
-        "property a has maxLength 3 in this schema and none in version 3, so this schema may refuse data that version 3 allows",
-        "leave maxLength out of property a"],
+        r#"property "a" has maxLength 3 in this schema but none in version 3, so this schema may reject data that version 3 allows"#,
+        r#"remove maxLength from property "a""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"type":"string","enum":["EUR","USD"]}"#, r#"{"type":"string","enum":["EUR","USD"],"pattern":"^[A-Z]{3}$"}"#,
-        "property a must match ^[A-Z]{3}$ in this schema and no pattern in version 3, so this schema may refuse data that version 3 allows",
-        "leave pattern out of property a"],
+        r#"property "a" has no pattern in version 3 but must match ^[A-Z]{3}$ in this schema, so this schema may reject data that version 3 allows"#,
+        r#"remove pattern from property "a""#],
     ["COMBINED_TYPE_SUBSCHEMAS_CHANGED",
         r#"{"type":"string","enum":["x","y"]}"#, r#"{"type":"string","enum":["x","y"],"maxLength":3}"#,
-        "property a has maxLength 3 in this schema and none in version 3, a change that the registry refuses though it rules out no data",
-        "leave maxLength out of property a"],
+        r#"property "a" has maxLength 3 in this schema but none in version 3, which the registry rejects although all data stays valid"#,
+        r#"remove maxLength from property "a""#],
     ["COMBINED_TYPE_CHANGED",
         r#"{"type":["string","null"]}"#, r#"{"oneOf":[{"type":"null"},{"type":"string"}]}"#,
-        "property a is null or string (oneOf) in this schema and string or null (type) in version 3, a change that the registry refuses though it rules out no data",
-        "keep type of property a as in version 3, without oneOf"],
+        r#"property "a" changed from string or null (type) to null or string (oneOf), which the registry rejects although all data stays valid"#,
+        r#"revert type of property "a" to version 3, and remove oneOf"#],
     ["NOT_TYPE_EXTENDED",
         r#"{"not":{"const":"x"}}"#, r#"{"not":{"enum":["x","y"]}}"#,
-        "property a is anything but one of x, y in this schema and anything but x in version 3, so this schema refuses data that version 3 allows",
-        "keep not of property a as in version 3"],
+        r#"property "a" changed from anything but "x" to anything but one of "x", "y", so this schema rejects data that version 3 allows"#,
+        r#"revert not of property "a" to version 3"#],
     ["TYPE_CHANGED",
         r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#,
-        "property a.b is integer in this schema, and version 3 takes only string for properties that it does not declare, so this schema refuses data that version 3 allows",
-        "give property a.b type string"],
+        r#"property "a.b" is integer in this schema, but version 3 allows only string for undeclared properties, so this schema rejects data that version 3 allows"#,
+        r#"set type string on property "a.b""#],
     ["TYPE_CHANGED",
         r#"{"properties":{"b":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
-        "property a.b is integer in version 3, and this schema takes only string for properties that it does not declare, so this schema refuses data that version 3 allows",
-        "keep property a.b"],
+        r#"property "a.b" is integer in version 3, but this schema allows only string for undeclared properties, so this schema rejects data that version 3 allows"#,
+        r#"keep property "a.b""#],
     ["TYPE_CHANGED",
         r#"{"type":"string"}"#, r#"{"oneOf":[{"title":"Yes or no","type":"boolean"},{"title":"no","type":"null"}]}"#,
-        "property a is Yes or no or no in this schema and string in version 3, so this schema refuses data that version 3 allows",
-        "keep type of property a as in version 3, without oneOf"],
+        r#"property "a" changed from string to Yes or no or no, so this schema rejects data that version 3 allows"#,
+        r#"revert type of property "a" to version 3, and remove oneOf"#],
     ["NOT_TYPE_EXTENDED",
         r#"{"not":{"type":"string","minLength":3}}"#, r#"{"not":{"type":"string"}}"#,
-        "not of property a is another one in this schema than in version 3, so this schema may refuse data that version 3 allows",
-        "keep not of property a as in version 3"],
+        r#""not" of property "a" differs between version 3 and this schema, so this schema may reject data that version 3 allows"#,
+        r#"revert not of property "a" to version 3"#],
     ["SUM_TYPE_NARROWED",
         r#"{"type":["string","null","integer"]}"#, r#"{"type":["string","null"]}"#,
-        "property a may be integer in version 3 and not in this schema, so this schema refuses data that version 3 allows",
-        "keep type of property a as in version 3"],
+        r#"property "a" may be integer in version 3 but not in this schema, so this schema rejects data that version 3 allows"#,
+        r#"revert type of property "a" to version 3"#],
     ["SUM_TYPE_NARROWED",
         r#"{"anyOf":[{"type":"integer"},{"type":"number"}]}"#, r#"{"anyOf":[{"type":"number"}]}"#,
-        "property a lists integer in version 3 and not in this schema, a change that the registry refuses though it rules out no data",
-        "keep anyOf of property a as in version 3"],
+        r#"property "a" lists integer in version 3 but not in this schema, which the registry rejects although all data stays valid"#,
+        r#"revert anyOf of property "a" to version 3"#],
 ];
 
 /// Compatible changes, which have no hint.
@@ -422,115 +422,115 @@ const BREAKING: &[[&str; 5]] = &[
 const HARMLESS: &[[&str; 4]] = &[
     ["ID_CHANGED",
         r#"{"$id":"http://x/a"}"#, r#"{"$id":"http://x/b"}"#,
-        "property a has another $id in this schema than in version 3"],
+        r#"property "a" has a different $id in this schema than in version 3"#],
     ["TITLE_CHANGED",
         r#"{"title":"x"}"#, r#"{"title":"y"}"#,
-        "property a has another title in this schema than in version 3"],
+        r#"property "a" has a different title in this schema than in version 3"#],
     ["DESCRIPTION_CHANGED",
         r#"{"description":"x"}"#, r#"{"description":"y"}"#,
-        "property a has another description in this schema than in version 3"],
+        r#"property "a" has a different description in this schema than in version 3"#],
     ["DEFAULT_CHANGED",
         r#"{"default":1}"#, r#"{"default":2}"#,
-        "property a has another default in this schema than in version 3"],
+        r#"property "a" has a different default in this schema than in version 3"#],
     ["TYPE_EXTENDED",
         r#"{"type":"integer"}"#, r#"{"type":"number"}"#,
-        "property a is number in this schema and integer in version 3"],
+        r#"property "a" changed from integer to number"#],
     ["SCHEMA_REMOVED",
         r#"{"type":"array","items":{"type":"string"}}"#, r#"{"type":"array"}"#,
-        "items of property a must be string in version 3 and may be anything in this schema"],
+        r#"items of property "a" must be string in version 3 but may be anything in this schema"#],
     ["MIN_CONTAINS_REMOVED",
         r#"{"type":"array","contains":{"type":"string"}}"#, r#"{"type":"array"}"#,
-        "property a must hold an item that fits contains in version 3 and need not in this schema"],
+        r#"property "a" must have an item that matches "contains" in version 3 but not in this schema"#],
     ["MIN_CONTAINS_DECREASED",
         r#"{"type":"array","contains":{},"minContains":2}"#, r#"{"type":"array","contains":{}}"#,
-        "minContains of property a is 1 in this schema and 2 in version 3"],
+        r#"minContains of property "a" is 2 in version 3 but 1 in this schema"#],
     ["MULTIPLE_OF_REMOVED",
         r#"{"type":"integer","multipleOf":2}"#, r#"{"type":"integer"}"#,
-        "property a has multipleOf 2 in version 3 and none in this schema"],
+        r#"property "a" has multipleOf 2 in version 3 but none in this schema"#],
     ["MULTIPLE_OF_REDUCED",
         r#"{"type":"integer","multipleOf":4}"#, r#"{"type":"integer","multipleOf":2}"#,
-        "multipleOf of property a is 2 in this schema and 4 in version 3"],
+        r#"multipleOf of property "a" is 4 in version 3 but 2 in this schema"#],
     ["EXCLUSIVE_MAXIMUM_REMOVED",
         r#"{"type":"number","exclusiveMaximum":3}"#, r#"{"type":"number"}"#,
-        "property a has exclusiveMaximum 3 in version 3 and none in this schema"],
+        r#"property "a" has exclusiveMaximum 3 in version 3 but none in this schema"#],
     ["EXCLUSIVE_MAXIMUM_INCREASED",
         r#"{"type":"number","exclusiveMaximum":3}"#, r#"{"type":"number","exclusiveMaximum":9}"#,
-        "exclusiveMaximum of property a is 9 in this schema and 3 in version 3"],
+        r#"exclusiveMaximum of property "a" is 3 in version 3 but 9 in this schema"#],
     ["PATTERN_REMOVED",
         r#"{"type":"string","pattern":"^a"}"#, r#"{"type":"string"}"#,
-        "property a must match ^a in version 3 and no pattern in this schema"],
+        r#"property "a" must match ^a in version 3 but has no pattern in this schema"#],
     ["ENUM_ARRAY_EXTENDED",
         r#"{"enum":["x"]}"#, r#"{"enum":["x","y"]}"#,
-        "property a allows y in this schema and not in version 3"],
+        r#"property "a" allows "y" in this schema but not in version 3"#],
     ["UNIQUE_ITEMS_REMOVED",
         r#"{"type":"array","uniqueItems":true}"#, r#"{"type":"array"}"#,
-        "property a may hold an item twice in this schema and not in version 3"],
+        r#"property "a" allows duplicate items in this schema but not in version 3"#],
     ["NOT_TYPE_NARROWED",
         r#"{"not":{"type":["string","null"]}}"#, r#"{"not":{"type":"string"}}"#,
-        "property a is anything but string in this schema and anything but string or null in version 3"],
+        r#"property "a" changed from anything but string or null to anything but string"#],
     ["REQUIRED_ATTRIBUTE_WITH_DEFAULT_ADDED",
         r#"{"properties":{"b":{"default":1}}}"#, r#"{"properties":{"b":{"default":1}},"required":["b"]}"#,
-        "property a.b is required in this schema and optional in version 3; it has a default"],
+        r#"property "a.b" is optional in version 3 but required in this schema, with a default"#],
     ["REQUIRED_ATTRIBUTE_REMOVED",
         r#"{"properties":{"b":{}},"required":["b"]}"#, r#"{"properties":{"b":{}}}"#,
-        "property a.b is optional in this schema and required in version 3"],
+        r#"property "a.b" is required in version 3 but optional in this schema"#],
     ["DEPENDENCY_ARRAY_REMOVED",
         r#"{"type":"object","dependencies":{"b":["c"]}}"#, r#"{"type":"object"}"#,
-        "property a.b needs c beside it in version 3 and not in this schema"],
+        r#"property "a.b" requires "c" in version 3 but not in this schema"#],
     ["DEPENDENCY_ARRAY_NARROWED",
         r#"{"dependencies":{"b":["c","d"]}}"#, r#"{"dependencies":{"b":["c"]}}"#,
-        "property a.b needs d beside it in version 3 and not in this schema"],
+        r#"property "a.b" requires "d" in version 3 but not in this schema"#],
     ["DEPENDENCY_SCHEMA_REMOVED",
         r#"{"type":"object","dependencies":{"b":{"required":["c"]}}}"#, r#"{"type":"object"}"#,
-        "where property a.b is set, version 3 asks for more than this schema"],
+        r#"when property "a.b" is set, version 3 has more constraints than this schema"#],
     ["PROPERTY_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{}}}"#,
-        "property a.b is declared in this schema and not in version 3"],
+        r#"property "a.b" is declared in this schema but not in version 3"#],
     ["REQUIRED_PROPERTY_WITH_DEFAULT_ADDED_TO_UNOPEN_CONTENT_MODEL",
         r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{"default":1}},"required":["b"],"additionalProperties":false}"#,
-        "property a.b is required in this schema and not declared in version 3; it has a default"],
+        r#"property "a.b" is undeclared in version 3 but required in this schema, with a default"#],
     ["OPTIONAL_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL",
         r#"{"additionalProperties":false}"#, r#"{"properties":{"b":{}},"additionalProperties":false}"#,
-        "property a.b is declared in this schema and not in version 3"],
+        r#"property "a.b" is declared in this schema but not in version 3"#],
     ["PROPERTY_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"additionalProperties":{"type":"string"}}"#, r#"{"properties":{"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#,
-        "property a.b is declared in this schema and not in version 3"],
+        r#"property "a.b" is declared in this schema but not in version 3"#],
     ["PROPERTY_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"properties":{"b":false},"additionalProperties":false}"#, r#"{"additionalProperties":false}"#,
-        "property a.b is declared in version 3 and not in this schema"],
+        r#"property "a.b" is declared in version 3 but not in this schema"#],
     ["PROPERTY_REMOVED_FROM_OPEN_CONTENT_MODEL",
         r#"{"type":"object","properties":{"b":{}}}"#, r#"{"type":"object"}"#,
-        "property a.b is declared in version 3 and not in this schema"],
+        r#"property "a.b" is declared in version 3 but not in this schema"#],
     ["PROPERTY_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"properties":{"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#, r#"{"additionalProperties":{"type":"string"}}"#,
-        "property a.b is declared in version 3 and not in this schema"],
+        r#"property "a.b" is declared in version 3 but not in this schema"#],
     ["ITEM_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL",
         r#"{"items":[{}]}"#, r#"{"items":[{},{}]}"#,
-        "item 2 of property a is declared in this schema and not in version 3"],
+        r#"item 2 of property "a" is declared in this schema but not in version 3"#],
     ["ITEM_ADDED_TO_CLOSED_CONTENT_MODEL",
         r#"{"items":[{}],"additionalItems":false}"#, r#"{"items":[{},{}],"additionalItems":false}"#,
-        "item 2 of property a is declared in this schema and not in version 3"],
+        r#"item 2 of property "a" is declared in this schema but not in version 3"#],
     ["ITEM_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"items":[{}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{},{"type":"string"}],"additionalItems":{"type":"string"}}"#,
-        "item 2 of property a is declared in this schema and not in version 3"],
+        r#"item 2 of property "a" is declared in this schema but not in version 3"#],
     ["ITEM_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL",
         r#"{"items":[{},false],"additionalItems":false}"#, r#"{"items":[{}],"additionalItems":false}"#,
-        "item 2 of property a is declared in version 3 and not in this schema"],
+        r#"item 2 of property "a" is declared in version 3 but not in this schema"#],
     ["ITEM_REMOVED_FROM_OPEN_CONTENT_MODEL",
         r#"{"items":[{},{}]}"#, r#"{"items":[{}]}"#,
-        "item 2 of property a is declared in version 3 and not in this schema"],
+        r#"item 2 of property "a" is declared in version 3 but not in this schema"#],
     ["ITEM_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
         r#"{"items":[{},{"type":"string"}],"additionalItems":{"type":"string"}}"#, r#"{"items":[{}],"additionalItems":{"type":"string"}}"#,
-        "item 2 of property a is declared in version 3 and not in this schema"],
+        r#"item 2 of property "a" is declared in version 3 but not in this schema"#],
     ["COMBINED_TYPE_EXTENDED",
         r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#, r#"{"anyOf":[{"type":"string"},{"type":"null"}]}"#,
-        "property a is string or null (anyOf) in this schema and string or null (oneOf) in version 3"],
+        r#"property "a" changed from string or null (oneOf) to string or null (anyOf)"#],
     ["PRODUCT_TYPE_NARROWED",
         r#"{"allOf":[{"type":"string"},{"maxLength":9}]}"#, r#"{"allOf":[{"type":"string"}]}"#,
-        "property a must fit maxLength 9 in version 3 and not in this schema"],
+        r#"property "a" must match maxLength 9 in version 3 but not in this schema"#],
     ["SUM_TYPE_EXTENDED",
         r#"{"type":"string"}"#, r#"{"type":["string","null"]}"#,
-        "property a lists null in this schema and not in version 3"],
+        r#"property "a" lists null in this schema but not in version 3"#],
 ];
 /// Bounds: keyword, rule prefix, sibling keywords, a loose and a strict value.
 const BOUNDS: [[&str; 5]; 10] = [
@@ -554,19 +554,19 @@ const RESTS: [[&str; 4]; 4] = [
     ["unevaluatedItems", "UNEVALUATED_ITEMS", r#""type":"array""#, "items"],
 ];
 
-const REFUSED: &str = "so this schema refuses data that version 3 allows";
+const REFUSED: &str = "so this schema rejects data that version 3 allows";
 
-fn check(rule: &str, old: &str, new: &str, sentence: &str, hint: &str) {
-    assert_eq!(told(rule, old, new), (sentence.to_owned(), hint.to_owned()), "{rule} {old} {new}");
+fn check(rule: &str, old: &str, new: &str, render: &str, hint: &str) {
+    assert_eq!(reported(rule, old, new), (render.to_owned(), hint.to_owned()), "{rule} {old} {new}");
 }
 
 #[test]
 fn every_rule_is_told() {
-    for [rule, old, new, sentence, hint] in BREAKING {
-        check(rule, old, new, sentence, hint);
+    for [rule, old, new, render, hint] in BREAKING {
+        check(rule, old, new, render, hint);
     }
-    for [rule, old, new, sentence] in HARMLESS {
-        check(rule, old, new, sentence, "");
+    for [rule, old, new, render] in HARMLESS {
+        check(rule, old, new, render, "");
     }
 }
 
@@ -576,15 +576,15 @@ fn every_bound_is_told() {
         let (tighter, looser) =
             if keyword.starts_with("max") { ("DECREASED", "INCREASED") } else { ("INCREASED", "DECREASED") };
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
-        let added = format!("property a has {keyword} {tight} in this schema and none in version 3, {REFUSED}");
-        check(&format!("{rule}_ADDED"), &without, &with(tight), &added, &format!("leave {keyword} out of property a"));
-        let removed = format!("property a has {keyword} {tight} in version 3 and none in this schema");
+        let added = format!("property \"a\" has {keyword} {tight} in this schema but none in version 3, {REFUSED}");
+        check(&format!("{rule}_ADDED"), &without, &with(tight), &added, &format!("remove {keyword} from property \"a\""));
+        let removed = format!("property \"a\" has {keyword} {tight} in version 3 but none in this schema");
         check(&format!("{rule}_REMOVED"), &with(tight), &without, &removed, "");
         let tightened =
-            format!("{keyword} of property a is {tight} in this schema and {loose} in version 3, {REFUSED}");
-        let hint = format!("keep {keyword} {loose} of property a");
+            format!("{keyword} of property \"a\" is {loose} in version 3 but {tight} in this schema, {REFUSED}");
+        let hint = format!("keep {keyword} {loose} for property \"a\"");
         check(&format!("{rule}_{tighter}"), &with(loose), &with(tight), &tightened, &hint);
-        let loosened = format!("{keyword} of property a is {loose} in this schema and {tight} in version 3");
+        let loosened = format!("{keyword} of property \"a\" is {tight} in version 3 but {loose} in this schema");
         check(&format!("{rule}_{looser}"), &with(tight), &with(loose), &loosened, "");
     }
 }
@@ -594,14 +594,14 @@ fn what_is_said_of_the_rest_is_told() {
     for [keyword, rule, beside, rest] in RESTS {
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
         let (nothing, texts) = (with("false"), with(r#"{"type":"string"}"#));
-        let (others, hint) = (format!("other {rest} of property a"), format!("leave {keyword} out of property a"));
-        let removed = format!("{others} are forbidden in this schema and allowed in version 3, {REFUSED}");
+        let (others, hint) = (format!("other {rest} of property \"a\""), format!("remove {keyword} from property \"a\""));
+        let removed = format!("{others} are allowed in version 3 but forbidden in this schema, {REFUSED}");
         check(&format!("{rule}_REMOVED"), &without, &nothing, &removed, &hint);
-        let added = format!("{others} are allowed in this schema and forbidden in version 3");
+        let added = format!("{others} are forbidden in version 3 but allowed in this schema");
         check(&format!("{rule}_ADDED"), &nothing, &without, &added, "");
-        let narrowed = format!("{others} must be string in this schema and may be anything in version 3, {REFUSED}");
+        let narrowed = format!("{others} must be string in this schema but may be anything in version 3, {REFUSED}");
         check(&format!("{rule}_NARROWED"), &without, &texts, &narrowed, &hint);
-        let extended = format!("{others} must be string in version 3 and may be anything in this schema");
+        let extended = format!("{others} must be string in version 3 but may be anything in this schema");
         check(&format!("{rule}_EXTENDED"), &texts, &without, &extended, "");
     }
 }
@@ -615,45 +615,44 @@ fn no_rule_is_missing() {
     let of_rests = RESTS
         .iter()
         .flat_map(|row| ["ADDED", "REMOVED", "EXTENDED", "NARROWED"].map(|change| format!("{}_{change}", row[1])));
-    let told: HashSet<String> = of_tables.chain(of_bounds).chain(of_rests).collect();
+    let reported: HashSet<String> = of_tables.chain(of_bounds).chain(of_rests).collect();
     let quoted = include_str!("../../model/rule/json/mod.rs").split('"').skip(1).step_by(2);
-    let missing: Vec<&str> = quoted.filter(|name| *name == name.to_uppercase() && !told.contains(*name)).collect();
+    let missing: Vec<&str> = quoted.filter(|name| *name == name.to_uppercase() && !reported.contains(*name)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
 fn what_has_no_type_is_anything_with_its_keywords() {
-    for (keywords, told) in [
+    for (keywords, reported) in [
         (r#""required":["x"]"#, "limits for objects"),
         (r#""properties":{"x":{"type":"string"}}"#, "properties"),
         (r#""minItems":1"#, "limits for arrays"),
         (r#""items":{"type":"string"}"#, "items"),
     ] {
-        let sentence = told_by(
+        let render = told_by(
             &CONFLUENT_8_3,
             "TYPE_CHANGED",
             &of_a(r#"{"type":"null"}"#, FIRST_DRAFT),
             &of_a(&format!("{{{keywords}}}"), FIRST_DRAFT),
         );
         let expected = format!(
-            "property a is anything with {told} in this schema and null in version 3, a change that the registry refuses \
-             though it rules out no data"
+            "property \"a\" changed from null to anything with {reported}, which the registry rejects although all data stays valid"
         );
-        assert_eq!(sentence.unwrap().0, expected);
+        assert_eq!(render.unwrap().0, expected);
     }
 }
 
 #[test]
 fn a_format_may_refuse_texts_in_every_draft() {
     let so = |draft, old, new| {
-        let told = told_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
-        told.unwrap().0.rsplit_once(", ").unwrap().1.to_owned()
+        let reported = told_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
+        reported.unwrap().0.rsplit_once(", ").unwrap().1.to_owned()
     };
-    let may_refuse = "so this schema may refuse data that version 3 allows";
-    let harmless = "a change that the registry refuses though it rules out no data";
+    let may_reject = "so this schema may reject data that version 3 allows";
+    let harmless = "which the registry rejects although all data stays valid";
     for draft in [FIRST_DRAFT, LATER] {
         let values = r#"{"enum":["n/a","none"]}"#;
-        assert_eq!(so(draft, values, r#"{"type":"string","format":"date"}"#), may_refuse);
+        assert_eq!(so(draft, values, r#"{"type":"string","format":"date"}"#), may_reject);
         assert_eq!(so(draft, values, r#"{"type":"string"}"#), harmless);
     }
     assert_eq!(so(LATER, r#"{"enum":[1,2]}"#, r#"{"type":"integer","format":"int32"}"#), harmless);
@@ -667,11 +666,10 @@ fn what_only_moved_is_told_as_a_whole() {
     let read =
         |text: &str| formats::read(Json, &of_a(text, FIRST_DRAFT), &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
     let found = differences(&read(whole), &read(in_parts), &CONFLUENT_8_3, Policy::Strict).unwrap();
-    let difference = found.into_iter().find(|one| one.breaks).unwrap().without_harm();
-    let told = formats::sentence(&difference, Direction::Forward, Version::new(3).unwrap());
-    let expected = "property a is object with b in version 3 and object with allOf in this schema, a change that the \
-                    registry refuses though it rules out no data";
-    assert_eq!(told, expected);
+    let difference = found.into_iter().find(|one| one.breaks).unwrap().without_impact();
+    let reported = formats::render(&difference, Direction::Forward, Version::new(3).unwrap());
+    let expected = r#"property "a" changed from object with b to object with allOf, which the registry rejects although all data stays valid"#;
+    assert_eq!(reported, expected);
 }
 
 #[test]
@@ -682,23 +680,23 @@ fn a_hint_leads_into_no_advice() {
         let (Ok(old), Ok(parsed)) = (read(&old), read(&new)) else { continue };
         let all = differences(&parsed, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
         let Some(difference) = all.iter().find(|one| one.rule.name() == *rule) else { continue };
-        let Some(mended) =
-            crate::compat::hint::json::fix::mended(&new, difference, Direction::Backward, Policy::Strict)
+        let Some(fixed) =
+            crate::compat::hint::json::fix::fix(&new, difference, Direction::Backward, Policy::Strict)
         else {
             continue;
         };
         let change = Change {
             old: &old,
-            new: &read(&mended.text).unwrap(),
+            new: &read(&fixed.text).unwrap(),
             old_name: "version 3",
             level: Level::Backward,
             profile: &CONFLUENT_8_3,
             policy: Policy::Strict,
             is_key: false,
         };
-        let mut given = of_change(&change).advice;
-        given.retain(|advice| advice.code != Code::LatestClients);
-        assert_eq!(given, [], "{hint}: {}", mended.text);
+        let mut collected = of_change(&change).advice;
+        collected.retain(|advice| advice.code != Code::LatestClients);
+        assert_eq!(collected, [], "{hint}: {}", fixed.text);
     }
 }
 
@@ -721,9 +719,9 @@ fn what_nobody_looked_into_is_not_told_for_certain(#[case] old: &str, #[case] ne
     let all = differences(&read(new), &read(old), &CONFLUENT_8_3, Policy::Strict).unwrap();
     let breaking = all.into_iter().find(|one| one.breaks).unwrap();
     let so = |taken| {
-        let told = breaking.clone().knowing(taken);
-        formats::sentence(&told, Direction::Backward, Version::FIRST).rsplit_once(", ").unwrap().1.to_owned()
+        let reported = breaking.clone().with_coverage(taken);
+        formats::render(&reported, Direction::Backward, Version::FIRST).rsplit_once(", ").unwrap().1.to_owned()
     };
-    assert_eq!(so(Taken::Unknown), "so this schema may refuse data that version 1 allows");
-    assert_eq!(so(Taken::All), "a change that the registry refuses though it rules out no data");
+    assert_eq!(so(Coverage::Unknown), "so this schema may reject data that version 1 allows");
+    assert_eq!(so(Coverage::All), "which the registry rejects although all data stays valid");
 }

@@ -17,21 +17,21 @@ pub mod types;
 
 use std::cell::OnceCell;
 
-use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::check::json::{checker, percent_quirk};
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::element::Segment;
-use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::finding::{Failure, Finding, MAX_REPORTED};
+use crate::compat::model::impact::Impact;
 use crate::compat::model::json_path;
 use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{JsonRules, Policy};
-use crate::schema::json::{Schema, Written};
+use crate::schema::json::{Schema, RawSchema};
 use root_cause::{Explainer, Reason};
-use subsumption::Taking;
+use subsumption::Subsumption;
 
 pub(crate) use locate::{Source, spans};
-pub use messages::sentence;
+pub use messages::render;
 
 /// The result of a comparison.
 #[derive(Clone, Debug)]
@@ -39,7 +39,7 @@ pub struct Compared {
     /// All differences.
     pub differences: Vec<Finding>,
     /// The registry's non-breaking differences vary between runs, because branches can be matched in several ways.
-    pub is_unsettled: bool,
+    pub is_nondeterministic: bool,
     /// The registry's own check of this pair is very slow.
     pub is_slow: bool,
     /// The checker skipped or approximated something; [`without_shortcuts`] may find more.
@@ -52,13 +52,13 @@ pub fn compare(
     writer: &Schema,
     rules: &JsonRules,
     policy: Policy,
-    effort: &mut Effort,
+    budget: &mut Budget,
 ) -> Result<Compared, Failure> {
     let policy = rules.policy(policy);
-    let checker::Outcome { found, is_unsettled, is_slow, took_shortcut } =
-        checker::compare_roots(reader, writer, rules, policy, effort)?;
+    let checker::Outcome { found, is_nondeterministic, is_slow, took_shortcut } =
+        checker::compare_roots(reader, writer, rules, policy, budget)?;
     percent_quirk::check(&found, policy)?;
-    let (mut taking, mut explainer) = (Taking::new(reader, writer), Explainer::new(reader, writer, rules, policy));
+    let (mut subsumption, mut explainer) = (Subsumption::new(reader, writer), Explainer::new(reader, writer, rules, policy));
     let mut differences: Vec<Finding> = Vec::with_capacity(found.len());
     let (mut text, mut breaks, mut is_whole) = (0, false, true);
     // Few comparisons need the texts once more.
@@ -66,25 +66,25 @@ pub fn compare(
     let causes = grouping::causes(&found, reader, writer, policy);
     for (found, cause) in found.into_iter().zip(causes) {
         // Past the size limit, keep one breaking difference, so that truncation cannot change the verdict.
-        let is_told = text <= MAX_TOLD || found.rule.breaks(policy) && !breaks;
-        if is_told {
+        let is_reported = text <= MAX_REPORTED || found.rule.breaks(policy) && !breaks;
+        if is_reported {
             text += operands::work(&found, reader, writer);
-            let mut difference = difference(&found, reader, writer, policy, &mut taking);
+            let mut difference = difference(&found, reader, writer, policy, &mut subsumption);
             difference.places = cause.places;
             difference.unlisted = cause.unlisted;
-            if difference.breaks && difference.harm == Harm::None && formats::is_of_whole(&found) {
+            if difference.breaks && difference.harm == Impact::None && formats::is_of_whole(&found) {
                 let texts = texts.get_or_init(|| reader.texts().zip(writer.texts()));
-                let open = || texts.as_ref().and_then(|(new, old)| Written::open(new).zip(Written::open(old)));
+                let open = || texts.as_ref().and_then(|(new, old)| RawSchema::open(new).zip(RawSchema::open(old)));
                 if let Some((new, old)) = written.get_or_insert_with(open)
-                    && formats::may_refuse(&found, (new, old), &mut taking)
+                    && formats::may_reject(&found, (new, old), &mut subsumption)
                 {
-                    difference.harm = Harm::Possible;
+                    difference.harm = Impact::Possible;
                 }
             }
             if difference.breaks {
-                let reason = explainer.reason(&found, &mut taking);
+                let reason = explainer.reason(&found, &mut subsumption);
                 difference.because =
-                    reason.and_then(|reason| because(reason, &difference, reader, writer, &mut taking));
+                    reason.and_then(|reason| root_cause_of(reason, &difference, reader, writer, &mut subsumption));
             }
             if let Some(reason) = &mut difference.because {
                 reason.unlisted = difference.unlisted;
@@ -93,14 +93,14 @@ pub fn compare(
             breaks |= difference.breaks;
             differences.push(difference);
         }
-        is_whole &= is_told;
+        is_whole &= is_reported;
     }
     if !is_whole {
         // Truncation may have dropped a group's representative.
         differences.iter_mut().for_each(|difference| difference.places = difference.places.max(1));
     }
-    effort.spend(explainer.spent() + taking.spent());
-    Ok(Compared { differences, is_unsettled, is_slow, took_shortcut })
+    budget.spend(explainer.spent() + subsumption.spent());
+    Ok(Compared { differences, is_nondeterministic, is_slow, took_shortcut })
 }
 
 /// Compares without the registry's quirks: recursion and `$ref` chains are followed, branches stay whole, and numbers
@@ -119,13 +119,13 @@ pub fn without_shortcuts(
         has_lenient: rules.has_lenient,
     };
     let (reader, writer) = (reader.without_shortcuts(), writer.without_shortcuts());
-    compare(&reader, &writer, &plain, policy, &mut Effort::default()).map(|compared| compared.differences)
+    compare(&reader, &writer, &plain, policy, &mut Budget::default()).map(|compared| compared.differences)
 }
 
-fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, taking: &mut Taking<'_>) -> Finding {
-    let facts = operands::facts(found, reader, writer);
+fn difference(found: &RawFinding, reader: &Schema, writer: &Schema, policy: Policy, subsumption: &mut Subsumption<'_>) -> Finding {
+    let facts = operands::operands(found, reader, writer);
     let breaks = found.rule.breaks(policy);
-    let harm = if breaks { impact::harm(found, reader, writer, taking) } else { Harm::default() };
+    let harm = if breaks { impact::impact(found, reader, writer, subsumption) } else { Impact::default() };
     let path = format!("#/{}", found.path);
     let mut difference = Finding {
         harm,
@@ -139,26 +139,26 @@ fn difference(found: &Found, reader: &Schema, writer: &Schema, policy: Policy, t
 }
 
 /// The root cause of a combination mismatch. A harmless mismatch cannot have a harmful cause.
-fn because(
+fn root_cause_of(
     reason: Reason,
     whole: &Finding,
     reader: &Schema,
     writer: &Schema,
-    taking: &mut Taking<'_>,
+    subsumption: &mut Subsumption<'_>,
 ) -> Option<Box<Finding>> {
-    let mut because = difference(&reason.found, reader, writer, Policy::Strict, taking);
+    let mut cause = difference(&reason.found, reader, writer, Policy::Strict, subsumption);
     match reason.branch {
-        Some(branch) if reason.is_lost => because.facts.writer = Operand::prose(branch),
-        Some(branch) => because.facts.subject = because.facts.subject.within(Segment::Branch(branch.into())),
+        Some(branch) if reason.is_lost => cause.facts.writer = Operand::prose(branch),
+        Some(branch) => cause.facts.subject = cause.facts.subject.within(Segment::Branch(branch.into())),
         None => {}
     }
-    because.holds_without_harm |= reason.found.rule.names_limits() && !reason.may_have_moved;
-    if because.harm == Harm::Certain && reason.is_uncertain {
-        because.harm = Harm::Possible;
+    cause.holds_without_harm |= reason.found.rule.names_limits() && !reason.may_have_moved;
+    if cause.harm == Impact::Certain && reason.is_uncertain {
+        cause.harm = Impact::Possible;
     }
-    if whole.harm == Harm::None {
-        because = because.within_harmless();
+    if whole.harm == Impact::None {
+        cause = cause.within_harmless();
     }
-    because.writer_path = Some(format!("#/{}", reason.writer_path).into());
-    (whole.harm != Harm::None || because.harm == Harm::None).then(|| Box::new(because))
+    cause.writer_path = Some(format!("#/{}", reason.writer_path).into());
+    (whole.harm != Impact::None || cause.harm == Impact::None).then(|| Box::new(cause))
 }

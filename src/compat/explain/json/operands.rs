@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use super::describe;
 use super::impact::rest_or_all;
-use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::check::json::node::{At, Side};
 use crate::compat::model::element::Segment;
 use crate::compat::model::json_path::{is_in_branch, name, subject};
@@ -17,7 +17,7 @@ use crate::schema::json::{Kind, NodeId, Number, Schema};
 const ONE_BY_ONE: &str = "listed one by one";
 
 /// The cost of building the operands, besides their size.
-pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
+pub fn work(found: &RawFinding, reader: &Schema, writer: &Schema) -> usize {
     let values = |at: At| match &if at.side == Side::Reader { reader } else { writer }.node(at.id).kind {
         Kind::Enum(values) => values.keys.len() * 8,
         Kind::Combined(combined) => combined.branches.len() * 64,
@@ -27,11 +27,11 @@ pub fn work(found: &Found, reader: &Schema, writer: &Schema) -> usize {
 }
 
 /// `old` is the writer's side, and `new` the reader's.
-pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Operands {
+pub fn operands(found: &RawFinding, reader: &Schema, writer: &Schema) -> Operands {
     let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
     let (reader, writer) = match (found.new.map(part), found.old.map(part)) {
         (Some(new), Some(old)) => both(found, new, old),
-        (new, old) => [new, old].map(|part| part.map_or(Operand::None, |it| it.words().into())).into(),
+        (new, old) => [new, old].map(|part| part.map_or(Operand::None, |it| it.describe().into())).into(),
     };
     let subject = match is_about_one_branch(found) {
         true => subject(&found.path).within(Segment::Branch("a branch".into())),
@@ -41,7 +41,7 @@ pub fn facts(found: &Found, reader: &Schema, writer: &Schema) -> Operands {
 }
 
 /// Whether another branch may declare the member that the finding calls undeclared.
-fn is_about_one_branch(found: &Found) -> bool {
+fn is_about_one_branch(found: &RawFinding) -> bool {
     let is_about_listing = matches!(found.rule, Rule::Listed(..) | Rule::RequiredWithDefaultAddedToUnopen);
     is_about_listing && is_in_branch(&found.path) && !found.rule.breaks(Policy::Strict)
 }
@@ -58,13 +58,13 @@ impl<'s> Part<'s> {
         &self.schema.node(self.id).kind
     }
 
-    fn words(self) -> Description {
-        describe::words(self.schema, self.id)
+    fn describe(self) -> Description {
+        describe::describe(self.schema, self.id)
     }
 }
 
 /// The operands when both sides have a node.
-fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
+fn both(found: &RawFinding, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     match found.rule {
         Rule::Bound(bound, _) => (limit(bound, new.kind()), limit(bound, old.kind())),
         Rule::MultipleOfChanged => (limit(Bound::MultipleOf, new.kind()), limit(Bound::MultipleOf, old.kind())),
@@ -90,12 +90,12 @@ fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
         }
         Rule::Rest(of, _) => {
             let words = |part: Part<'_>| {
-                rest_or_all(of, part.kind()).map_or(Operand::None, |id| describe::words(part.schema, id).into())
+                rest_or_all(of, part.kind()).map_or(Operand::None, |id| describe::describe(part.schema, id).into())
             };
             (words(new), words(old))
         }
-        Rule::SchemaAdded => (new.words().into(), Operand::prose(ONE_BY_ONE)),
-        Rule::SchemaRemoved => (Operand::prose(ONE_BY_ONE), old.words().into()),
+        Rule::SchemaAdded => (new.describe().into(), Operand::prose(ONE_BY_ONE)),
+        Rule::SchemaRemoved => (Operand::prose(ONE_BY_ONE), old.describe().into()),
         Rule::IdChanged
         | Rule::TitleChanged
         | Rule::DescriptionChanged
@@ -128,9 +128,9 @@ fn both(found: &Found, new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
 fn wholes(new: Part<'_>, old: Part<'_>) -> (Operand, Operand) {
     let words = match (new.kind(), old.kind()) {
         (Kind::Combined(_), Kind::Object(_)) | (Kind::Object(_), Kind::Combined(_)) => {
-            (describe::branch_words(new.schema, new.id), describe::branch_words(old.schema, old.id))
+            (describe::describe_branch(new.schema, new.id), describe::describe_branch(old.schema, old.id))
         }
-        _ => (new.words(), old.words()),
+        _ => (new.describe(), old.describe()),
     };
     let keywords = |part: Part<'_>| describe::keywords(part.schema, part.id);
     match describe::say_the_same(&words.0, &words.1).then(|| (keywords(new), keywords(old))) {

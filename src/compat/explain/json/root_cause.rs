@@ -2,13 +2,13 @@
 //!
 //! Compares each branch with its closest counterpart until one pair breaks. The checker has discarded those findings.
 
-use super::subsumption::{MOST_PROPERTIES, Taking};
+use super::subsumption::{MAX_PROPERTIES, Subsumption};
 use super::{describe, impact};
-use crate::compat::check::json::budget::Budget;
+use crate::compat::check::json::budget::Limits;
 use crate::compat::check::json::checker::{Checker, MAX_DEPTH};
-use crate::compat::check::json::findings::Found;
+use crate::compat::check::json::findings::RawFinding;
 use crate::compat::check::json::node::{At, Side, class};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::json_path::name;
 use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::rule::json::Rule;
@@ -17,7 +17,7 @@ use crate::schema::json::{CombinedNode, Criterion, Kind, Schema};
 /// The root cause of a mismatch.
 pub struct Reason {
     /// Its path is that in the reader's text.
-    pub found: Found,
+    pub found: RawFinding,
     pub writer_path: String,
     /// The branch's name, if it is needed to identify it.
     pub branch: Option<String>,
@@ -48,7 +48,7 @@ struct Branch {
 /// The closest counterpart of a branch.
 struct Like {
     branch: Branch,
-    breach: Found,
+    breach: RawFinding,
     /// Each is the other's closest counterpart.
     is_mutual: bool,
 }
@@ -90,14 +90,14 @@ impl<'s> Explainer<'s> {
     }
 
     pub fn spent(&self) -> usize {
-        self.checker.as_ref().map_or(0, |checker| checker.budget.spent_of(Budget::PARTS))
+        self.checker.as_ref().map_or(0, |checker| checker.budget.spent_of(Limits::PARTS))
     }
 
     /// The innermost reason for a difference that breaks, where there is one.
-    pub fn reason(&mut self, found: &Found, taking: &mut Taking<'s>) -> Option<Reason> {
-        let mut reason = self.step(found, &found.path, taking)?;
+    pub fn reason(&mut self, found: &RawFinding, subsumption: &mut Subsumption<'s>) -> Option<Reason> {
+        let mut reason = self.step(found, &found.path, subsumption)?;
         for _ in 1..MAX_LEVELS {
-            let Some(inner) = self.step(&reason.found, &reason.writer_path, taking) else { break };
+            let Some(inner) = self.step(&reason.found, &reason.writer_path, subsumption) else { break };
             reason = Reason {
                 branch: inner.branch.or(reason.branch),
                 is_uncertain: reason.is_uncertain || inner.is_uncertain,
@@ -108,27 +108,27 @@ impl<'s> Explainer<'s> {
         Some(reason)
     }
 
-    fn step(&mut self, found: &Found, writer_path: &str, taking: &mut Taking<'s>) -> Option<Reason> {
+    fn step(&mut self, found: &RawFinding, writer_path: &str, subsumption: &mut Subsumption<'s>) -> Option<Reason> {
         let is_whole = [Rule::TypeChanged, Rule::BranchesChanged].contains(&found.rule);
         let (old, new) = found.old.zip(found.new).filter(|_| is_whole)?;
         let sides = Sides { old: self.combined(old), new: self.combined(new) };
         // A removed type is the most useful cause.
-        if sides.old.or(sides.new).is_none() || taking.loses_type(new, old) || self.checker().budget.is_spent() {
+        if sides.old.or(sides.new).is_none() || subsumption.loses_type(new, old) || self.checker().budget.is_spent() {
             return None;
         }
         let (old_branches, new_branches) = (branches(old, sides.old), branches(new, sides.new));
         self.checker().budget.work(old_branches.len() + new_branches.len());
         let each_old = sides.each_old_has_to_fit();
         let (one, like) = match each_old {
-            true => self.unmatched(&sides, &old_branches, &new_branches, taking),
-            false => self.unmatched(&sides, &new_branches, &old_branches, taking),
+            true => self.unmatched(&sides, &old_branches, &new_branches, subsumption),
+            false => self.unmatched(&sides, &new_branches, &old_branches, subsumption),
         }?;
         let (old_branch, new_branch) = in_order(one, like.branch);
-        let are_apart = taking.are_apart(old_branch.at, new_branch.at);
+        let are_disjoint = subsumption.are_disjoint(old_branch.at, new_branch.at);
         let is_of_value = [Rule::EnumChanged, Rule::EnumNarrowed].contains(&like.breach.rule);
-        if sides.is_choice() && (!like.is_mutual || are_apart && !is_of_value) {
+        if sides.is_choice() && (!like.is_mutual || are_disjoint && !is_of_value) {
             return each_old.then(|| Reason {
-                found: Found { rule: Rule::SumNarrowed, old: Some(old_branch.at), ..found.clone() },
+                found: RawFinding { rule: Rule::SumNarrowed, old: Some(old_branch.at), ..found.clone() },
                 writer_path: writer_path.to_owned(),
                 branch: Some(self.lost_name(sides.old, old_branch, &new_branches)),
                 is_lost: true,
@@ -141,7 +141,7 @@ impl<'s> Explainer<'s> {
         let others: Vec<&Branch> = new_branches.iter().filter(|other| is_other(other, new_branch)).collect();
         let is_one_of_many = !others.is_empty() || old_branches.iter().any(|other| is_other(&other, old_branch));
         let one_is_enough = sides.new.is_some_and(|combined| combined.criterion != Criterion::All);
-        let branch = match are_apart {
+        let branch = match are_disjoint {
             // The discriminator itself changed.
             true => self.name(new_branch.at).map(str::to_owned),
             false => self.name_among(&sides, old_branch, new_branch),
@@ -155,9 +155,9 @@ impl<'s> Explainer<'s> {
             writer_path: joined(writer_path, sides.old, old_branch, &like.breach.path),
             branch: branch.filter(|_| is_one_of_many),
             is_lost: false,
-            is_uncertain: one_is_enough && others.iter().any(|other| !taking.are_apart(old_branch.at, other.at))
+            is_uncertain: one_is_enough && others.iter().any(|other| !subsumption.are_disjoint(old_branch.at, other.at))
                 || is_of_part && beside.any(|other| self.has_limits(other.at)),
-            found: Found { path: joined(&found.path, sides.new, new_branch, &like.breach.path), ..like.breach },
+            found: RawFinding { path: joined(&found.path, sides.new, new_branch, &like.breach.path), ..like.breach },
         })
     }
 
@@ -185,9 +185,9 @@ impl<'s> Explainer<'s> {
         let tag = combined.and_then(|combined| describe::tag(schema, &combined.branches));
         let tagged =
             tag.filter(|_| self.name(branch.at).is_none()).and_then(|tag| describe::tagged(schema, branch.at.id, tag));
-        let words = tagged.unwrap_or_else(|| describe::branch_words(schema, branch.at.id).to_string());
+        let words = tagged.unwrap_or_else(|| describe::describe_branch(schema, branch.at.id).to_string());
         let sounds_the_same =
-            |other: &Branch| describe::branch_words(self.schema(other.at), other.at.id).to_string() == words;
+            |other: &Branch| describe::describe_branch(self.schema(other.at), other.at.id).to_string() == words;
         match combined.and_then(|combined| combined.written_at(branch.place)) {
             Some(place) if others.iter().any(sounds_the_same) => format!("{words} (branch {})", place + 1),
             _ => words,
@@ -200,25 +200,25 @@ impl<'s> Explainer<'s> {
         sides: &Sides<'_>,
         each: &[Branch],
         others: &[Branch],
-        taking: &mut Taking<'s>,
+        subsumption: &mut Subsumption<'s>,
     ) -> Option<(Branch, Like)> {
         let mut harmless = None;
         for &branch in each {
             if self.checker().budget.is_spent() {
                 break;
             }
-            let Some(like) = self.likest(branch, others) else { continue };
+            let Some(like) = self.closest(branch, others) else { continue };
             let (old, new) = in_order(branch, like);
             let Some(inner) = self.nearest_breach(old.at, new.at) else { continue };
             let is_taken = others.iter().any(|&other| {
                 let (old, new) = in_order(branch, other);
                 self.nearest_breach(old.at, new.at).is_none()
             });
-            if is_taken || self.is_told_elsewhere(sides, old, &inner) {
+            if is_taken || self.is_duplicate(sides, old, &inner) {
                 continue;
             }
-            let is_mutual = self.likest(like, each).is_none_or(|back| back.at == branch.at);
-            match self.harmful_breach(old.at, new.at, &inner, taking) {
+            let is_mutual = self.closest(like, each).is_none_or(|back| back.at == branch.at);
+            match self.harmful_breach(old.at, new.at, &inner, subsumption) {
                 Some(breach) => return Some((branch, Like { branch: like, breach, is_mutual })),
                 None => harmless = harmless.or(Some((branch, Like { branch: like, breach: inner, is_mutual }))),
             }
@@ -227,21 +227,21 @@ impl<'s> Explainer<'s> {
     }
 
     /// The nearest difference that affects data.
-    fn harmful_breach(&mut self, old: At, new: At, nearest: &Found, taking: &mut Taking<'s>) -> Option<Found> {
+    fn harmful_breach(&mut self, old: At, new: At, nearest: &RawFinding, subsumption: &mut Subsumption<'s>) -> Option<RawFinding> {
         let (reader, writer, policy) = (self.reader, self.writer, self.policy);
-        let mut does_harm = |found: &Found| impact::harm(found, reader, writer, taking) != Harm::None;
+        let mut does_harm = |found: &RawFinding| impact::impact(found, reader, writer, subsumption) != Impact::None;
         if does_harm(nearest) {
             return Some(nearest.clone());
         }
         let checker = self.checker();
-        let before = checker.noted.mark();
+        let before = checker.findings.mark();
         checker.compare(old, new).ok()?;
-        let all = checker.noted.all_since(before);
+        let all = checker.findings.all_since(before);
         all.into_iter().find(|found| found.rule.breaks(policy) && does_harm(found))
     }
 
     /// Whether a sibling allOf branch constrains the same property.
-    fn is_told_elsewhere(&mut self, sides: &Sides<'_>, old: Branch, inner: &Found) -> bool {
+    fn is_duplicate(&mut self, sides: &Sides<'_>, old: Branch, inner: &RawFinding) -> bool {
         let Some(all) = sides.old.filter(|combined| combined.criterion == Criterion::All) else { return false };
         self.checker().budget.work(all.branches.len());
         let mut others = all.branches.iter().map(|id| At { id: *id, ..old.at }).filter(|other| *other != old.at);
@@ -249,27 +249,27 @@ impl<'s> Explainer<'s> {
     }
 
     /// The shallowest breaking difference. None if there is none or the budget is spent.
-    fn nearest_breach(&mut self, old: At, new: At) -> Option<Found> {
+    fn nearest_breach(&mut self, old: At, new: At) -> Option<RawFinding> {
         let checker = self.checker();
-        let before = checker.noted.mark();
+        let before = checker.findings.mark();
         if checker.compare(old, new).is_err() {
             // The checker stopped midway and cannot be reused.
             checker.budget.steps = 0;
             return None;
         }
-        checker.noted.nearest_since(before)
+        checker.findings.nearest_since(before)
     }
 
     fn checker(&mut self) -> &mut Checker<'s> {
         self.checker.get_or_insert_with(|| {
             let mut checker = Checker::new(self.reader, self.writer, self.rules, self.policy, MAX_DEPTH);
-            (checker.budget, checker.is_in_rounds) = (Budget::PARTS, true);
+            (checker.budget, checker.is_in_rounds) = (Limits::PARTS, true);
             checker
         })
     }
 
     /// The counterpart by name, else by similarity, else by position.
-    fn likest(&mut self, of: Branch, among: &[Branch]) -> Option<Branch> {
+    fn closest(&mut self, of: Branch, among: &[Branch]) -> Option<Branch> {
         self.checker().budget.work(among.len());
         let name = self.name(of.at);
         if let Some(same) = among.iter().find(|other| name.is_some() && self.name(other.at) == name) {
@@ -277,16 +277,16 @@ impl<'s> Explainer<'s> {
         }
         let alike = among.iter().filter(|other| self.class(other.at) == self.class(of.at));
         let alike: Vec<&Branch> = alike.collect();
-        self.checker().budget.work(alike.len() * MOST_PROPERTIES);
+        self.checker().budget.work(alike.len() * MAX_PROPERTIES);
         let likeness = |other: &&&Branch| (self.likeness(of.at, other.at), other.place == of.place);
         alike.iter().rev().max_by_key(likeness).map(|other| **other)
     }
 
     fn likeness(&self, one: At, other: At) -> i32 {
         let (Kind::Object(a), Kind::Object(b)) = (self.kind(one), self.kind(other)) else { return 0 };
-        let taking = Taking::new(self.reader, self.writer);
-        let value = |at: At, id| taking.only_value(At { id, ..at });
-        let common = a.properties.iter().take(MOST_PROPERTIES).filter_map(|property| {
+        let subsumption = Subsumption::new(self.reader, self.writer);
+        let value = |at: At, id| subsumption.only_value(At { id, ..at });
+        let common = a.properties.iter().take(MAX_PROPERTIES).filter_map(|property| {
             let same = b.property(&property.name, property.hash)?;
             Some(match value(one, property.schema).zip(value(other, same.schema)) {
                 Some((one, other)) if one == other => WORTH_OF_VALUE,

@@ -13,7 +13,7 @@ use crate::schema::json::{
 };
 
 /// The state of a bounded subschema test.
-pub struct Taking<'s> {
+pub struct Subsumption<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
     steps_left: usize,
@@ -28,11 +28,11 @@ const MAX_STEPS: usize = 50_000;
 const MAX_DEPTH: usize = 30;
 
 /// The number of properties searched for a discriminator.
-pub const MOST_PROPERTIES: usize = 30;
+pub const MAX_PROPERTIES: usize = 30;
 
-impl<'s> Taking<'s> {
-    pub fn new(reader: &'s Schema, writer: &'s Schema) -> Taking<'s> {
-        Taking { reader, writer, steps_left: MAX_STEPS, depth: 0, is_cut: false }
+impl<'s> Subsumption<'s> {
+    pub fn new(reader: &'s Schema, writer: &'s Schema) -> Subsumption<'s> {
+        Subsumption { reader, writer, steps_left: MAX_STEPS, depth: 0, is_cut: false }
     }
 
     pub fn spent(&self) -> usize {
@@ -40,54 +40,54 @@ impl<'s> Taking<'s> {
     }
 
     /// Whether the new node accepts all data of the old one.
-    pub fn takes(&mut self, new: At, old: At) -> bool {
-        self.within(false, |taking| taking.takes_all(new, old))
+    pub fn accepts(&mut self, new: At, old: At) -> bool {
+        self.within(false, |subsumption| subsumption.takes_all(new, old))
     }
 
     fn takes_all(&mut self, new: At, old: At) -> bool {
         match (self.kind(new), self.kind(old)) {
             (Kind::Empty | Kind::True, _) | (_, Kind::False) => true,
             (Kind::Combined(all), _) if all.criterion == Criterion::All => {
-                branches(new, all).all(|new| self.takes(new, old))
+                branches(new, all).all(|new| self.accepts(new, old))
             }
             (_, Kind::Combined(any)) if any.criterion != Criterion::All => {
-                branches(old, any).all(|old| self.takes(new, old))
+                branches(old, any).all(|old| self.accepts(new, old))
             }
-            (Kind::Combined(any), _) => self.one_takes(&branches(new, any).collect::<Vec<_>>(), any.criterion, old),
+            (Kind::Combined(any), _) => self.one_accepts(&branches(new, any).collect::<Vec<_>>(), any.criterion, old),
             (_, Kind::Combined(all)) => {
-                branches(old, all).any(|old| self.takes(new, old)) || self.takes_listed(new, old, all)
+                branches(old, all).any(|old| self.accepts(new, old)) || self.accepts_listed(new, old, all)
             }
             (Kind::Not(new_inner), Kind::Not(old_inner)) => {
-                self.takes(At { id: *old_inner, ..old }, At { id: *new_inner, ..new })
+                self.accepts(At { id: *old_inner, ..old }, At { id: *new_inner, ..new })
             }
             (Kind::Enum(new), Kind::Enum(old)) => {
-                self.look_at(new.keys.len() + old.keys.len());
+                self.charge(new.keys.len() + old.keys.len());
                 let keys: HashSet<Cow<'_, str>> = new.keys.iter().map(|key| by_value(key)).collect();
                 old.keys.iter().all(|key| keys.contains(&by_value(key)))
             }
             (_, Kind::Enum(values)) => {
-                self.look_at(values.keys.len());
-                values.keys.iter().all(|key| self.takes_value(new, key))
+                self.charge(values.keys.len());
+                values.keys.iter().all(|key| self.accepts_value(new, key))
             }
-            (_, Kind::Const(value)) => self.takes_value(new, value.key.as_deref().unwrap_or("n")),
+            (_, Kind::Const(value)) => self.accepts_value(new, value.key.as_deref().unwrap_or("n")),
             (Kind::Enum(values), old) => self.lists_all(values, old),
             _ => self.takes_plain(new, old),
         }
     }
 
     /// Whether an allOf enumerates values, and the new node accepts all that its types allow.
-    fn takes_listed(&mut self, new: At, old: At, all: &CombinedNode) -> bool {
+    fn accepts_listed(&mut self, new: At, old: At, all: &CombinedNode) -> bool {
         let types = self.types(old);
         branches(old, all).any(|branch| {
             let Kind::Enum(EnumNode { keys }) = self.kind(branch) else { return false };
-            self.look_at(keys.len());
-            keys.iter().all(|key| type_of(key) & types == 0 || self.takes_value(new, key))
+            self.charge(keys.len());
+            keys.iter().all(|key| type_of(key) & types == 0 || self.accepts_value(new, key))
         })
     }
 
     /// Whether the values exhaust the old range, such as the integers from 1 to 3.
     fn lists_all(&mut self, values: &EnumNode, old: &Kind) -> bool {
-        self.look_at(values.keys.len());
+        self.charge(values.keys.len());
         let keys: HashSet<Cow<'_, str>> = values.keys.iter().map(|key| by_value(key)).collect();
         match old {
             Kind::Boolean => keys.contains("t") && keys.contains("f"),
@@ -101,14 +101,14 @@ impl<'s> Taking<'s> {
     }
 
     /// Whether the node is unconstrained.
-    pub fn takes_anything(&self, new: At) -> bool {
+    pub fn accepts_anything(&self, new: At) -> bool {
         matches!(self.kind(new), Kind::Empty | Kind::True)
     }
 
     /// Whether the new node certainly rejects some old data, by type or enumeration. Assumes that the old node is
     /// satisfiable.
     pub fn loses(&mut self, new: At, old: At) -> bool {
-        self.within(false, |taking| taking.loses_some(new, old))
+        self.within(false, |subsumption| subsumption.loses_some(new, old))
     }
 
     fn loses_some(&mut self, new: At, old: At) -> bool {
@@ -123,13 +123,13 @@ impl<'s> Taking<'s> {
             (_, Kind::Combined(any)) if any.criterion != Criterion::All => {
                 branches(old, any).any(|old| self.loses(new, old))
             }
-            (Kind::Enum(_) | Kind::Const(_), Kind::Enum(_) | Kind::Const(_)) => !self.takes(new, old),
-            (Kind::Enum(_) | Kind::Const(_), Kind::Number(_)) => !self.takes(new, old),
+            (Kind::Enum(_) | Kind::Const(_), Kind::Enum(_) | Kind::Const(_)) => !self.accepts(new, old),
+            (Kind::Enum(_) | Kind::Const(_), Kind::Number(_)) => !self.accepts(new, old),
             (Kind::Enum(_) | Kind::Const(_), Kind::String(_) | Kind::Object(_) | Kind::Array(_)) => true,
             (Kind::Combined(any), _) => {
-                self.loses_type(new, old) || branches(new, any).all(|new| self.are_apart(new, old))
+                self.loses_type(new, old) || branches(new, any).all(|new| self.are_disjoint(new, old))
             }
-            (Kind::Object(_), Kind::Object(_)) => self.loses_type(new, old) || self.are_apart(new, old),
+            (Kind::Object(_), Kind::Object(_)) => self.loses_type(new, old) || self.are_disjoint(new, old),
             _ => self.loses_type(new, old),
         }
     }
@@ -142,20 +142,20 @@ impl<'s> Taking<'s> {
     }
 
     /// For oneOf, the other branches must also reject the data.
-    fn one_takes(&mut self, branches: &[At], criterion: Criterion, old: At) -> bool {
-        self.look_at(branches.len());
-        let Some(taking) = branches.iter().position(|new| self.takes(*new, old)) else { return false };
-        let mut others = (0..branches.len()).filter(|at| *at != taking);
-        criterion == Criterion::Any || others.all(|at| self.are_apart(branches[at], old))
+    fn one_accepts(&mut self, branches: &[At], criterion: Criterion, old: At) -> bool {
+        self.charge(branches.len());
+        let Some(subsumption) = branches.iter().position(|new| self.accepts(*new, old)) else { return false };
+        let mut others = (0..branches.len()).filter(|at| *at != subsumption);
+        criterion == Criterion::Any || others.all(|at| self.are_disjoint(branches[at], old))
     }
 
     /// Whether two nodes are disjoint by type or by a required discriminator.
-    pub fn are_apart(&mut self, one: At, other: At) -> bool {
+    pub fn are_disjoint(&mut self, one: At, other: At) -> bool {
         if self.types(one) & self.types(other) == 0 {
             return true;
         }
         let (Kind::Object(a), Kind::Object(b)) = (self.kind(one), self.kind(other)) else { return false };
-        a.properties.iter().take(MOST_PROPERTIES).any(|property| {
+        a.properties.iter().take(MAX_PROPERTIES).any(|property| {
             let same = b.property(&property.name, property.hash).filter(|same| same.required || property.required);
             let value = |at: At, id| self.only_value(At { id, ..at });
             same.and_then(|same| value(one, property.schema).zip(value(other, same.schema)))
@@ -191,7 +191,7 @@ impl<'s> Taking<'s> {
         }
     }
 
-    fn takes_value(&mut self, new: At, key: &str) -> bool {
+    fn accepts_value(&mut self, new: At, key: &str) -> bool {
         let is_of = |types: Types| type_of(key) & !types == 0;
         match self.kind(new) {
             Kind::Enum(values) => values.keys.iter().any(|known| by_value(known) == by_value(key)),
@@ -208,7 +208,7 @@ impl<'s> Taking<'s> {
     }
 
     fn takes_object(&mut self, (side, new): (Side, &ObjectNode), (old_side, old): (Side, &ObjectNode)) -> bool {
-        self.look_at(new.properties.len() + old.properties.len() + new.required.len() + old.required.len());
+        self.charge(new.properties.len() + old.properties.len() + new.required.len() + old.required.len());
         let required: HashSet<&str> = old.required.iter().map(|name| &**name).collect();
         let asks_for_more = new.required.iter().any(|name| !required.contains(&**name))
             || !is_within((new.min_properties, new.max_properties), (old.min_properties, old.max_properties))
@@ -218,15 +218,15 @@ impl<'s> Taking<'s> {
             || new.property_names.is_some();
         let is_closed = !old.permits_additional && old.patterns.is_empty();
         let takes_rest = match new.additional {
-            Some(rest) => self.takes_anything(side.at(rest)),
+            Some(rest) => self.accepts_anything(side.at(rest)),
             None if new.permits_additional => true,
             None => is_closed && old.properties.iter().all(|one| new.property(&one.name, one.hash).is_some()),
         };
         !asks_for_more
             && takes_rest
             && new.properties.iter().all(|one| match old.property(&one.name, one.hash) {
-                Some(before) => self.takes(side.at(one.schema), old_side.at(before.schema)),
-                None => is_closed || self.takes_anything(side.at(one.schema)),
+                Some(before) => self.accepts(side.at(one.schema), old_side.at(before.schema)),
+                None => is_closed || self.accepts_anything(side.at(one.schema)),
             })
     }
 
@@ -239,15 +239,15 @@ impl<'s> Taking<'s> {
             || !new.permits_additional;
         let takes_all = match (new.all_items, old.all_items) {
             (None, _) => true,
-            (Some(new), Some(old)) => self.takes(side.at(new), old_side.at(old)),
-            (Some(new), None) => self.takes_anything(side.at(new)),
+            (Some(new), Some(old)) => self.accepts(side.at(new), old_side.at(old)),
+            (Some(new), None) => self.accepts_anything(side.at(new)),
         };
         !asks_for_more && takes_all
     }
 
     /// A superset of the types that a node allows.
     pub fn types(&mut self, at: At) -> Types {
-        self.within(ALL, |taking| taking.types_of(at))
+        self.within(ALL, |subsumption| subsumption.types_of(at))
     }
 
     fn types_of(&mut self, at: At) -> Types {
@@ -261,7 +261,7 @@ impl<'s> Taking<'s> {
             Kind::Object(object) if object.requires_object => OBJECT,
             Kind::Array(array) if array.requires_array => ARRAY,
             Kind::Enum(EnumNode { keys }) => {
-                self.look_at(keys.len());
+                self.charge(keys.len());
                 keys.iter().fold(0, |types, key| types | type_of(key))
             }
             Kind::Const(value) => type_of(value.key.as_deref().unwrap_or("n")),
@@ -288,7 +288,7 @@ impl<'s> Taking<'s> {
     }
 
     /// Charges several steps.
-    fn look_at(&mut self, many: usize) {
+    fn charge(&mut self, many: usize) {
         self.steps_left = self.steps_left.saturating_sub(many);
     }
 
@@ -353,13 +353,13 @@ fn only_number(key: &str) -> NumberNode {
 }
 
 fn takes_number(new: &NumberNode, old: &NumberNode) -> bool {
-    takes_limits(new, old)
-        && takes_multiples(new, old)
+    accepts_limits(new, old)
+        && accepts_multiples(new, old)
         && (new.exclusive == [false; 2] || new.exclusive == old.exclusive)
 }
 
 /// Whether the new numeric range contains the old one.
-pub fn takes_limits(new: &NumberNode, old: &NumberNode) -> bool {
+pub fn accepts_limits(new: &NumberNode, old: &NumberNode) -> bool {
     let (old_min, old_above) = (old.minimum.as_ref(), old.exclusive_minimum.as_ref());
     let (old_max, old_below) = (old.maximum.as_ref(), old.exclusive_maximum.as_ref());
     let is = |old: Option<&Number>, relation: fn(&Number, &Number) -> bool, new: &Number| {
@@ -407,7 +407,7 @@ fn whole_limits(of: &NumberNode) -> (f64, f64) {
 }
 
 /// Whether the multiples of the old number are multiples of the new one.
-pub fn takes_multiples(new: &NumberNode, old: &NumberNode) -> bool {
+pub fn accepts_multiples(new: &NumberNode, old: &NumberNode) -> bool {
     let Some(of) = &new.multiple_of else { return true };
     let is_part_of_one = old.requires_integer && Number::plain("1").is_multiple_of(of) == Some(true);
     is_part_of_one || old.multiple_of.as_ref().is_some_and(|old| old.is_multiple_of(of) == Some(true))

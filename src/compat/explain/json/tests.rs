@@ -1,13 +1,13 @@
 //! JSON Schema's rules, gaps and reported bugs as tables, in both directions.
 
 use super::compare;
-use super::messages::sentence;
+use super::messages::render;
 use crate::compat::explain::sides::Sides;
-use crate::compat::hint::json::fix::{is_accepted_by_lenient, mended};
+use crate::compat::hint::json::fix::{is_accepted_by_lenient, fix};
 use crate::compat::hint::model::Mended;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::finding::{Failure, Finding, MAX_TOLD};
+use crate::compat::model::finding::{Failure, Finding, MAX_REPORTED};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules, Policy, Profile};
 use crate::schema::json::{Schema, parse};
 use crate::schema::{Reading, Reference};
@@ -21,7 +21,7 @@ fn read(text: &str) -> Schema {
 }
 
 fn differences(reader: &Schema, writer: &Schema, rules: &JsonRules, policy: Policy) -> Result<Vec<Finding>, Failure> {
-    compare(reader, writer, rules, policy, &mut Effort::default()).map(|compared| compared.differences)
+    compare(reader, writer, rules, policy, &mut Budget::default()).map(|compared| compared.differences)
 }
 
 fn listed(profile: &Profile, reader: &str, writer: &str) -> Vec<String> {
@@ -236,8 +236,8 @@ fn what_became_required_is_to_be_left_optional_and_nothing_else() {
     };
     let (old, new, rules) = (with(""), with(r#","required":["a"]"#), rules(&CONFLUENT_8_3));
     let found = differences(&read(&new), &read(&old), &rules, Policy::Strict).unwrap();
-    let Mended { hint, text } = mended(&new, &found[0], Direction::Backward, Policy::Strict).unwrap();
-    assert_eq!(hint, "leave property a optional");
+    let Mended { hint, text } = fix(&new, &found[0], Direction::Backward, Policy::Strict).unwrap();
+    assert_eq!(hint, r#"make property "a" optional"#);
     assert!(differences(&read(&text), &read(&old), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
 }
 
@@ -327,8 +327,8 @@ fn the_reason_of_a_whole_is_one_that_does_harm() {
     ];
     for (old, new, rule) in rows {
         let found = differences(&read(new), &read(old), &rules(&CONFLUENT_8_3), Policy::Strict).unwrap();
-        let because = found.iter().find_map(|difference| difference.because.as_ref()).expect(new);
-        assert_eq!(because.rule.name(), rule, "{new}");
+        let cause = found.iter().find_map(|difference| difference.because.as_ref()).expect(new);
+        assert_eq!(cause.rule.name(), rule, "{new}");
     }
 }
 
@@ -344,7 +344,7 @@ fn hundreds_of_events_in_one_union_are_compared() {
     let events = |count| format!(r#"{{"oneOf":[{}]}}"#, (0..count).map(event).collect::<Vec<_>>().join(","));
     let (old, new) =
         (read(&events(300)), read(&events(300).replacen("\"f7\":", "\"n\":{\"type\":\"integer\"},\"f7\":", 1)));
-    let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Effort::default()).unwrap();
+    let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Budget::default()).unwrap();
     assert!(!found.is_slow);
     assert!(found.differences.iter().all(|difference| !difference.breaks));
 }
@@ -423,8 +423,8 @@ fn branches_that_are_the_whole_schema_are_told_in_few_words() {
 fn a_choice_between_branches_is_told() {
     let old = read(r#"{"oneOf":[{"type":"integer"},{"type":"integer","maximum":5}]}"#);
     let new = read(r#"{"oneOf":[{"type":"number"},{"type":"null"}]}"#);
-    let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Effort::default()).unwrap();
-    assert!(found.is_unsettled);
+    let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Budget::default()).unwrap();
+    assert!(found.is_nondeterministic);
     assert!(!differences(&old, &old, &rules(&CONFLUENT_8_3), Policy::Strict).unwrap().iter().any(|d| d.breaks));
 }
 
@@ -437,12 +437,12 @@ fn every_difference_has_a_sentence_and_what_mends_it_does() {
         for direction in [Direction::Backward, Direction::Forward] {
             let (reader, writer) = if direction == Direction::Backward { (new, old) } else { (old, new) };
             for difference in differences(&read(reader), &read(writer), &rules, Policy::Strict).unwrap() {
-                let told = sentence(&difference, Sides::new(Direction::Backward, "version 3"));
-                assert_ne!(told, difference.rule.name(), "{name}");
-                assert!(!told.contains("  ") && !told.contains("is  "), "{name}: {told}");
+                let reported = render(&difference, Sides::new(Direction::Backward, "version 3"));
+                assert_ne!(reported, difference.rule.name(), "{name}");
+                assert!(!reported.contains("  ") && !reported.contains("is  "), "{name}: {reported}");
                 // Fixing one root cause may not fix the whole mismatch.
                 let is_plain = difference.breaks && difference.because.is_none();
-                let change = mended(new, &difference, direction, Policy::Strict);
+                let change = fix(new, &difference, direction, Policy::Strict);
                 let Some(Mended { text, .. }) = change.filter(|_| is_plain) else { continue };
                 let (reader, writer) =
                     if direction == Direction::Backward { (text.as_str(), *old) } else { (*old, text.as_str()) };
@@ -464,17 +464,17 @@ fn values_that_an_enum_beside_a_type_lost_are_told() {
     let rules = rules(&CONFLUENT_8_3);
     let backward = differences(&read(new), &read(old), &rules, Policy::Strict).unwrap();
     assert_eq!(
-        sentence(&backward[0], Sides::new(Direction::Backward, "version 3")),
-        "property a allows B, C in version 3 and not in this schema, so this schema refuses data that version 3 allows"
+        render(&backward[0], Sides::new(Direction::Backward, "version 3")),
+        r#"property "a" allows "B", "C" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#
     );
-    let Mended { hint, text } = mended(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();
-    assert_eq!(hint, "keep B, C in property a");
+    let Mended { hint, text } = fix(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();
+    assert_eq!(hint, r#"keep "B", "C" in property "a""#);
     assert!(differences(&read(&text), &read(old), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
     // The other way round they are new, and readers with the older schema do not know them.
     let (old, new) = (new, old);
     let forward = differences(&read(old), &read(new), &rules, Policy::Strict).unwrap();
-    let Mended { hint, text } = mended(new, &forward[0], Direction::Forward, Policy::Strict).unwrap();
-    assert_eq!(hint, "leave B, C out of property a");
+    let Mended { hint, text } = fix(new, &forward[0], Direction::Forward, Policy::Strict).unwrap();
+    assert_eq!(hint, r#"remove "B", "C" from property "a""#);
     assert!(differences(&read(old), &read(&text), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
 }
 
@@ -495,11 +495,11 @@ fn what_is_reached_on_many_ways_is_compared_once_and_told_in_part() {
     for count in [30, 300, 2_000] {
         for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
             let (old, new) = (mutual(count, "string"), mutual(count, "integer"));
-            let mut effort = Effort::default();
-            let found = compare(&new, &old, &rules(&profile), Policy::Strict, &mut effort).unwrap().differences;
-            assert!(!effort.is_spent(), "{count} objects by {}", profile.name);
+            let mut budget = Budget::default();
+            let found = compare(&new, &old, &rules(&profile), Policy::Strict, &mut budget).unwrap().differences;
+            assert!(!budget.is_spent(), "{count} objects by {}", profile.name);
             let bytes: usize = found.iter().map(Finding::bytes).sum();
-            assert!(found.iter().any(|difference| difference.breaks) && bytes < 2 * MAX_TOLD, "{count}: {bytes} bytes");
+            assert!(found.iter().any(|difference| difference.breaks) && bytes < 2 * MAX_REPORTED, "{count}: {bytes} bytes");
         }
     }
 }

@@ -19,14 +19,14 @@ pub(crate) fn spans(reader: &Schema, writer: &Schema, difference: &Finding) -> S
 }
 
 /// The span on one side, given the finding's operand for that side.
-fn part(schema: &Schema, difference: &Finding, told: &str) -> Option<Range<usize>> {
-    let Finding { path, facts, .. } = difference;
+fn part(schema: &Schema, difference: &Finding, reported: &str) -> Option<Range<usize>> {
+    let Finding { path, facts: operands, .. } = difference;
     let place = Place::find(schema, path);
-    let is_inside = |kind: &str, inside: &Definition| facts.subject.as_type() == Some((kind, &inside.local_name));
+    let is_inside = |kind: &str, inside: &Definition| operands.subject.as_type() == Some((kind, &inside.local_name));
     match difference.rule.of_protobuf()? {
         Rule::PackageChanged => {
             let file = schema.main();
-            (*file.package == *told).then(|| file.package_span.clone()).filter(|span| !span.is_empty())
+            (*file.package == *reported).then(|| file.package_span.clone()).filter(|span| !span.is_empty())
         }
         Rule::MessageAdded | Rule::MessageRemoved | Rule::MessageMoved | Rule::EnumAdded | Rule::EnumRemoved => {
             let found = place.definition.filter(|_| place.rest.is_empty())?;
@@ -36,23 +36,23 @@ fn part(schema: &Schema, difference: &Finding, told: &str) -> Option<Range<usize
         Rule::EnumConstAdded | Rule::EnumConstRemoved | Rule::EnumConstChanged => {
             let found = place.definition.filter(|found| is_inside("enum", found))?;
             let (Body::Enum(enumeration), number) = (&found.body, place.number()?) else { return None };
-            let mut named = enumeration.constants.iter().filter(|constant| *constant.name == *told);
+            let mut named = enumeration.constants.iter().filter(|constant| *constant.name == *reported);
             named.find(|constant| constant.number == number).map(|constant| constant.span.clone())
         }
         rule => {
-            place.definition.filter(|found| facts.subject.parent() == Some(&found.local_name))?;
+            place.definition.filter(|found| operands.subject.parent() == Some(&found.local_name))?;
             match rule {
                 Rule::OneofAdded | Rule::OneofRemoved => place.oneof().map(|oneof| heading(schema, &oneof.span)),
-                Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof => moved(schema, &place, facts),
-                rule => place.field().and_then(|field| part_of_field(schema, rule, field, told)),
+                Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof => moved(schema, &place, operands),
+                rule => place.field().and_then(|field| part_of_field(schema, rule, field, reported)),
             }
         }
     }
 }
 
 /// The oneof, or the first of its fields where that is outside of it.
-fn moved(schema: &Schema, place: &Place<'_>, facts: &Operands) -> Option<Range<usize>> {
-    let first = match facts.reader.fields() {
+fn moved(schema: &Schema, place: &Place<'_>, operands: &Operands) -> Option<Range<usize>> {
+    let first = match operands.reader.fields() {
         [Segment::Field(name), ..] => Some(&**name),
         _ => None,
     };
@@ -61,15 +61,15 @@ fn moved(schema: &Schema, place: &Place<'_>, facts: &Operands) -> Option<Range<u
     outside.map(|field| field.span.clone()).or_else(oneof)
 }
 
-fn part_of_field(schema: &Schema, rule: Rule, field: &Field, told: &str) -> Option<Range<usize>> {
+fn part_of_field(schema: &Schema, rule: Rule, field: &Field, reported: &str) -> Option<Range<usize>> {
     match rule {
         Rule::FieldKindChanged | Rule::FieldScalarKindChanged | Rule::FieldNamedTypeChanged => {
-            (last_word(&type_name(&field.field_type)) == last_word(told)).then(|| field.type_span.clone())
+            (last_word(&type_name(&field.field_type)) == last_word(reported)).then(|| field.type_span.clone())
         }
         Rule::FieldNumericLabelChanged | Rule::FieldStringOrBytesLabelChanged => {
-            (label(field) == told).then(|| trimmed(schema, field.span.start..field.type_span.start))
+            (label(field) == reported).then(|| trimmed(schema, field.span.start..field.type_span.start))
         }
-        Rule::FieldNameChanged => (*field.name == *told).then(|| field.span.clone()),
+        Rule::FieldNameChanged => (*field.name == *reported).then(|| field.span.clone()),
         _ => Some(field.span.clone()),
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::compat::explain::sides::Sides;
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{last_step, last_word};
@@ -11,7 +11,7 @@ const BY_NAME: &str = "the registry compares messages by name";
 const STILL_READABLE: &str = "the data is still readable, but the registry rejects this";
 
 /// Renders a finding.
-pub fn sentence(finding: &Finding, sides: Sides<'_>) -> String {
+pub fn render(finding: &Finding, sides: Sides<'_>) -> String {
     let Operands { subject, reader, writer } = &finding.facts;
     let Some(rule) = finding.rule.of_protobuf() else { return format!("{subject}: {}", finding.rule) };
     let (reader_only, writer_only, written_with) = (sides.reader_only(), sides.writer_only(), sides.writer);
@@ -69,7 +69,7 @@ fn message_removed(finding: &Finding, sides: Sides<'_>) -> String {
     let (old, new) = sides.pick((in_writer, in_reader), (in_reader, in_writer));
     let writer_only = sides.writer_only();
     match in_reader {
-        "" if finding.harm == Harm::None => {
+        "" if finding.harm == Impact::None => {
             format!("{subject} was {writer_only}; it is only used inside other messages, but the registry rejects this")
         }
         "" => format!("{subject} was {writer_only}, so readers with {} cannot read records of that type", sides.reader),
@@ -99,18 +99,18 @@ fn field_changed(rule: Rule, finding: &Finding, sides: Sides<'_>) -> String {
     };
     match (rule, finding.harm) {
         (Rule::FieldStringOrBytesLabelChanged, _) => change,
-        (Rule::FieldKindChanged, Harm::Possible) => {
+        (Rule::FieldKindChanged, Impact::Possible) => {
             format!("{change}; the registry rejects this even if the wire formats match")
         }
         (Rule::FieldKindChanged | Rule::FieldScalarKindChanged, _) => {
             format!("{change}; the wire formats differ, {}", sides.unreadable())
         }
-        (Rule::FieldNamedTypeChanged, harm) if reader != writer => match harm {
-            Harm::None => format!("{change}; the data is the same, but {BY_NAME}"),
-            Harm::Possible => format!("{change}; {BY_NAME}, and only fields that match can be read"),
-            Harm::Certain => format!("{change}; the messages differ, so data written with {} is misread", sides.writer),
+        (Rule::FieldNamedTypeChanged, impact) if reader != writer => match impact {
+            Impact::None => format!("{change}; the data is the same, but {BY_NAME}"),
+            Impact::Possible => format!("{change}; {BY_NAME}, and only fields that match can be read"),
+            Impact::Certain => format!("{change}; the messages differ, so data written with {} is misread", sides.writer),
         },
-        (_, Harm::None) => format!("{change}; {STILL_READABLE}"),
+        (_, Impact::None) => format!("{change}; {STILL_READABLE}"),
         (Rule::FieldNamedTypeChanged, _) => format!("{change}, {}", sides.unreadable()),
         _ if reader.literal() == "required" => format!("{change}, so data without it cannot be read"),
         _ => format!(
@@ -125,14 +125,14 @@ fn member_removed(finding: &Finding, sides: Sides<'_>) -> String {
     let Operands { subject, reader, .. } = &finding.facts;
     let unset = format!("so readers with {} see the oneof as unset when that field is set", sides.reader);
     match reader {
-        Operand::None if finding.harm == Harm::None => {
+        Operand::None if finding.harm == Impact::None => {
             format!("{subject} was {}; {STILL_READABLE}", sides.writer_only())
         }
         Operand::None => format!("{subject} was {}, {unset}", sides.writer_only()),
         Operand::Renumbered(number) => {
             format!("{subject} was renumbered {}, {unset}", sides.change(number, last_step(&finding.path)))
         }
-        _ if finding.harm == Harm::None => format!("{subject} is {reader} in {}; {STILL_READABLE}", sides.reader),
+        _ if finding.harm == Impact::None => format!("{subject} is {reader} in {}; {STILL_READABLE}", sides.reader),
         _ => format!("{subject} is {reader} in {}; the registry does not let a field change its oneof", sides.reader),
     }
 }

@@ -3,11 +3,11 @@
 use rstest::rstest;
 
 use super::differences;
-use super::messages::sentence;
+use super::messages::render;
 use crate::compat::explain::sides::Sides;
 use crate::compat::hint::model::Mended;
-use crate::compat::hint::protobuf::fix::mended;
-use crate::compat::model::budget::Effort;
+use crate::compat::hint::protobuf::fix::fixes;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::Finding;
 use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
@@ -22,15 +22,15 @@ fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<
         Backward => (new, old),
         Forward => (old, new),
     };
-    differences(&reader, &writer, &rules, &mut Effort::default()).unwrap()
+    differences(&reader, &writer, &rules, &mut Budget::default()).unwrap()
 }
 
-fn told(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, String) {
+fn reported(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding, String) {
     let rules = [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap());
     let found = rules.into_iter().flat_map(|rules| all(old, new, direction, rules));
     let difference = found.into_iter().find(|difference| difference.rule.name() == rule).expect("the rule speaks");
-    let sentence = sentence(&difference, Sides::new(direction, "version 3"));
-    (difference, sentence)
+    let render = render(&difference, Sides::new(direction, "version 3"));
+    (difference, render)
 }
 
 /// Columns: old, new, direction, rule, message.
@@ -431,7 +431,7 @@ fn every_rule_is_told(
     #[case] rule: &str,
     #[case] expected: &str,
 ) {
-    assert_eq!(told(old, new, direction, rule).1, expected);
+    assert_eq!(reported(old, new, direction, rule).1, expected);
 }
 
 /// Columns: old, new, direction, rule, the hint. The schema with that change made breaks nothing.
@@ -441,10 +441,10 @@ fn every_rule_is_told(
     "syntax = 'proto3'; package b; message A {}",
     Backward,
     "PACKAGE_CHANGED",
-    "keep package a"
+    r#"keep package "a""#
 )]
-#[case("package a; message A {}", "syntax = 'proto3'; message A {}", Forward, "PACKAGE_CHANGED", "keep package a")]
-#[case("message A {}", "package b; message A {}", Backward, "PACKAGE_CHANGED", "leave the package out")]
+#[case("package a; message A {}", "syntax = 'proto3'; message A {}", Forward, "PACKAGE_CHANGED", r#"keep package "a""#)]
+#[case("message A {}", "package b; message A {}", Backward, "PACKAGE_CHANGED", "remove the package declaration")]
 #[case(
     "message A { message B { optional int32 a = 1; } }",
     "message A {\n}",
@@ -458,28 +458,28 @@ fn every_rule_is_told(
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
     Backward,
     "MESSAGE_REMOVED",
-    "declare message B outside of A"
+    r#"move message "B" out of "A""#
 )]
 #[case(
     "message A { optional B b = 1; message B { optional int32 a = 1; } }",
     "message A { optional B b = 1; } message B { optional int32 a = 1; }",
     Forward,
     "FIELD_NAMED_TYPE_CHANGED",
-    "declare message B in A"
+    r#"move message "B" into "A""#
 )]
 #[case(
     "message A { optional B a = 1; } message B { map<string, B> b = 1; }",
     "message A { optional C a = 1; } message C { map<string, C> b = 1; }",
     Backward,
     "MESSAGE_REMOVED",
-    "rename message C to B"
+    r#"rename message "C" to "B""#
 )]
 #[case(
     "message A { optional B a = 1; message B { optional int32 a = 1; } }",
     "message A { optional C a = 1; message C { optional int32 a = 1; } }",
     Forward,
     "MESSAGE_REMOVED",
-    "rename message A.C to B"
+    r#"rename message "A.C" to "B""#
 )]
 #[case(
     "message A {}",
@@ -507,7 +507,7 @@ fn every_rule_is_told(
     "message A { optional B a = 1; } message B { optional string kind = 1; optional bytes body = 2; }",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    r#"keep type google.protobuf.Any of field "A.a", and give a field of another type its own number"#
+    r#"keep type google.protobuf.Any for field "A.a", and add a new field for the new type"#
 )]
 #[case("message A { required int32 a = 1; }", "message A {}", Forward, "REQUIRED_FIELD_ADDED", r#"keep field "A.a""#)]
 #[case(
@@ -515,35 +515,35 @@ fn every_rule_is_told(
     "message A { optional string a = 1; }",
     Backward,
     "FIELD_SCALAR_KIND_CHANGED",
-    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
+    r#"keep type int32 for field "A.a", and add a new field for the new type"#
 )]
 #[case(
     "message A { repeated int32 a = 1; }",
     "message A { optional string a = 1; }",
     Backward,
     "FIELD_SCALAR_KIND_CHANGED",
-    r#"keep type repeated int32 of field "A.a", and give a field of another type its own number"#
+    r#"keep type repeated int32 for field "A.a", and add a new field for the new type"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { repeated string a = 1; }",
     Forward,
     "FIELD_SCALAR_KIND_CHANGED",
-    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
+    r#"keep type int32 for field "A.a", and add a new field for the new type"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
     "message A { optional A a = 1; }",
     Forward,
     "FIELD_KIND_CHANGED",
-    r#"keep type int32 of field "A.a", and give a field of another type its own number"#
+    r#"keep type int32 for field "A.a", and add a new field for the new type"#
 )]
 #[case(
     "message A { optional A a = 1; } message B {}",
     "message A { optional B a = 1; } message B {}",
     Backward,
     "FIELD_NAMED_TYPE_CHANGED",
-    r#"keep type A of field "A.a", and give a field of another type its own number"#
+    r#"keep type A for field "A.a", and add a new field for the new type"#
 )]
 #[case(
     "message A { optional int32 a = 1; }",
@@ -564,42 +564,42 @@ fn every_rule_is_told(
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    r#"keep field "b" of oneof "A.o" in it"#
+    r#"move field "b" of oneof "A.o" back into the oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Forward,
     "ONEOF_FIELD_REMOVED",
-    r#"declare field "b" of oneof "A.o" outside of the oneof"#
+    r#"move field "b" of oneof "A.o" out of the oneof"#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; int32 b = 3; } }",
     Backward,
     "ONEOF_FIELD_REMOVED",
-    "keep number 2 for b"
+    r#"keep number 2 for field "b""#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     "message A { oneof o { int32 a = 1; int32 b = 3; } }",
     Forward,
     "ONEOF_FIELD_REMOVED",
-    "keep number 2 for b"
+    r#"keep number 2 for field "b""#
 )]
 #[case(
     "message A { optional int32 a = 1; optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "MULTIPLE_FIELDS_MOVED_TO_ONEOF",
-    r#"leave field "a", field "b" outside of oneof "A.o""#
+    r#"move field "a", field "b" out of oneof "A.o""#
 )]
 #[case(
     "message A { oneof o { int32 a = 1; } optional int32 b = 2; }",
     "message A { oneof o { int32 a = 1; int32 b = 2; } }",
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
-    r#"leave field "b" outside of oneof "A.o""#
+    r#"move field "b" out of oneof "A.o""#
 )]
 fn what_a_hint_names_mends(
     #[case] old: &str,
@@ -608,12 +608,12 @@ fn what_a_hint_names_mends(
     #[case] rule: &str,
     #[case] expected: &str,
 ) {
-    let (difference, _) = told(old, new, direction, rule);
-    let Mended { hint, text: mended } = mended(new, &difference, direction).swap_remove(0);
+    let (difference, _) = reported(old, new, direction, rule);
+    let Mended { hint, text: fixed } = fixes(new, &difference, direction).swap_remove(0);
     assert_eq!(hint, expected);
     for rules in [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap()) {
-        let left: Vec<_> = all(old, &mended, direction, rules).into_iter().filter(|left| left.breaks).collect();
-        assert_eq!(left, [], "{mended}");
+        let left: Vec<_> = all(old, &fixed, direction, rules).into_iter().filter(|left| left.breaks).collect();
+        assert_eq!(left, [], "{fixed}");
     }
 }
 
@@ -633,6 +633,6 @@ fn what_a_hint_names_mends(
     "FIELD_MOVED_TO_EXISTING_ONEOF"
 )]
 fn some_have_no_hint(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[case] rule: &str) {
-    let (difference, _) = told(old, new, direction, rule);
-    assert_eq!(mended(new, &difference, direction), []);
+    let (difference, _) = reported(old, new, direction, rule);
+    assert_eq!(fixes(new, &difference, direction), []);
 }

@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use crate::compat::check::protobuf::checker::OneSided;
-use crate::compat::check::protobuf::equivalence::Same;
+use crate::compat::check::protobuf::equivalence::Equivalence;
 use crate::compat::check::protobuf::node::{MessageNode, Node, messages, own};
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::schema::protobuf::{Definition, Schema, Target};
 
 /// With more new messages than this, renames are not searched for.
@@ -14,36 +14,36 @@ const MAX_CAME: usize = 5_000;
 
 impl OneSided {
     /// Adds the reader's name to each finding for a removed message that it still has. An imported one gets no name.
-    pub fn note(&self, told: &mut [Finding], same: &mut Same, reader: &Schema, writer: &Schema) {
-        if self.gone.is_empty() || self.came.len() > MAX_CAME {
+    pub fn note(&self, reported: &mut [Finding], same: &mut Equivalence, reader: &Schema, writer: &Schema) {
+        if self.removed.is_empty() || self.added.len() > MAX_CAME {
             return;
         }
         let of_name = by_name(reader);
         let parts = parts(writer);
         let mut of_fields: HashMap<Vec<(i32, &str)>, Vec<MessageNode<'_>>> = HashMap::new();
-        for message in self.came.iter().rev().filter_map(|target| message(reader, *target)) {
+        for message in self.added.iter().rev().filter_map(|target| message(reader, *target)) {
             of_fields.entry(fields(&message)).or_default().push(message);
         }
-        for (at, target) in &self.gone {
+        for (at, target) in &self.removed {
             if same.is_spent() {
                 return;
             }
-            let (Some(difference), Some(gone)) = (told.get_mut(*at), message(writer, *target)) else { continue };
-            let mut elsewhere = of_name.get(&*gone.node.definition.name).into_iter().flatten().copied();
-            let imported = elsewhere.clone().find(|is| has_full_name(reader, is, writer, &gone));
-            let found = elsewhere.find(|is| same.is_one(*is, gone)).or_else(|| {
-                let renamed = of_fields.get_mut(&fields(&gone))?;
-                renamed.pop_if(|is| same.is_one(*is, gone))
+            let (Some(difference), Some(removed)) = (reported.get_mut(*at), message(writer, *target)) else { continue };
+            let mut elsewhere = of_name.get(&*removed.node.definition.name).into_iter().flatten().copied();
+            let imported = elsewhere.clone().find(|is| has_full_name(reader, is, writer, &removed));
+            let found = elsewhere.find(|is| same.is_one(*is, removed)).or_else(|| {
+                let renamed = of_fields.get_mut(&fields(&removed))?;
+                renamed.pop_if(|is| same.is_one(*is, removed))
             });
             match found {
                 Some(found) => {
-                    difference.harm = Harm::None;
+                    difference.harm = Impact::None;
                     difference.facts.reader = name_in(reader, found.node.definition).into();
                 }
                 None => {
                     // Readers skip the enclosing field, or that field has its own finding.
-                    if is_part(&gone, &parts) {
-                        difference.harm = Harm::None;
+                    if is_part(&removed, &parts) {
+                        difference.harm = Impact::None;
                     }
                     difference.facts.reader =
                         imported.map_or_else(String::new, |is| name_in(reader, is.node.definition)).into();
@@ -54,9 +54,9 @@ impl OneSided {
 }
 
 /// Whether an imported message has the removed one's full name.
-fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, gone: &MessageNode<'_>) -> bool {
-    let (is, gone) = (is.node.definition, gone.node.definition);
-    !reader.declares(is) && is.local_name == gone.local_name && reader.file(is).package == writer.file(gone).package
+fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, removed: &MessageNode<'_>) -> bool {
+    let (is, removed) = (is.node.definition, removed.node.definition);
+    !reader.declares(is) && is.local_name == removed.local_name && reader.file(is).package == writer.file(removed).package
 }
 
 /// A message's name in the schema; that of an imported one is absolute, with a dot in front.
@@ -89,8 +89,8 @@ fn is_within(name: &str, outer: &str) -> bool {
 }
 
 /// Whether a message and its nested messages are only used as field types.
-fn is_part(gone: &MessageNode<'_>, parts: &HashSet<Target>) -> bool {
-    let mut next = vec![*gone];
+fn is_part(removed: &MessageNode<'_>, parts: &HashSet<Target>) -> bool {
+    let mut next = vec![*removed];
     while let Some(message) = next.pop() {
         if !parts.contains(&message.node.target) {
             return false;

@@ -9,15 +9,15 @@ use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::last_step;
 
 /// Adds the new number to each finding for a renumbered oneof field.
-pub(crate) fn note(told: &mut [Finding]) {
+pub(crate) fn note(reported: &mut [Finding]) {
     let is_of = |one: &Finding, rule| one.rule.of_protobuf() == Some(rule);
-    let came = told.iter().filter(|one| is_of(one, Rule::OneofFieldAdded) || is_of(one, Rule::FieldAdded));
+    let added = reported.iter().filter(|one| is_of(one, Rule::OneofFieldAdded) || is_of(one, Rule::FieldAdded));
     let field = |it: &Element| Some(Element::field(it.field_name()?, it.parent()));
-    let came: HashMap<Element, i32> =
-        came.filter_map(|one| field(&one.facts.subject).zip(last_step(&one.path).parse().ok())).collect();
-    let gone = told.iter_mut().filter(|one| is_of(one, Rule::OneofFieldRemoved) && one.facts.reader.is_none());
-    for difference in gone {
-        if let Some(number) = field(&difference.facts.subject).and_then(|it| came.get(&it)) {
+    let added: HashMap<Element, i32> =
+        added.filter_map(|one| field(&one.facts.subject).zip(last_step(&one.path).parse().ok())).collect();
+    let removed = reported.iter_mut().filter(|one| is_of(one, Rule::OneofFieldRemoved) && one.facts.reader.is_none());
+    for difference in removed {
+        if let Some(number) = field(&difference.facts.subject).and_then(|it| added.get(&it)) {
             difference.facts.reader = Operand::Renumbered(*number);
         }
     }

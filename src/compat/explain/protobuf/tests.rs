@@ -4,10 +4,10 @@ use rstest::rstest;
 
 use super::differences;
 use crate::compat::explain::sides::Sides;
-use crate::compat::model::budget::Effort;
+use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::{Failure, Finding};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::profile::{CONFLUENT_8_3, CONFLUENT_NEXT, ProtobufRules};
 use crate::schema::protobuf::{Schema, parse};
 use crate::schema::{Reading, Reference};
@@ -26,7 +26,7 @@ fn read(text: &str, references: &[Reference<'_>]) -> Schema {
 }
 
 fn between(reader: &Schema, writer: &Schema, rules: ProtobufRules) -> Vec<Finding> {
-    differences(reader, writer, &rules, &mut Effort::default()).unwrap()
+    differences(reader, writer, &rules, &mut Budget::default()).unwrap()
 }
 
 /// Formats findings, with non-breaking ones in parentheses.
@@ -60,10 +60,10 @@ fn a_message_that_is_imported_now_holds_the_same() {
     let old = read("package p; message M { optional N a = 1; } message N { optional int32 b = 1; }", &[]);
     let reference = Reference { name: "n.proto", text: "package q; message N { optional int32 b = 1; }" };
     let new = read("package p; import 'n.proto'; message M { optional q.N a = 1; }", &[reference]);
-    let [gone] = &between(&new, &old, by_name())[..] else { panic!("one message is gone") };
-    assert_eq!(gone.harm, Harm::None);
+    let [removed] = &between(&new, &old, by_name())[..] else { panic!("one message is gone") };
+    assert_eq!(removed.harm, Impact::None);
     assert_eq!(
-        crate::compat::explain::protobuf::sentence(gone, Sides::new(Direction::Backward, "version 3")),
+        crate::compat::explain::protobuf::render(removed, Sides::new(Direction::Backward, "version 3")),
         r#"message "N" was moved to an imported file, where the registry does not look for it"#
     );
 }
@@ -451,7 +451,7 @@ fn depth_is_bounded(#[case] oneof: &str) {
         let (text, old) = (proto3("message M { C0 c = 1; }"), chain(length));
         let new = format!("{old} // another text");
         let referring = |chain| read(&text, &[Reference { name: "c.proto", text: chain }]);
-        differences(&referring(&new), &referring(&old), &rules, &mut Effort::default())
+        differences(&referring(&new), &referring(&old), &rules, &mut Budget::default())
     };
     for rules in [by_name(), by_origin()] {
         assert_eq!(compare(498, rules).unwrap(), []);
@@ -472,7 +472,7 @@ fn what_is_told_is_bounded() {
     let fields = (1..20_000).map(|n| format!("optional int32 a{n} = {n};")).collect::<String>();
     let text = |fields: &str| format!("message {name} {{ {fields} }}");
     let (old, new) = (read(&text(&fields), &[]), read(&text(""), &[]));
-    let found = differences(&new, &old, &by_origin(), &mut Effort::default());
+    let found = differences(&new, &old, &by_origin(), &mut Budget::default());
     assert!(matches!(found, Err(Failure::Unsupported(_))));
 }
 

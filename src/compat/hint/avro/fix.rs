@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use super::messages::{hint, hint_at_name, hint_at_nullable};
+use super::messages::{hint, rename_hint, nullable_hint};
 use crate::compat::explain::avro::locate::{Outline, parts};
 use crate::compat::explain::avro::messages::{former_name, lacks_field};
 use crate::compat::hint::model::Mended;
@@ -17,20 +17,20 @@ use crate::schema::avro::Primitive;
 use crate::schema::json_text::{Json, Value};
 
 /// Returns unverified fixes for a finding, best first. Empty if the element cannot be located in the texts.
-pub fn mended(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+pub fn fixes(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     // If old readers expect a single type, first try restoring that type with a matching default.
     let is_one_type = difference.whole.is_some() && difference.rule == Rule::TypeMismatch.into();
     let part = (is_one_type && direction == Direction::Forward).then(|| Finding { whole: None, ..difference.clone() });
-    part.iter().chain([difference]).flat_map(|one| mended_as_told(text, old, one, direction)).collect()
+    part.iter().chain([difference]).flat_map(|one| fixes_for_reported(text, old, one, direction)).collect()
 }
 
-fn mended_as_told(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
-    let difference = difference.as_told();
+fn fixes_for_reported(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+    let difference = difference.reported();
     // Fix the underlying cause, if there is one.
     let difference = difference.because.as_deref().unwrap_or(difference);
     let (Some(source), Some(before)) = (Source::read(text), Source::read(old)) else { return Vec::new() };
-    let mender = Mender { text, source: &source, old, before: &before };
-    let by_name = hint_at_name(difference, direction).zip(mender.mend_name(&difference.facts, direction));
+    let editor = SchemaEditor { text, source: &source, old, before: &before };
+    let by_name = rename_hint(difference, direction).zip(editor.apply_rename_fix(&difference.facts, direction));
     let (is, was) = (Outline::of(&source), Outline::of(&before));
     let (is, was) = match direction {
         Direction::Backward => parts(&is, &was, difference),
@@ -40,36 +40,36 @@ fn mended_as_told(text: &str, old: &str, difference: &Finding, direction: Direct
         }
     };
     let both = (is.or_else(|| source.part(difference)), was.or_else(|| before.part(difference)));
-    let by_itself = hint(&in_full(difference, direction, both), direction);
-    let by_itself = by_itself.zip(mender.mend(difference, direction, both));
+    let by_itself = hint(&with_logical_types(difference, direction, both), direction);
+    let by_itself = by_itself.zip(editor.apply_fix(difference, direction, both));
     let nullable = || {
         let subject = &difference.facts.subject;
-        hint_at_nullable(difference, direction, mender.is_nullable(subject)).zip(mender.make_nullable(subject))
+        nullable_hint(difference, direction, editor.is_nullable(subject)).zip(editor.make_nullable(subject))
     };
     let matches_several = difference.rule == Rule::Exception.into() && direction == Direction::Backward;
-    let one_alias = || if matches_several { mender.keep_one_alias(&difference.facts) } else { None };
+    let one_alias = || if matches_several { editor.keep_one_alias(&difference.facts) } else { None };
     let all = by_name.into_iter().chain(by_itself.or_else(nullable).or_else(one_alias));
     all.map(|(hint, text)| Mended { hint, text }).collect()
 }
 
 /// Adds logical types, which the checker ignores, to the operand that the hint names.
-fn in_full(difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Finding {
-    let mut told = difference.clone();
-    let (words, json) = match (difference.rule.of_avro(), direction) {
-        (Some(Rule::TypeMismatch), _) if lacks_field(difference) => return told,
-        (Some(Rule::TypeMismatch | Rule::MissingBranch), Direction::Backward) => (&mut told.facts.writer, was),
-        (Some(Rule::TypeMismatch), Direction::Forward) => (&mut told.facts.reader, was),
-        (Some(Rule::MissingBranch), Direction::Forward) => (&mut told.facts.writer, is),
-        _ => return told,
+fn with_logical_types(difference: &Finding, direction: Direction, (is, was): NodePair<'_, '_>) -> Finding {
+    let mut finding = difference.clone();
+    let (description, json) = match (difference.rule.of_avro(), direction) {
+        (Some(Rule::TypeMismatch), _) if lacks_field(difference) => return finding,
+        (Some(Rule::TypeMismatch | Rule::MissingBranch), Direction::Backward) => (&mut finding.facts.writer, was),
+        (Some(Rule::TypeMismatch), Direction::Forward) => (&mut finding.facts.reader, was),
+        (Some(Rule::MissingBranch), Direction::Forward) => (&mut finding.facts.writer, is),
+        _ => return finding,
     };
-    if let Some(full) = json.and_then(plain_words) {
-        *words = Operand::prose(full);
+    if let Some(full) = json.and_then(describe_unnamed_type) {
+        *description = Operand::prose(full);
     }
-    told
+    finding
 }
 
 /// Edits the new schema text, copying from the old text as needed.
-pub(crate) struct Mender<'s, 't> {
+pub(crate) struct SchemaEditor<'s, 't> {
     pub(crate) text: &'t str,
     pub(crate) source: &'s Source<'t>,
     pub(crate) old: &'t str,
@@ -77,33 +77,33 @@ pub(crate) struct Mender<'s, 't> {
 }
 
 /// The JSON nodes of a finding in the new and the old text.
-type Both<'s, 't> = (Option<&'s Json<'t>>, Option<&'s Json<'t>>);
+type NodePair<'s, 't> = (Option<&'s Json<'t>>, Option<&'s Json<'t>>);
 
-impl Mender<'_, '_> {
+impl SchemaEditor<'_, '_> {
     /// Applies the edit that [`hint`] describes.
-    fn mend(&self, difference: &Finding, direction: Direction, (is, was): Both<'_, '_>) -> Option<String> {
-        let Finding { rule, facts, .. } = difference;
-        let (subject, reader, writer) = (&facts.subject, facts.reader.literal(), facts.writer.literal());
+    fn apply_fix(&self, difference: &Finding, direction: Direction, (is, was): NodePair<'_, '_>) -> Option<String> {
+        let Finding { rule, facts: operands, .. } = difference;
+        let (subject, reader, writer) = (&operands.subject, operands.reader.literal(), operands.writer.literal());
         let old = if direction == Direction::Backward { writer } else { reader };
         match (rule.of_avro()?, direction) {
-            (Rule::MissingDefault, Direction::Backward) => self.give_default(subject),
-            (Rule::MissingDefault, Direction::Forward) => self.put_field_back(subject, was?),
-            (Rule::TypeMismatch, Direction::Backward) if lacks_field(difference) => self.give_default(subject),
-            (Rule::TypeMismatch, _) => self.put_type_back(subject, was?),
-            (Rule::NameMismatch, Direction::Backward) => self.give_alias(subject, writer),
-            (Rule::NameMismatch, Direction::Forward) => self.put_name_back(writer, reader),
-            (Rule::SizeMismatch, _) => self.put_size_back(subject, old),
-            (Rule::MissingSymbols, Direction::Backward) => self.put_symbols_back(is?, was?),
-            (Rule::MissingSymbols, Direction::Forward) => self.leave_symbols_out(is?, was?),
-            (Rule::MissingBranch, Direction::Backward) => self.put_branch_back(subject, was?),
-            (Rule::MissingBranch, Direction::Forward) => self.leave_branch_out(subject, is?),
+            (Rule::MissingDefault, Direction::Backward) => self.add_default(subject),
+            (Rule::MissingDefault, Direction::Forward) => self.restore_field(subject, was?),
+            (Rule::TypeMismatch, Direction::Backward) if lacks_field(difference) => self.add_default(subject),
+            (Rule::TypeMismatch, _) => self.restore_type(subject, was?),
+            (Rule::NameMismatch, Direction::Backward) => self.add_type_alias(subject, writer),
+            (Rule::NameMismatch, Direction::Forward) => self.restore_name(writer, reader),
+            (Rule::SizeMismatch, _) => self.restore_size(subject, old),
+            (Rule::MissingSymbols, Direction::Backward) => self.restore_symbols(is?, was?),
+            (Rule::MissingSymbols, Direction::Forward) => self.remove_symbols(is?, was?),
+            (Rule::MissingBranch, Direction::Backward) => self.restore_branch(subject, was?),
+            (Rule::MissingBranch, Direction::Forward) => self.remove_branch(subject, is?),
             (Rule::Exception, _) => None,
         }
     }
 
     /// Applies the edit that [`rename_hint`] describes.
-    fn mend_name(&self, facts: &Operands, direction: Direction) -> Option<String> {
-        let (subject, name) = (&facts.subject, former_name(facts)?);
+    fn apply_rename_fix(&self, operands: &Operands, direction: Direction) -> Option<String> {
+        let (subject, name) = (&operands.subject, former_name(operands)?);
         match direction {
             Direction::Backward => self.add_alias(self.source.field(subject)?, name),
             Direction::Forward => {
@@ -113,9 +113,9 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn give_default(&self, subject: &Element) -> Option<String> {
+    fn add_default(&self, subject: &Element) -> Option<String> {
         let field = self.source.field(subject)?;
-        let default = self.some_default(field.get("type")?)?;
+        let default = self.empty_default(field.get("type")?)?;
         self.add_member(field, &format!("\"default\": {default}"))
     }
 
@@ -135,18 +135,18 @@ impl Mender<'_, '_> {
         };
         let with_default = self.add_member(field, "\"default\": null")?;
         let source = Source::read(&with_default)?;
-        let mender = Mender { text: &with_default, source: &source, ..*self };
+        let editor = SchemaEditor { text: &with_default, source: &source, ..*self };
         let kind = source.field(subject)?.get("type")?;
-        mender.replaced(kind.span(), &format!("[\"null\", {}]", branches.join(", ")))
+        editor.replaced(kind.span(), &format!("[\"null\", {}]", branches.join(", ")))
     }
 
     /// Returns an empty or zero value of a type. Uses a union's first branch, which every Avro release accepts.
-    fn some_default(&self, json: &Json) -> Option<String> {
+    fn empty_default(&self, json: &Json) -> Option<String> {
         match &json.value {
-            Value::List(branches) => self.some_default(branches.first()?),
+            Value::List(branches) => self.empty_default(branches.first()?),
             Value::Text(name) => match Primitive::from_word(name) {
                 Some(primitive) => Some(empty(primitive).to_owned()),
-                None => self.some_default(self.source.definition(name.rsplit('.').next()?)?),
+                None => self.empty_default(self.source.definition(name.rsplit('.').next()?)?),
             },
             _ => match json.get_text("type")? {
                 "array" => Some("[]".to_owned()),
@@ -157,25 +157,25 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn put_field_back(&self, subject: &Element, was: &Json) -> Option<String> {
+    fn restore_field(&self, subject: &Element, was: &Json) -> Option<String> {
         self.add_item(self.source.record_of(subject)?.get("fields")?, &self.old[was.span()])
     }
 
     /// Restores a type that the hint can describe in full. [`super::revert`] handles other types.
-    fn put_type_back(&self, subject: &Element, was: &Json) -> Option<String> {
+    fn restore_type(&self, subject: &Element, was: &Json) -> Option<String> {
         let with_type = self
             .replaced(self.source.type_of(subject)?.span(), &self.old[was.span()])
-            .filter(|_| plain_words(was).is_some())?;
+            .filter(|_| describe_unnamed_type(was).is_some())?;
         // The current default may be invalid for the restored type.
         let source = Source::read(&with_type)?;
-        let mender = Mender { text: &with_type, source: &source, ..*self };
+        let editor = SchemaEditor { text: &with_type, source: &source, ..*self };
         match source.field(subject).and_then(|field| field.get("default")) {
-            Some(default) => mender.replaced(default.span(), &mender.some_default(source.type_of(subject)?)?),
+            Some(default) => editor.replaced(default.span(), &editor.empty_default(source.type_of(subject)?)?),
             None => Some(with_type),
         }
     }
 
-    fn give_alias(&self, subject: &Element, alias: &str) -> Option<String> {
+    fn add_type_alias(&self, subject: &Element, alias: &str) -> Option<String> {
         self.add_alias(self.source.type_of(subject)?, alias)
     }
 
@@ -187,7 +187,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn put_name_back(&self, now: &str, before: &str) -> Option<String> {
+    fn restore_name(&self, now: &str, before: &str) -> Option<String> {
         let name = self.source.definition(now)?.get("name")?.span();
         let mut spans: Vec<_> = self.source.uses(now).iter().map(|used| used.span()).chain([name]).collect();
         spans.sort_unstable_by_key(|span| span.start);
@@ -199,23 +199,23 @@ impl Mender<'_, '_> {
         Some(text + self.text.get(at..)?)
     }
 
-    fn put_size_back(&self, subject: &Element, size: &str) -> Option<String> {
+    fn restore_size(&self, subject: &Element, size: &str) -> Option<String> {
         self.replaced(self.source.type_of(subject)?.get("size")?.span(), size)
     }
 
-    fn put_symbols_back(&self, is: &Json, was: &Json) -> Option<String> {
+    fn restore_symbols(&self, is: &Json, was: &Json) -> Option<String> {
         let there = texts(is);
         let symbols = was.as_list()?.iter().filter(|symbol| !there.contains(&symbol.as_text()));
         let quoted: Vec<&str> = symbols.map(|symbol| &self.old[symbol.span()]).collect();
         self.add_item(is, &quoted.join(", "))
     }
 
-    fn leave_symbols_out(&self, is: &Json, was: &Json) -> Option<String> {
+    fn remove_symbols(&self, is: &Json, was: &Json) -> Option<String> {
         let known = texts(was);
         self.without_items(is, |symbol| !known.contains(&symbol.as_text()))
     }
 
-    fn put_branch_back(&self, subject: &Element, was: &Json) -> Option<String> {
+    fn restore_branch(&self, subject: &Element, was: &Json) -> Option<String> {
         let (kind, branch) = (self.source.type_of(subject)?, &self.old[was.span()]);
         match kind.as_list() {
             Some(_) => self.add_item(kind, branch),
@@ -223,7 +223,7 @@ impl Mender<'_, '_> {
         }
     }
 
-    fn leave_branch_out(&self, subject: &Element, is: &Json) -> Option<String> {
+    fn remove_branch(&self, subject: &Element, is: &Json) -> Option<String> {
         let union = self.source.type_of(subject)?;
         let is_branch = |item: &Json| item.span() == is.span();
         // Do not leave a field that can only be null.
@@ -242,9 +242,9 @@ impl Mender<'_, '_> {
             true => None,
             false => all.iter().find(|alias| is_matched(alias) && is_free(alias)).map(Json::span),
         };
-        let (gone, left): (Vec<&Json>, Vec<&Json>) =
+        let (removed, left): (Vec<&Json>, Vec<&Json>) =
             all.iter().partition(|alias| is_matched(alias) && Some(alias.span()) != kept);
-        let names: Vec<&str> = gone.into_iter().filter_map(Json::as_text).collect();
+        let names: Vec<&str> = removed.into_iter().filter_map(Json::as_text).collect();
         let left: Vec<&str> = left.into_iter().map(|alias| &self.text[alias.span()]).collect();
         let word = if names.len() == 1 { "alias" } else { "aliases" };
         let hint = format!("remove {word} \"{}\" from {subject}", names.join("\", \""));
@@ -272,9 +272,9 @@ impl Mender<'_, '_> {
     }
 
     /// Removes the matching items from a list. Returns `None` if all or none match.
-    pub(crate) fn without_items(&self, list: &Json, leaves: impl Fn(&Json) -> bool) -> Option<String> {
+    pub(crate) fn without_items(&self, list: &Json, should_remove: impl Fn(&Json) -> bool) -> Option<String> {
         let items = list.as_list()?;
-        let kept: Vec<&str> = items.iter().filter(|item| !leaves(item)).map(|item| &self.text[item.span()]).collect();
+        let kept: Vec<&str> = items.iter().filter(|item| !should_remove(item)).map(|item| &self.text[item.span()]).collect();
         if kept.is_empty() || kept.len() == items.len() {
             return None;
         }
@@ -297,22 +297,22 @@ fn empty(primitive: Primitive) -> &'static str {
 }
 
 /// Describes a type made only of primitives, logical types, arrays, maps and unions. Returns `None` for others.
-fn plain_words(json: &Json) -> Option<String> {
+fn describe_unnamed_type(json: &Json) -> Option<String> {
     if let Value::List(branches) = &json.value {
-        return Some(branches.iter().map(plain_words).collect::<Option<Vec<_>>>()?.join(" or "));
+        return Some(branches.iter().map(describe_unnamed_type).collect::<Option<Vec<_>>>()?.join(" or "));
     }
     let part = |key| {
         let part = json.get(key)?;
-        let words = plain_words(part)?;
-        Some(if part.as_list().is_some() { format!("({words})") } else { words })
+        let description = describe_unnamed_type(part)?;
+        Some(if part.as_list().is_some() { format!("({description})") } else { description })
     };
-    let words = match json.as_text().or_else(|| json.get_text("type")) {
+    let description = match json.as_text().or_else(|| json.get_text("type")) {
         Some("array") => format!("array of {}", part("items")?),
         Some("map") => format!("map of {}", part("values")?),
         Some(word) => Primitive::from_word(word)?.to_string(),
-        None => plain_words(json.get("type")?)?,
+        None => describe_unnamed_type(json.get("type")?)?,
     };
-    Some(words + &logical_type(json).unwrap_or_default())
+    Some(description + &logical_type(json).unwrap_or_default())
 }
 
 /// Formats a logical type as a suffix, such as ` date`.

@@ -8,9 +8,9 @@ use crate::compat::model::rule::avro::Rule;
 
 /// Describes the fix for a finding. Covers only edits that [`super::fix`] can apply, so that hints can be verified.
 pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String> {
-    let Finding { rule, facts, .. } = difference;
+    let Finding { rule, facts: operands, .. } = difference;
     let subject = &difference.facts.subject;
-    let (named, reader, writer) = (subject, &facts.reader, &facts.writer);
+    let (named, reader, writer) = (subject, &operands.reader, &operands.writer);
     Some(match (rule.of_avro()?, direction) {
         (Rule::MissingDefault, Direction::Backward) => match &difference.names {
             Some(names) => format!("add a default to {named}, unless it was renamed from {}", names.1),
@@ -22,9 +22,9 @@ pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String>
         (Rule::TypeMismatch, Direction::Backward) => format!("keep type {writer} for {subject}"),
         (Rule::TypeMismatch, Direction::Forward) => format!("keep type {reader} for {subject}"),
         (Rule::NameMismatch, Direction::Backward) => {
-            format!("add alias \"{writer}\" to {subject}{}", unless_another(facts))
+            format!("add alias \"{writer}\" to {subject}{}", different_type_caveat(operands))
         }
-        (Rule::NameMismatch, Direction::Forward) => format!("keep the name \"{reader}\"{}", unless_another(facts)),
+        (Rule::NameMismatch, Direction::Forward) => format!("keep the name \"{reader}\"{}", different_type_caveat(operands)),
         (Rule::SizeMismatch, Direction::Backward) => format!("keep size {writer} for {subject}"),
         (Rule::SizeMismatch, Direction::Forward) => format!("keep size {reader} for {subject}"),
         (Rule::MissingSymbols, Direction::Backward) => format!("keep {writer} in {subject}"),
@@ -40,7 +40,7 @@ pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String>
 
 /// Returns a caveat if the short names differ. The types may be compatible but unrelated, and the fix would then cause
 /// data to be misread.
-pub(crate) fn unless_another(Operands { subject, reader, writer }: &Operands) -> String {
+pub(crate) fn different_type_caveat(Operands { subject, reader, writer }: &Operands) -> String {
     let is_moved = reader.literal().rsplit('.').next() == writer.literal().rsplit('.').next();
     if is_moved { String::new() } else { format!(", unless it is a different {}", subject.keyword()) }
 }
@@ -53,7 +53,7 @@ pub(crate) fn remedy(difference: &Finding, direction: Direction) -> Option<Strin
 }
 
 /// Describes the fix for a field that appears to have been renamed.
-pub(crate) fn hint_at_name(difference: &Finding, direction: Direction) -> Option<String> {
+pub(crate) fn rename_hint(difference: &Finding, direction: Direction) -> Option<String> {
     let (subject, name) = (&difference.facts.subject, former_name(&difference.facts)?);
     Some(match direction {
         Direction::Backward => format!("add alias \"{name}\" to {subject}"),
@@ -62,7 +62,7 @@ pub(crate) fn hint_at_name(difference: &Finding, direction: Direction) -> Option
 }
 
 /// Describes the fix for a new field whose type has no natural empty value.
-pub(crate) fn hint_at_nullable(difference: &Finding, direction: Direction, is_nullable: bool) -> Option<String> {
+pub(crate) fn nullable_hint(difference: &Finding, direction: Direction, is_nullable: bool) -> Option<String> {
     let is_new = difference.rule == Rule::MissingDefault.into() && direction == Direction::Backward;
     let named = &difference.facts.subject;
     is_new.then(|| match is_nullable {

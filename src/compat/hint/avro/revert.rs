@@ -4,7 +4,7 @@
 
 use std::collections::HashSet;
 
-use super::fix::Mender;
+use super::fix::SchemaEditor;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
@@ -12,32 +12,32 @@ use crate::compat::source::avro::Source;
 use crate::schema::json_text::Json;
 
 /// Returns candidate reverts. `old_name` is the display name of the old schema.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
     let (Some(source), Some(before)) = (Source::read(new), Source::read(old)) else { return Vec::new() };
-    let mender = Mender { text: new, source: &source, old, before: &before };
-    let difference = difference.as_told();
+    let editor = SchemaEditor { text: new, source: &source, old, before: &before };
+    let difference = difference.reported();
     // Try the underlying cause first, then its branch, then the element itself.
     let branch = difference.because.as_ref().and(difference.facts.writer.element());
     let parts = difference.because.iter().map(|reason| &reason.facts.subject).chain(branch);
     let subjects = parts.chain([&difference.facts.subject]).map(Element::container);
-    let restored = |subject: &Element| match subject.field_name() {
-        Some(_) => [mender.field_as_before(subject, old_name), mender.field_in_place(subject, old_name)],
-        _ => [mender.definition_as_before(subject, old_name), None],
+    let reverts = |subject: &Element| match subject.field_name() {
+        Some(_) => [editor.revert_field(subject, old_name), editor.revert_replaced_field(subject, old_name)],
+        _ => [editor.revert_definition(subject, old_name), None],
     };
-    subjects.flat_map(|subject| restored(&subject)).flatten().collect()
+    subjects.flat_map(|subject| reverts(&subject)).flatten().collect()
 }
 
-impl Mender<'_, '_> {
-    fn field_as_before(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+impl SchemaEditor<'_, '_> {
+    fn revert_field(&self, subject: &Element, old_name: &str) -> Option<Mended> {
         let fields = || self.source.record_of(subject)?.get("fields");
         let is = self.source.field(subject);
         let former = is.filter(|_| self.before.field(subject).is_none()).and_then(|is| self.former(subject, is));
         if let (Some(is), Some(former)) = (is, former) {
-            let text = self.put(is, self.before.field(&former)?)?;
+            let text = self.replace_with_old(is, self.before.field(&former)?)?;
             return Some(Mended { hint: format!("revert {former} to {old_name}"), text });
         }
         let (hint, text) = match (is, self.before.field(subject)) {
-            (Some(is), Some(was)) => (format!("revert {subject} to {old_name}"), self.put(is, was)?),
+            (Some(is), Some(was)) => (format!("revert {subject} to {old_name}"), self.replace_with_old(is, was)?),
             (None, Some(was)) => (format!("keep {subject}"), self.add_item(fields()?, &self.old[was.span()])?),
             (Some(is), None) => {
                 let text = self.without_items(fields()?, |field| field.span() == is.span())?;
@@ -49,7 +49,7 @@ impl Mender<'_, '_> {
     }
 
     /// Replaces the only added field with the only removed one, which undoes a rename combined with other changes.
-    fn field_in_place(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+    fn revert_replaced_field(&self, subject: &Element, old_name: &str) -> Option<Mended> {
         let new = self.source.record_of(subject)?.get("fields")?.as_list()?;
         let old = self.before.record_of(subject)?.get("fields")?.as_list()?;
         let (is, was) = (only_one_not_in(old, new)?, only_one_not_in(new, old)?);
@@ -58,7 +58,7 @@ impl Mender<'_, '_> {
             is.get_text("name")?,
             was.get_text("name")?
         );
-        Some(Mended { hint, text: self.put(is, was)? })
+        Some(Mended { hint, text: self.replace_with_old(is, was)? })
     }
 
     /// Finds the old field that one of this field's aliases names.
@@ -70,13 +70,13 @@ impl Mender<'_, '_> {
     }
 
     /// Reverts a type definition, unless it is the root.
-    fn definition_as_before(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+    fn revert_definition(&self, subject: &Element, old_name: &str) -> Option<Mended> {
         let is = self.source.type_of(subject).filter(|is| is.span() != self.source.json.span())?;
-        let text = self.put(is, self.before.type_of(subject)?)?;
+        let text = self.replace_with_old(is, self.before.type_of(subject)?)?;
         Some(Mended { hint: format!("revert {subject} to {old_name}"), text })
     }
 
-    fn put(&self, is: &Json<'_>, was: &Json<'_>) -> Option<String> {
+    fn replace_with_old(&self, is: &Json<'_>, was: &Json<'_>) -> Option<String> {
         self.replaced(is.span(), &self.old[was.span()])
     }
 }

@@ -11,14 +11,14 @@ use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::{Finding, Whose};
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::profile::Policy;
 use crate::compat::model::rule::json::{Bound, Change, Listing, Part, Rule};
 use crate::compat::source::json::{holder, part};
 
 /// Returns the fix for a finding, or `None` if its operands do not determine one.
-pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Mended> {
+pub fn fix(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Mended> {
     use Direction::{Backward, Forward};
     let difference = difference.reason().unwrap_or(difference);
     let Operands { subject, reader, writer } = &difference.facts;
@@ -30,36 +30,36 @@ pub fn mended(text: &str, difference: &Finding, direction: Direction, policy: Po
     let of_old = if direction == Backward { Whose::Writer } else { Whose::Reader };
     let was_listed = difference.unlisted.is_none_or(|unlisted| unlisted.by != of_old);
     let root = serde_json::from_str(text).ok()?;
-    let mut mender = Mender { root, path: path.strip_prefix("#/")?, subject, was_listed };
+    let mut editor = SchemaEditor { root, path: path.strip_prefix("#/")?, subject, was_listed };
     let hint = match (difference.rule.of_json()?, direction) {
         // An inclusive bound and an equivalent exclusive one were swapped; `revert` restores both keywords.
-        (Rule::Bound(bound, _), _) if bound.has_counterpart() && difference.harm == Harm::None => None,
-        (Rule::Bound(bound, change), _) => mender.keep_limit(bound, change, direction, old.literal()),
+        (Rule::Bound(bound, _), _) if bound.has_counterpart() && difference.harm == Impact::None => None,
+        (Rule::Bound(bound, change), _) => editor.keep_limit(bound, change, direction, old.literal()),
         (Rule::MultipleOfChanged, _) => {
-            mender.keep_limit(Bound::MultipleOf, Change::Tightened, direction, old.literal())
+            editor.keep_limit(Bound::MultipleOf, Change::Tightened, direction, old.literal())
         }
-        (Rule::PatternAdded, Backward) => mender.leave_out("pattern"),
+        (Rule::PatternAdded, Backward) => editor.remove_keyword("pattern"),
         (Rule::PatternAdded | Rule::PatternChanged, _) => {
-            mender.keep("pattern", Value::from(old.literal()), old.literal())
+            editor.keep("pattern", Value::from(old.literal()), old.literal())
         }
-        (Rule::UniqueItemsAdded, Backward) => mender.leave_out("uniqueItems"),
-        (Rule::UniqueItemsAdded, Forward) => mender.keep("uniqueItems", Value::Bool(true), ""),
-        (Rule::RequiredAdded, Forward) => mender.keep_required(),
-        (Rule::RequiredAdded, Backward) => mender.leave_optional("required"),
-        (Rule::RequiredAddedToUnopen, Backward) => mender.leave_optional("properties"),
+        (Rule::UniqueItemsAdded, Backward) => editor.remove_keyword("uniqueItems"),
+        (Rule::UniqueItemsAdded, Forward) => editor.keep("uniqueItems", Value::Bool(true), ""),
+        (Rule::RequiredAdded, Forward) => editor.keep_required(),
+        (Rule::RequiredAdded, Backward) => editor.make_optional("required"),
+        (Rule::RequiredAddedToUnopen, Backward) => editor.make_optional("properties"),
         // LENIENT accepts the property once it is optional.
         (rule, Backward) if rule.is_property_added_to_open() && policy == Policy::Lenient => {
-            mender.leave_optional("properties")
+            editor.make_optional("properties")
         }
-        (rule, Backward) if rule.is_property_added_to_open() => mender.free_property(),
-        (Rule::Listed(Part::Property, Listing::RemovedFromClosed), Forward) => mender.leave_property_out(),
-        (Rule::EnumNarrowed | Rule::EnumChanged, Backward) => mender.keep_values(writer),
-        (Rule::EnumNarrowed | Rule::EnumChanged, Forward) => mender.leave_values_out(writer),
-        (Rule::TypeNarrowed | Rule::TypeChanged, _) => mender.keep_type(old.json_type()?),
+        (rule, Backward) if rule.is_property_added_to_open() => editor.make_untyped(),
+        (Rule::Listed(Part::Property, Listing::RemovedFromClosed), Forward) => editor.remove_property(),
+        (Rule::EnumNarrowed | Rule::EnumChanged, Backward) => editor.keep_values(writer),
+        (Rule::EnumNarrowed | Rule::EnumChanged, Forward) => editor.remove_values(writer),
+        (Rule::TypeNarrowed | Rule::TypeChanged, _) => editor.keep_type(old.json_type()?),
         // Fall back to reverting the subschema.
         _ => None,
     }?;
-    Some(mender.mended(hint))
+    Some(editor.fix(hint))
 }
 
 /// Whether switching to the policy LENIENT would accept this kind of finding.
@@ -76,7 +76,7 @@ fn values(operand: &Operand) -> Vec<Value> {
 }
 
 /// Applies one edit to the schema.
-struct Mender<'d> {
+struct SchemaEditor<'d> {
     root: Value,
     path: &'d str,
     subject: &'d Element,
@@ -84,38 +84,38 @@ struct Mender<'d> {
     was_listed: bool,
 }
 
-impl Mender<'_> {
-    fn mended(&self, hint: String) -> Mended {
+impl SchemaEditor<'_> {
+    fn fix(&self, hint: String) -> Mended {
         Mended { hint, text: self.root.to_string() }
     }
 
     fn keep_limit(&mut self, bound: Bound, change: Change, direction: Direction, old: &str) -> Option<String> {
         match (change, direction) {
-            (Change::Added, Direction::Backward) => self.leave_out(bound.keyword()),
+            (Change::Added, Direction::Backward) => self.remove_keyword(bound.keyword()),
             (Change::Added | Change::Tightened, _) => self.keep(bound.keyword(), serde_json::from_str(old).ok()?, old),
             (Change::Removed | Change::Loosened, _) => None,
         }
     }
 
-    fn leave_out(&mut self, keyword: &str) -> Option<String> {
+    fn remove_keyword(&mut self, keyword: &str) -> Option<String> {
         part(&mut self.root, self.path.strip_suffix(keyword)?)?.remove(keyword)?;
         Some(format!("remove {keyword} from {}", self.subject))
     }
 
-    fn keep(&mut self, keyword: &str, value: Value, told: &str) -> Option<String> {
+    fn keep(&mut self, keyword: &str, value: Value, operand: &str) -> Option<String> {
         part(&mut self.root, self.path.strip_suffix(keyword)?)?.insert(keyword.to_owned(), value);
-        let point = if told.is_empty() { "" } else { " " };
-        Some(self.kept(&format!("{keyword}{point}{told}")))
+        let separator = if operand.is_empty() { "" } else { " " };
+        Some(self.keep_hint(&format!("{keyword}{separator}{operand}")))
     }
 
     fn keep_type(&mut self, name: &str) -> Option<String> {
         let part = part(&mut self.root, self.path)?;
         part.get("type")?.as_str()?;
         part.insert("type".to_owned(), Value::from(name));
-        Some(self.kept(&format!("type {name}")))
+        Some(self.keep_hint(&format!("type {name}")))
     }
 
-    fn kept(&self, what: &str) -> String {
+    fn keep_hint(&self, what: &str) -> String {
         match self.was_listed {
             true => format!("keep {what} for {}", self.subject),
             false => format!("set {what} on {}", self.subject),
@@ -124,44 +124,44 @@ impl Mender<'_> {
 
     fn keep_required(&mut self) -> Option<String> {
         let (outer, property) = holder(self.path, "required")?;
-        require(part(&mut self.root, outer)?, &property, true)?;
+        set_required(part(&mut self.root, outer)?, &property, true)?;
         Some(format!("keep {} required", self.subject))
     }
 
     /// Removes the property from `required`. `keyword` precedes the property name in the path.
-    fn leave_optional(&mut self, keyword: &str) -> Option<String> {
+    fn make_optional(&mut self, keyword: &str) -> Option<String> {
         let (outer, property) = holder(self.path, keyword)?;
-        require(part(&mut self.root, outer)?, &property, false)?;
+        set_required(part(&mut self.root, outer)?, &property, false)?;
         Some(format!("make {} optional", self.subject))
     }
 
-    fn free_property(&mut self) -> Option<String> {
+    fn make_untyped(&mut self) -> Option<String> {
         let (outer, property) = holder(self.path, "properties")?;
         let part = part(&mut self.root, outer)?;
         let properties = part.get_mut("properties")?.as_object_mut()?;
         properties.insert(property.to_string(), Value::Object(Map::new()));
-        let optional = if lists(part, &property) { ", and make it optional" } else { "" };
-        require(part, &property, false);
+        let optional = if requires(part, &property) { ", and make it optional" } else { "" };
+        set_required(part, &property, false);
         Some(format!("declare {} as {{}}, without a type{optional}", self.subject))
     }
 
-    fn leave_property_out(&mut self) -> Option<String> {
+    fn remove_property(&mut self) -> Option<String> {
         let (outer, property) = holder(self.path, "properties")?;
         let part = part(&mut self.root, outer)?;
         part.get_mut("properties")?.as_object_mut()?.remove(&*property)?;
-        require(part, &property, false);
+        set_required(part, &property, false);
         Some(format!("remove {}", self.subject))
     }
 
-    fn keep_values(&mut self, told: &Operand) -> Option<String> {
-        self.values()?.extend(values(told));
-        Some(format!("keep {told} in {}", self.subject))
+    fn keep_values(&mut self, operand: &Operand) -> Option<String> {
+        self.values()?.extend(values(operand));
+        Some(format!("keep {operand} in {}", self.subject))
     }
 
-    fn leave_values_out(&mut self, told: &Operand) -> Option<String> {
-        let left_out: HashSet<String> = values(told).iter().map(Value::to_string).collect();
-        self.values()?.retain(|value| !left_out.contains(&value.to_string()));
-        Some(format!("remove {told} from {}", self.subject))
+    fn remove_values(&mut self, operand: &Operand) -> Option<String> {
+        let removed: HashSet<String> = values(operand).iter().map(Value::to_string).collect();
+        self.values()?.retain(|value| !removed.contains(&value.to_string()));
+        Some(format!("remove {operand} from {}", self.subject))
     }
 
     fn values(&mut self) -> Option<&mut Vec<Value>> {
@@ -170,12 +170,12 @@ impl Mender<'_> {
 }
 
 /// Whether an object requires a property.
-pub(crate) fn lists(object: &Map<String, Value>, name: &str) -> bool {
+pub(crate) fn requires(object: &Map<String, Value>, name: &str) -> bool {
     let names = object.get("required").and_then(Value::as_array);
     names.is_some_and(|names| names.iter().any(|value| value.as_str() == Some(name)))
 }
 
-pub(crate) fn require(object: &mut Map<String, Value>, name: &str, is_required: bool) -> Option<()> {
+pub(crate) fn set_required(object: &mut Map<String, Value>, name: &str, is_required: bool) -> Option<()> {
     if is_required {
         let names = object.entry("required").or_insert_with(|| Value::Array(Vec::new()));
         names.as_array_mut()?.push(Value::from(name));

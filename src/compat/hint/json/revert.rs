@@ -4,7 +4,7 @@
 
 use serde_json::{Map, Value};
 
-use super::fix::{lists, require};
+use super::fix::{requires, set_required};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
@@ -15,7 +15,7 @@ use crate::compat::model::rule::json::{Bound, Part, Rest, Rule};
 use crate::compat::source::json::{holder, part, reached, referred};
 
 /// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
     let read = |text| serde_json::from_str::<Value>(text).ok();
     let (Some(new), Some(old)) = (read(new), read(old)) else { return Vec::new() };
     let mut all = Vec::new();
@@ -26,13 +26,13 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding, dire
             ([Some(reader), Some(writer)], Direction::Forward) => (writer, reader),
             _ => continue,
         };
-        let restorer = Restorer { new: &new, old: &old, old_name, new_path, old_path, subject: &one.facts.subject };
-        all.extend(one.rule.of_json().into_iter().flat_map(|rule| restorer.restored(rule)));
+        let reverter = Reverter { new: &new, old: &old, old_name, new_path, old_path, subject: &one.facts.subject };
+        all.extend(one.rule.of_json().into_iter().flat_map(|rule| reverter.reverts(rule)));
     }
     all
 }
 
-struct Restorer<'a> {
+struct Reverter<'a> {
     new: &'a Value,
     old: &'a Value,
     old_name: &'a str,
@@ -43,23 +43,23 @@ struct Restorer<'a> {
     subject: &'a Element,
 }
 
-impl Restorer<'_> {
-    fn restored(&self, rule: Rule) -> Vec<Mended> {
-        let has = |root: &Value, path| reached(root, path).is_some_and(|place| root.pointer(&place).is_some());
+impl Reverter<'_> {
+    fn reverts(&self, rule: Rule) -> Vec<Mended> {
+        let has = |root: &Value, path| reached(root, path).is_some_and(|pointer| root.pointer(&pointer).is_some());
         let is_on_both = has(self.new, self.new_path) && has(self.old, self.old_path);
         let is_about_property = rule.is_about_property() || !is_on_both;
-        let least = match holder(self.new_path, "properties").filter(|_| is_about_property) {
+        let smallest = match holder(self.new_path, "properties").filter(|_| is_about_property) {
             Some((outer, name)) => self.property(outer, &name),
             None => self.keywords(rule),
         };
-        [self.in_one_object(), least, self.whole(), self.branch()].into_iter().flatten().collect()
+        [self.flatten_all_of(), smallest, self.revert_subschema(), self.branch()].into_iter().flatten().collect()
     }
 
     fn property(&self, outer: &str, name: &str) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let was_in = part(&mut old, holder(self.old_path, "properties")?.0)?;
         let was = was_in.get("properties").and_then(|properties| properties.get(name)).cloned();
-        let was_required = lists(was_in, name);
+        let was_required = requires(was_in, name);
         let part = part(&mut new, outer)?;
         let subject = subject(self.new_path);
         let hint = match &was {
@@ -74,43 +74,43 @@ impl Restorer<'_> {
             Some(was) => drop(properties.insert(name.to_owned(), was)),
             None => drop(properties.remove(name)?),
         }
-        if lists(part, name) != was_required {
-            require(part, name, was_required)?;
+        if requires(part, name) != was_required {
+            set_required(part, name, was_required)?;
         }
-        Some(self.mended(hint, new))
+        Some(self.build_fix(hint, new))
     }
 
     /// Reverts the keywords that a rule checks.
     fn keywords(&self, rule: Rule) -> Option<Mended> {
         let (in_path, keywords) = keywords(rule)?;
-        let outer = |path: &str| up_to(path, in_path, 0).unwrap_or_else(|| path.to_owned());
+        let outer = |path: &str| truncate_path(path, in_path, 0).unwrap_or_else(|| path.to_owned());
         let (new_path, old_path) = (outer(self.new_path), outer(self.old_path));
         match rule {
-            Rule::Bound(..) => self.keep(keywords, &new_path, &old_path, self.subject),
-            _ => self.keep(keywords, &new_path, &old_path, &subject(&new_path)),
+            Rule::Bound(..) => self.revert_keywords(keywords, &new_path, &old_path, self.subject),
+            _ => self.revert_keywords(keywords, &new_path, &old_path, &subject(&new_path)),
         }
     }
 
     /// Reverts the given keywords of a subschema.
-    fn keep(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Mended> {
+    fn revert_keywords(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let (part, was_in) = (part(&mut new, new_path)?, part(&mut old, old_path)?);
         let has_new_parts = COMBINATIONS
             .iter()
-            .any(|one| part.get(*one) != was_in.get(*one) && part.get(*one).is_some_and(lists_parts));
+            .any(|one| part.get(*one) != was_in.get(*one) && part.get(*one).is_some_and(declares_children));
         let (mut kept, mut left_out) = (Vec::new(), Vec::new());
         for keyword in keywords.iter().copied() {
             match (part.get(keyword), was_in.get(keyword)) {
                 (is, was) if is == was => {}
                 // Restoring this keyword would reject properties or items that only the branches declare.
-                (_, Some(_)) if looks_at_no_branch(keyword) && has_new_parts => return None,
+                (_, Some(_)) if ignores_branches(keyword) && has_new_parts => return None,
                 (_, Some(was)) => {
                     part.insert(keyword.to_owned(), was.clone());
                     kept.push(keyword);
                 }
                 (_, None) => {
                     // Do not remove a combinator whose branches declare properties or items.
-                    part.remove(keyword).filter(|removed| !lists_parts(removed))?;
+                    part.remove(keyword).filter(|removed| !declares_children(removed))?;
                     left_out.push(keyword);
                 }
             }
@@ -123,26 +123,26 @@ impl Restorer<'_> {
             (false, true) => format!("revert {kept} of {owner} to {}", self.old_name),
             (false, false) => format!("revert {kept} of {owner} to {}, and remove {left_out}", self.old_name),
         };
-        Some(self.mended(hint, new))
+        Some(self.build_fix(hint, new))
     }
 
     /// Merges a newly introduced `allOf` back into a single subschema.
-    fn in_one_object(&self) -> Option<Mended> {
+    fn flatten_all_of(&self) -> Option<Mended> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let was_in = part(&mut old, self.old_path)?;
         if was_in.contains_key("allOf") {
             return None;
         }
-        let place = referred(&new, reached(&new, self.new_path)?)?;
-        let branches = new.pointer_mut(&place)?.as_object_mut()?.remove("allOf")?;
+        let pointer = referred(&new, reached(&new, self.new_path)?)?;
+        let branches = new.pointer_mut(&pointer)?.as_object_mut()?.remove("allOf")?;
         for branch in branches.as_array()? {
             let branch = match branch.get("$ref").and_then(Value::as_str) {
                 Some(reference) => new.pointer(&referred(&new, reference.strip_prefix('#')?.to_owned())?)?.clone(),
                 None => branch.clone(),
             };
-            add_all(new.pointer_mut(&place)?.as_object_mut()?, branch.as_object()?)?;
+            merge_constraints(new.pointer_mut(&pointer)?.as_object_mut()?, branch.as_object()?)?;
         }
-        let one = new.pointer_mut(&place)?.as_object_mut()?;
+        let one = new.pointer_mut(&pointer)?.as_object_mut()?;
         let subject = subject(self.new_path);
         let owner = &subject;
         let mut hint = match was_in.contains_key("properties") {
@@ -157,42 +157,42 @@ impl Restorer<'_> {
             one.insert("additionalProperties".to_owned(), others);
             hint += ", and use additionalProperties instead of unevaluatedProperties";
         }
-        Some(self.mended(hint, new))
+        Some(self.build_fix(hint, new))
     }
 
     /// Reverts the whole subschema, unless it is the root.
-    fn whole(&self) -> Option<Mended> {
+    fn revert_subschema(&self) -> Option<Mended> {
         let subject = Some(subject(self.new_path)).filter(|subject| !subject.is_root())?;
-        self.put_back(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject.to_string())
+        self.revert_at(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject.to_string())
     }
 
     /// Reverts the definition that the enclosing branch refers to, or all branches if the `$ref` changed.
     fn branch(&self) -> Option<Mended> {
-        let place = |root: &Value, path: &str| reached(root, &up_to(path, &COMBINATIONS, 2)?);
-        let (new_place, old_place) = (place(self.new, self.new_path)?, place(self.old, self.old_path)?);
-        let definition = |root: &Value, place: &str| Some(root.pointer(place)?.get("$ref")?.as_str()?.to_owned());
-        let (is, was) = (definition(self.new, &new_place), definition(self.old, &old_place));
+        let pointer = |root: &Value, path: &str| reached(root, &truncate_path(path, &COMBINATIONS, 2)?);
+        let (new_pointer, old_pointer) = (pointer(self.new, self.new_path)?, pointer(self.old, self.old_path)?);
+        let definition = |root: &Value, pointer: &str| Some(root.pointer(pointer)?.get("$ref")?.as_str()?.to_owned());
+        let (is, was) = (definition(self.new, &new_pointer), definition(self.old, &old_pointer));
         if is != was {
-            let outer = |path| up_to(path, &COMBINATIONS, 0);
+            let outer = |path| truncate_path(path, &COMBINATIONS, 0);
             let new_path = outer(self.new_path)?;
-            return self.keep(KINDS, &new_path, &outer(self.old_path)?, &subject(&new_path));
+            return self.revert_keywords(COMBINATION_KEYWORDS, &new_path, &outer(self.old_path)?, &subject(&new_path));
         }
         let name = is.as_deref()?.rsplit('/').next()?;
-        self.put_back(
-            referred(self.new, new_place)?,
-            &referred(self.old, old_place)?,
+        self.revert_at(
+            referred(self.new, new_pointer)?,
+            &referred(self.old, old_pointer)?,
             &format!("definition \"{name}\""),
         )
     }
 
-    fn put_back(&self, place: String, old_place: &str, what: &str) -> Option<Mended> {
+    fn revert_at(&self, pointer: String, old_pointer: &str, what: &str) -> Option<Mended> {
         let mut new = self.new.clone();
-        *new.pointer_mut(&place)? = self.old.pointer(old_place)?.clone();
-        Some(self.mended(format!("revert {what} to {}", self.old_name), new))
+        *new.pointer_mut(&pointer)? = self.old.pointer(old_pointer)?.clone();
+        Some(self.build_fix(format!("revert {what} to {}", self.old_name), new))
     }
 
     /// Builds the fix. Restores removed definitions too, because the reverted subschema may refer to them.
-    fn mended(&self, hint: String, mut new: Value) -> Mended {
+    fn build_fix(&self, hint: String, mut new: Value) -> Mended {
         for keyword in ["definitions", "$defs"] {
             let (Some(Value::Object(was)), Some(root)) = (self.old.get(keyword), new.as_object_mut()) else { continue };
             let definitions = root.entry(keyword).or_insert_with(|| Value::Object(Map::new()));
@@ -207,24 +207,24 @@ impl Restorer<'_> {
 }
 
 /// Whether any branch of a combinator declares properties or items, or has a `$ref`.
-fn lists_parts(combination: &Value) -> bool {
-    let says = |branch: &Value| {
+fn declares_children(combination: &Value) -> bool {
+    let declares = |branch: &Value| {
         ["properties", "items", "prefixItems", "$ref"].into_iter().any(|keyword| branch.get(keyword).is_some())
     };
-    combination.as_array().is_some_and(|branches| branches.iter().any(says))
+    combination.as_array().is_some_and(|branches| branches.iter().any(declares))
 }
 
 /// Whether a keyword applies to everything that its siblings do not declare, regardless of branches.
-fn looks_at_no_branch(keyword: &str) -> bool {
+fn ignores_branches(keyword: &str) -> bool {
     matches!(keyword, "additionalProperties" | "additionalItems" | "items")
 }
 
 /// Merges the constraints of `other` into `object`. Returns `None` on a conflict.
-fn add_all(object: &mut Map<String, Value>, other: &Map<String, Value>) -> Option<()> {
+fn merge_constraints(object: &mut Map<String, Value>, other: &Map<String, Value>) -> Option<()> {
     for (keyword, value) in other {
         match (object.get_mut(keyword), value) {
             (None, _) => drop(object.insert(keyword.clone(), value.clone())),
-            (Some(Value::Object(listed)), Value::Object(others)) if keyword == "properties" => add_all(listed, others)?,
+            (Some(Value::Object(listed)), Value::Object(others)) if keyword == "properties" => merge_constraints(listed, others)?,
             (Some(Value::Array(names)), Value::Array(others)) if keyword == "required" => names.extend(others.clone()),
             (Some(known), _) if known == value || matches!(&**keyword, "title" | "description") => {}
             _ => return None,
@@ -234,20 +234,20 @@ fn add_all(object: &mut Map<String, Value>, other: &Map<String, Value>) -> Optio
 }
 
 /// Truncates a path before the last of `keywords`, keeping `further` more segments.
-fn up_to(path: &str, keywords: &[&str], further: usize) -> Option<String> {
+fn truncate_path(path: &str, keywords: &[&str], further: usize) -> Option<String> {
     let segments: Vec<&str> = path.split('/').collect();
     let at = segments.iter().rposition(|segment| keywords.contains(segment))?;
     Some(segments[..segments.len().min(at + further)].join("/"))
 }
 
 /// Keywords that determine whether a schema is a combination.
-const KINDS: &[&str] = &["allOf", "anyOf", "oneOf", "type", "enum", "const", "if", "then", "else"];
+const COMBINATION_KEYWORDS: &[&str] = &["allOf", "anyOf", "oneOf", "type", "enum", "const", "if", "then", "else"];
 
 /// Keywords whose subschemas may declare more properties.
 const BRANCHES: [&str; 5] = ["$ref", "anyOf", "oneOf", "if", "dependentSchemas"];
 
 /// Keywords that determine a type, and constraints that an `enum` can replace.
-const TYPES: &[&str] = &[
+const TYPE_KEYWORDS: &[&str] = &[
     "type",
     "minimum",
     "exclusiveMinimum",
@@ -269,7 +269,7 @@ const TYPES: &[&str] = &[
     "else",
 ];
 
-const OTHERS: &[&str] = &["additionalProperties", "unevaluatedProperties"];
+const ADDITIONAL_KEYWORDS: &[&str] = &["additionalProperties", "unevaluatedProperties"];
 const ITEMS: &[&str] = &["items", "additionalItems", "unevaluatedItems"];
 const LOWER: &[&str] = &["minimum", "exclusiveMinimum"];
 const UPPER: &[&str] = &["maximum", "exclusiveMaximum"];
@@ -279,7 +279,7 @@ const CONTAINS: &[&str] = &["contains", "minContains", "maxContains"];
 /// that are fixed in another way.
 fn keywords(rule: Rule) -> Option<(&'static [&'static str], &'static [&'static str])> {
     match rule {
-        Rule::Rest(Rest::AdditionalProperties | Rest::UnevaluatedProperties, _) => Some((OTHERS, OTHERS)),
+        Rule::Rest(Rest::AdditionalProperties | Rest::UnevaluatedProperties, _) => Some((ADDITIONAL_KEYWORDS, ADDITIONAL_KEYWORDS)),
         Rule::Rest(Rest::AdditionalItems | Rest::UnevaluatedItems, _) | Rule::Listed(Part::Item, _) => {
             Some((ITEMS, &["items", "prefixItems", "additionalItems", "unevaluatedItems"]))
         }
@@ -303,9 +303,9 @@ fn keywords(rule: Rule) -> Option<(&'static [&'static str], &'static [&'static s
         | Rule::ProductExtended
         | Rule::ProductNarrowed
         | Rule::SumExtended
-        | Rule::SumNarrowed => Some((&[], KINDS)),
+        | Rule::SumNarrowed => Some((&[], COMBINATION_KEYWORDS)),
         Rule::SchemaAdded | Rule::SchemaRemoved => Some((&["items"], &["items", "prefixItems"])),
-        Rule::TypeExtended | Rule::TypeNarrowed | Rule::TypeChanged => Some((&[], TYPES)),
+        Rule::TypeExtended | Rule::TypeNarrowed | Rule::TypeChanged => Some((&[], TYPE_KEYWORDS)),
         Rule::IdChanged
         | Rule::TitleChanged
         | Rule::DescriptionChanged

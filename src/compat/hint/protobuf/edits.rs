@@ -9,7 +9,7 @@ use crate::schema::protobuf::Message;
 pub(crate) type Edit = (Range<usize>, String);
 
 /// Applies non-overlapping edits. An insertion must precede a deletion at the same offset.
-pub(crate) fn edited(text: &str, mut edits: Vec<Edit>) -> String {
+pub(crate) fn apply_edits(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|(span, _)| span.start);
     let (mut out, mut copied) = (String::with_capacity(text.len()), 0);
     for (span, new) in edits {
@@ -22,7 +22,7 @@ pub(crate) fn edited(text: &str, mut edits: Vec<Edit>) -> String {
 }
 
 /// Returns edits that remove the given fields and any oneofs that become empty.
-pub(crate) fn taken_out(message: &Message, numbers: &HashSet<i32>) -> Vec<Edit> {
+pub(crate) fn remove_fields(message: &Message, numbers: &HashSet<i32>) -> Vec<Edit> {
     let fields = message.fields.iter().filter(|field| numbers.contains(&field.number));
     let mut spans: Vec<_> = fields.map(|field| field.span.clone()).collect();
     for oneof in &message.oneofs {

@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use super::edits::{Edit, edited, taken_out};
+use super::edits::{Edit, apply_edits, remove_fields};
 use super::messages::hint;
 use super::{rename, renumber};
 use crate::compat::hint::model::Mended;
@@ -18,25 +18,25 @@ use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Field, FieldType, Schema, outline};
 
 /// Returns the candidate fixes for a finding, best first.
-pub fn mended(text: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
-    let change = hint(difference, direction).zip(mend(text, difference, direction));
+pub fn fixes(text: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+    let change = hint(difference, direction).zip(apply_fix(text, difference, direction));
     let change = change.map(|(hint, text)| Mended { hint, text });
     let undone = match difference.rule.of_protobuf() {
-        Some(Rule::OneofFieldRemoved) => renumber::undone(text, difference, direction),
-        _ => rename::undone(text, difference, direction),
+        Some(Rule::OneofFieldRemoved) => renumber::undo(text, difference, direction),
+        _ => rename::undo(text, difference, direction),
     };
     undone.into_iter().chain(change).collect()
 }
 
 /// Applies the edit that [`hint`] describes.
-fn mend(text: &str, difference: &Finding, direction: Direction) -> Option<String> {
+fn apply_fix(text: &str, difference: &Finding, direction: Direction) -> Option<String> {
     let schema = outline(text).ok()?;
-    let place = Place::find(&schema, &difference.path);
-    let edits = edits(&schema, &place, difference, direction)?;
-    Some(edited(text, edits))
+    let location = Place::find(&schema, &difference.path);
+    let edits = edits(&schema, &location, difference, direction)?;
+    Some(apply_edits(text, edits))
 }
 
-fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Direction) -> Option<Vec<Edit>> {
+fn edits(schema: &Schema, location: &Place<'_>, difference: &Finding, direction: Direction) -> Option<Vec<Edit>> {
     use Direction::{Backward, Forward};
     let Operands { subject, reader, writer } = &difference.facts;
     let old = match direction {
@@ -46,32 +46,32 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Di
     let edit = match (difference.rule.of_protobuf()?, direction) {
         (Rule::PackageChanged, _) => (schema.main().package_span.clone(), package(old)),
         (Rule::RequiredFieldAdded, Backward) | (Rule::RequiredFieldRemoved, Forward) => {
-            labelled(place.field()?, "optional")
+            replace_label(location.field()?, "optional")
         }
         (Rule::MessageRemoved | Rule::RequiredFieldRemoved, Backward) | (Rule::RequiredFieldAdded, Forward) => {
-            return put_back(place, place.end(schema), old);
+            return restore_declaration(location, location.end(schema), old);
         }
-        (Rule::OneofFieldRemoved, Backward) if !reader.is_none() => return moved_in(schema, place, subject),
-        (Rule::OneofFieldRemoved, Backward) => return put_back(place, before_brace(&place.oneof()?.span), old),
+        (Rule::OneofFieldRemoved, Backward) if !reader.is_none() => return move_into_oneof(schema, location, subject),
+        (Rule::OneofFieldRemoved, Backward) => return restore_declaration(location, before_brace(&location.oneof()?.span), old),
         // Move only scalars. Messages in a oneof are usually mutually exclusive events.
         (Rule::OneofFieldRemoved, Forward) => {
-            let member = place.field().filter(|field| matches!(field.field_type, FieldType::Scalar(_)))?;
-            return moved_out(schema, place, &[member]);
+            let member = location.field().filter(|field| matches!(field.field_type, FieldType::Scalar(_)))?;
+            return move_out_of_oneof(schema, location, &[member]);
         }
         (Rule::FieldKindChanged | Rule::FieldScalarKindChanged | Rule::FieldNamedTypeChanged, _) => {
-            let field = place.field()?;
+            let field = location.field()?;
             match [reader, writer].iter().any(|name| name.literal().starts_with("repeated ")) {
                 true => (field.span.start..field.type_span.end, with_label(old, schema.main().proto3)),
                 false => (field.type_span.clone(), old.to_owned()),
             }
         }
-        (Rule::FieldNumericLabelChanged, _) => labelled(place.field()?, old),
+        (Rule::FieldNumericLabelChanged, _) => replace_label(location.field()?, old),
         (Rule::MultipleFieldsMovedToOneof | Rule::FieldMovedToExistingOneof, Backward) => {
             let names: HashSet<&Segment> = reader.fields().iter().collect();
             let members =
-                place.oneof()?.fields.iter().filter(|field| names.contains(&Segment::Field((*field.name).into())));
+                location.oneof()?.fields.iter().filter(|field| names.contains(&Segment::Field((*field.name).into())));
             let members: Vec<_> = members.collect();
-            return moved_out(schema, place, &members).filter(|_| members.len() == names.len());
+            return move_out_of_oneof(schema, location, &members).filter(|_| members.len() == names.len());
         }
         _ => return None,
     };
@@ -79,16 +79,16 @@ fn edits(schema: &Schema, place: &Place<'_>, difference: &Finding, direction: Di
 }
 
 /// Inserts a removed declaration, unless a field already uses its number.
-fn put_back(place: &Place<'_>, at: Range<usize>, declaration: &str) -> Option<Vec<Edit>> {
-    place.field().is_none().then(|| vec![(at, format!("{declaration}\n"))])
+fn restore_declaration(location: &Place<'_>, at: Range<usize>, declaration: &str) -> Option<Vec<Edit>> {
+    location.field().is_none().then(|| vec![(at, format!("{declaration}\n"))])
 }
 
 /// Moves a field back into its former oneof, provided that its name is unchanged.
-fn moved_in(schema: &Schema, place: &Place<'_>, subject: &Element) -> Option<Vec<Edit>> {
-    let (message, oneof, field) = (place.message()?, place.oneof()?, place.field()?);
+fn move_into_oneof(schema: &Schema, location: &Place<'_>, subject: &Element) -> Option<Vec<Edit>> {
+    let (message, oneof, field) = (location.message()?, location.oneof()?, location.field()?);
     let declaration = schema.main().text.get(field.type_span.start..field.span.end)?;
     let mut edits = vec![(before_brace(&oneof.span), format!("{declaration}\n"))];
-    edits.extend(taken_out(message, &HashSet::from([field.number])));
+    edits.extend(remove_fields(message, &HashSet::from([field.number])));
     (subject.field_name() == Some(&field.name)).then_some(edits)
 }
 
@@ -97,7 +97,7 @@ fn package(name: &str) -> String {
 }
 
 /// Replaces a field's label.
-fn labelled(field: &Field, label: &str) -> Edit {
+fn replace_label(field: &Field, label: &str) -> Edit {
     (field.span.start..field.type_span.start, format!("{label} "))
 }
 
@@ -108,12 +108,12 @@ fn with_label(type_name: &str, is_proto3: bool) -> String {
 }
 
 /// Moves fields out of a oneof to just before it, adding `optional` in proto2.
-fn moved_out(schema: &Schema, place: &Place<'_>, members: &[&Field]) -> Option<Vec<Edit>> {
+fn move_out_of_oneof(schema: &Schema, location: &Place<'_>, members: &[&Field]) -> Option<Vec<Edit>> {
     let file = schema.main();
     let label = if file.proto3 { "" } else { "optional " };
     let outside = members.iter().filter_map(|field| Some(format!("{label}{}\n", file.text.get(field.span.clone())?)));
-    let before = place.oneof()?.span.start;
+    let before = location.oneof()?.span.start;
     let mut edits = vec![(before..before, outside.collect())];
-    edits.extend(taken_out(place.message()?, &members.iter().map(|field| field.number).collect()));
+    edits.extend(remove_fields(location.message()?, &members.iter().map(|field| field.number).collect()));
     Some(edits)
 }

@@ -6,18 +6,18 @@ use std::ops::Range;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::{Place, before_brace, last_word, type_word};
 use crate::schema::protobuf::{Definition, Schema, outline};
 
 /// Returns a fix that restores a message's old name or parent.
-pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
     let Operands { subject, reader, writer } = &difference.facts;
     let writer = match difference.rule.of_protobuf()? {
         Rule::MessageRemoved => subject.as_type()?.1,
-        Rule::FieldNamedTypeChanged if difference.harm != Harm::Certain => writer.literal(),
+        Rule::FieldNamedTypeChanged if difference.harm != Impact::Certain => writer.literal(),
         _ => return None,
     };
     let reader = reader.literal();
@@ -27,27 +27,27 @@ pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> 
     };
     let (now, before) = (last_word(is), last_word(was));
     if now == before {
-        return put_back(text, is, was);
+        return move_back(text, is, was);
     }
     let schema = outline(text).ok()?;
-    let message = meant(&schema, Place::find(&schema, &difference.path).definition, is)?;
-    let name = beside(message, before);
+    let message = resolve_name(&schema, Place::find(&schema, &difference.path).definition, is)?;
+    let name = sibling_name(message, before);
     let is_rename = !before.is_empty() && !schema.definitions().any(|definition| *definition.local_name == *name);
     is_rename.then(|| Mended {
         hint: format!("rename message \"{}\" to \"{before}\"", message.local_name),
-        text: renamed(text, &schema, message, before),
+        text: rename_message(text, &schema, message, before),
     })
 }
 
 /// Moves a message back to its old scope. For example, `A.M` goes into `A`.
-fn put_back(text: &str, is: &str, was: &str) -> Option<Mended> {
+fn move_back(text: &str, is: &str, was: &str) -> Option<Mended> {
     let schema = outline(text).ok()?;
     let moved = schema.definitions().find(|definition| *definition.local_name == *is)?;
     let declaration = &text[moved.span.clone()];
     let rest = format!("{}{}", &text[..moved.span.start], &text[moved.span.end..]);
-    let mut rest = with_name(&rest, is, was);
+    let mut rest = replace_word(&rest, is, was);
     let name = last_word(was);
-    let (at, place) = match (was.rsplit_once('.'), is.rsplit_once('.')) {
+    let (at, destination) = match (was.rsplit_once('.'), is.rsplit_once('.')) {
         (Some((around, _)), _) => {
             let schema = outline(&rest).ok()?;
             let around = schema.definitions().find(|definition| *definition.local_name == *around)?;
@@ -57,16 +57,16 @@ fn put_back(text: &str, is: &str, was: &str) -> Option<Mended> {
         (None, None) => return None,
     };
     rest.insert_str(at, &format!("\n{declaration}\n"));
-    Some(Mended { hint: format!("move message \"{name}\" {place}"), text: rest })
+    Some(Mended { hint: format!("move message \"{name}\" {destination}"), text: rest })
 }
 
 /// Replaces every whole-word occurrence of `name` with `other`.
-fn with_name(text: &str, name: &str, other: &str) -> String {
+fn replace_word(text: &str, name: &str, other: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut copied = 0;
     for (at, _) in text.match_indices(name) {
         let end = at + name.len();
-        if !text[..at].ends_with(is_of_name) && !text[end..].starts_with(is_of_name) {
+        if !text[..at].ends_with(is_identifier_char) && !text[end..].starts_with(is_identifier_char) {
             out.push_str(&text[copied..at]);
             out.push_str(other);
             copied = end;
@@ -77,7 +77,7 @@ fn with_name(text: &str, name: &str, other: &str) -> String {
 }
 
 /// Resolves a type name from within a message. Returns `None` if the file does not declare it.
-fn meant<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> Option<&'s Definition> {
+fn resolve_name<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> Option<&'s Definition> {
     let package = format!("{}.", schema.main().package);
     let written = written.trim_start_matches('.');
     let written = written.strip_prefix(&package).unwrap_or(written);
@@ -95,25 +95,25 @@ fn meant<'s>(schema: &'s Schema, inside: Option<&Definition>, written: &str) -> 
 }
 
 /// Returns the qualified name of a sibling of `message` called `name`.
-fn beside(message: &Definition, name: &str) -> String {
+fn sibling_name(message: &Definition, name: &str) -> String {
     joined(outer(&message.local_name), name)
 }
 
 /// Renames a message and the references to it.
-fn renamed(text: &str, schema: &Schema, message: &Definition, other: &str) -> String {
+fn rename_message(text: &str, schema: &Schema, message: &Definition, other: &str) -> String {
     let name = &*message.name;
     let outside = outer(&message.local_name);
     let around = schema.definitions().find(|definition| *definition.local_name == *outside);
     let inside = around.map_or(0..text.len(), |around| body(text, around));
-    let hidden = hidden(text, schema, message);
-    let mut hidden = hidden.iter().peekable();
+    let shadowed_ranges = shadowed_ranges(text, schema, message);
+    let mut shadowed_ranges = shadowed_ranges.iter().peekable();
     let (mut out, mut copied, mut hidden_until) = (String::with_capacity(text.len()), 0, 0);
     for (at, _) in text.match_indices(name) {
-        while let Some(scope) = hidden.next_if(|scope| scope.start <= at) {
+        while let Some(scope) = shadowed_ranges.next_if(|scope| scope.start <= at) {
             hidden_until = hidden_until.max(scope.end);
         }
         let (before, after) = (&text[..at], &text[at + name.len()..]);
-        let is_word = !before.ends_with(is_of_name) && !after.starts_with(is_of_name);
+        let is_word = !before.ends_with(is_identifier_char) && !after.starts_with(is_identifier_char);
         let is_it = match before.strip_suffix('.') {
             Some(qualifier) => ends_with_word(qualifier, last_word(qualified_by(schema, message))),
             None => inside.contains(&at) && at >= hidden_until && !after.trim_start().starts_with('='),
@@ -129,7 +129,7 @@ fn renamed(text: &str, schema: &Schema, message: &Definition, other: &str) -> St
 }
 
 /// Returns, in source order, the bodies of deeper messages that shadow the message's name.
-fn hidden(text: &str, schema: &Schema, message: &Definition) -> Vec<Range<usize>> {
+fn shadowed_ranges(text: &str, schema: &Schema, message: &Definition) -> Vec<Range<usize>> {
     let outside = outer(&message.local_name);
     let alike = schema.definitions().filter(|one| one.name == message.name).map(|one| outer(&one.local_name));
     let hiding: HashSet<&str> = alike.filter(|around| around.len() > outside.len()).collect();
@@ -153,10 +153,10 @@ fn qualified_by<'s>(schema: &'s Schema, message: &'s Definition) -> &'s str {
 }
 
 fn ends_with_word(text: &str, word: &str) -> bool {
-    text.strip_suffix(word).is_some_and(|before| !before.ends_with(is_of_name))
+    text.strip_suffix(word).is_some_and(|before| !before.ends_with(is_identifier_char))
 }
 
-fn is_of_name(character: char) -> bool {
+fn is_identifier_char(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 

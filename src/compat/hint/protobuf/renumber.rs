@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::edits::{Edit, edited};
+use super::edits::{Edit, apply_edits};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
@@ -12,10 +12,10 @@ use crate::schema::protobuf::{Field, Message, outline};
 
 /// Restores a message's old field numbers and gives colliding new fields unused ones. `old_name` is the display name of
 /// the old schema.
-pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Mended> {
+pub(crate) fn restore_numbers(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Mended> {
     let numbers: HashMap<&str, i32> = old.all_fields().map(|field| (&*field.name, field.number)).collect();
-    let taken: HashSet<i32> = numbers.values().copied().collect();
-    let mut last = new.all_fields().map(|field| field.number).chain(taken.iter().copied()).max()?;
+    let used: HashSet<i32> = numbers.values().copied().collect();
+    let mut last = new.all_fields().map(|field| field.number).chain(used.iter().copied()).max()?;
     let (mut kept, mut fresh, mut edits) = (Vec::new(), Vec::new(), Vec::new());
     for field in new.all_fields() {
         let number = match numbers.get(&*field.name) {
@@ -24,7 +24,7 @@ pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name:
                 kept.push((*number, &*field.name));
                 *number
             }
-            None if taken.contains(&field.number) => {
+            None if used.contains(&field.number) => {
                 fresh.push(&*field.name);
                 last = last.checked_add(1)?;
                 last
@@ -34,7 +34,7 @@ pub(crate) fn renumbered(text: &str, (new, old): (&Message, &Message), old_name:
         edits.push((field, number));
     }
     let edits: Option<Vec<Edit>> = edits.into_iter().map(|(field, number)| with_number(text, field, number)).collect();
-    Some(Mended { hint: hint(&kept, &fresh, old_name)?, text: edited(text, edits?) })
+    Some(Mended { hint: hint(&kept, &fresh, old_name)?, text: apply_edits(text, edits?) })
 }
 
 /// Describes the fix. Fields in `kept` get their old numbers back; those in `fresh` get unused ones.
@@ -64,15 +64,15 @@ fn with_number(text: &str, field: &Field, number: i32) -> Option<Edit> {
 }
 
 /// Restores the number of a renumbered oneof field.
-pub(crate) fn undone(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
     let Operand::Renumbered(reader) = difference.facts.reader else { return None };
     let writer = last_step(&difference.path).parse().ok()?;
     let (is, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
     let schema = outline(text).ok()?;
-    let place = Place::find(&schema, &difference.path);
-    let field = place.oneof()?.fields.iter().find(|field| field.number == is)?;
+    let location = Place::find(&schema, &difference.path);
+    let field = location.oneof()?.fields.iter().find(|field| field.number == is)?;
     Some(Mended {
         hint: hint(&[(was, &field.name)], &[], "")?,
-        text: edited(text, vec![with_number(text, field, was)?]),
+        text: apply_edits(text, vec![with_number(text, field, was)?]),
     })
 }

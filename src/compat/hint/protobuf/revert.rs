@@ -4,8 +4,8 @@
 
 use std::ops::Range;
 
-use super::renumber::renumbered;
-use super::restore_fields::Kept;
+use super::renumber::restore_numbers;
+use super::restore_fields::AffectedFields;
 use super::shadowing;
 use crate::compat::hint::model::Mended;
 use crate::compat::model::finding::Finding;
@@ -14,7 +14,7 @@ use crate::compat::source::protobuf::Place;
 use crate::schema::protobuf::{Body, Definition, Schema, outline};
 
 /// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
     let (Ok(schema), Ok(before)) = (outline(new), outline(old)) else { return Vec::new() };
     let (is, was) = (Place::find(&schema, &difference.path), Place::find(&before, &difference.path));
     // Reverting a new oneof field would only remove it, which is not a useful hint.
@@ -26,12 +26,12 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> V
         text.replace_range(span.clone(), with);
         text
     };
-    let mut ways = Vec::new();
+    let mut candidates = Vec::new();
     if let (Some(definition), Some(message), Some(before)) = (is.definition, is.message(), was.message()) {
-        let kept = Kept::of(message, before, &is, difference);
-        ways.extend(kept.has_two_names().then(|| renumbered(new, (message, before), old_name)).flatten());
-        ways.extend(kept.text(new, old, definition, message).map(|text| Mended {
-            hint: format!("revert {} of message \"{}\" to {old_name}", kept.told(), definition.local_name),
+        let affected = AffectedFields::of(message, before, &is, difference);
+        candidates.extend(affected.any_renamed().then(|| restore_numbers(new, (message, before), old_name)).flatten());
+        candidates.extend(affected.restore(new, old, definition, message).map(|text| Mended {
+            hint: format!("revert {} of message \"{}\" to {old_name}", affected.describe(), definition.local_name),
             text,
         }));
     }
@@ -39,21 +39,21 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Finding) -> V
     for (definition, definition_before) in [(named(&schema), named(&before)), (is.definition, was.definition)] {
         let Some(definition) = definition else { continue };
         let word = format!("{} \"{}\"", kind(definition), definition.local_name);
-        ways.push(match definition_before.filter(|before| before.local_name == definition.local_name) {
+        candidates.push(match definition_before.filter(|before| before.local_name == definition.local_name) {
             Some(before) => Mended {
                 hint: format!("revert {word} to {old_name}"),
                 text: replaced(&definition.span, &old[before.span.clone()]),
             },
             None => {
                 let text = replaced(&definition.span, "");
-                if !shadowing::is_as_before(old, new, &text, definition) {
+                if !shadowing::resolves_as_before(old, new, &text, definition) {
                     continue;
                 }
                 Mended { hint: format!("remove {word}"), text }
             }
         });
     }
-    ways
+    candidates
 }
 
 /// Returns the definition of a field's type, if the type has the same name in both schemas.

@@ -28,18 +28,18 @@ pub(super) fn write(Operands { subject, reader, writer }: Operands) -> Facts {
 }
 
 /// Text that would not survive the round trip is kept as it is, for display only.
-pub(super) fn read(facts: &Facts, rule: Rule, path: &str) -> Operands {
+pub(super) fn read(operands: &Facts, rule: Rule, path: &str) -> Operands {
     let operand = |text: &str| {
         let typed = read_operand(text, rule).filter(|it| !text.is_empty() && write_operand(it.clone()) == text);
         typed.unwrap_or_else(|| text.into())
     };
     let element = match rule {
-        Rule::Json(_) => read_json_element(&facts.subject, path),
-        _ => read_element(&facts.subject),
+        Rule::Json(_) => read_json_element(&operands.subject, path),
+        _ => read_element(&operands.subject),
     };
-    let element = Some(element).filter(|it| write_element(it) == facts.subject);
-    let element = element.unwrap_or_else(|| Element(vec![Segment::Branch(facts.subject.as_str().into())]));
-    Operands::new(element, operand(&facts.reader), operand(&facts.writer))
+    let element = Some(element).filter(|it| write_element(it) == operands.subject);
+    let element = element.unwrap_or_else(|| Element(vec![Segment::Branch(operands.subject.as_str().into())]));
+    Operands::new(element, operand(&operands.reader), operand(&operands.writer))
 }
 
 fn write_element(element: &Element) -> String {

@@ -4,7 +4,7 @@ pub mod facts;
 
 use super::direction::Direction;
 use super::finding::{Finding, Unlisted};
-use super::impact::{Harm, Taken};
+use super::impact::{Impact, Coverage};
 use super::levels;
 use super::rule::Rule;
 use crate::schema::Version;
@@ -26,7 +26,7 @@ pub struct Difference {
     /// The replacement of unrelated types that this belongs to, which is reported instead.
     pub whole: Option<Box<Difference>>,
     /// The effect on data, if it is breaking.
-    pub harm: Harm,
+    pub harm: Impact,
     /// The reader's and the writer's name for a field that may have been renamed.
     pub names: Option<Box<(String, String)>>,
     /// The JSON pointer in the reader's text, if it differs from `path`.
@@ -74,8 +74,8 @@ impl Difference {
     }
 
     /// Adjusts the data impact to what is known about the whole schema.
-    pub fn knowing(self, taken: Taken) -> Difference {
-        Difference::of(self.finding().knowing(taken))
+    pub fn knowing(self, taken: Coverage) -> Difference {
+        Difference::of(self.finding().with_coverage(taken))
     }
 
     pub(crate) fn of(finding: Finding) -> Difference {
@@ -158,7 +158,7 @@ mod tests {
             let (Ok(old), Ok(new)) = (parse("old"), parse("new")) else { continue };
             for finding in formats::differences(&new, &old, &CONFLUENT_8_3, Policy::Strict).unwrap_or_default() {
                 let released = Difference::of(finding.clone());
-                let message = |it: &Finding| formats::sentence_about(it, Direction::Backward, "version 1");
+                let message = |it: &Finding| formats::render_against(it, Direction::Backward, "version 1");
                 assert_eq!(Difference::of(released.finding()), released);
                 assert_eq!(
                     (message(&released.finding()), released.finding().facts.subject),

@@ -1,6 +1,6 @@
 //! Confluent's Protobuf difference types.
 
-use crate::compat::model::impact::Harm;
+use crate::compat::model::impact::Impact;
 use Verdict::{Breaks, Harmless, Refused};
 
 /// A difference that the registry has a name for.
@@ -55,8 +55,8 @@ impl Rule {
     }
 
     /// The default data impact, if it is breaking.
-    pub fn harm(self) -> Harm {
-        if self.row().1 == Refused { Harm::None } else { Harm::Certain }
+    pub fn impact(self) -> Impact {
+        if self.row().1 == Refused { Impact::None } else { Impact::Certain }
     }
 
     /// Whether it is about which oneof a field is in.

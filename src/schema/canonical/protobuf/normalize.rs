@@ -170,11 +170,11 @@ mod tests {
     use rstest::rstest;
 
     use crate::api::SchemaType;
-    use crate::schema::canonical::Form;
+    use crate::schema::canonical::CanonicalForm;
     use crate::schema::canonical::protobuf::comment_hides_definitions;
 
-    fn form(text: &str) -> Form {
-        Form::read(SchemaType::Protobuf, text).unwrap()
+    fn form(text: &str) -> CanonicalForm {
+        CanonicalForm::read(SchemaType::Protobuf, text).unwrap()
     }
 
     #[test]

@@ -16,9 +16,9 @@ const MAX_SIZE: usize = 8 << 20;
 
 impl<'s> Patterns<'s> {
     /// Searches a name for a pattern. Returns None if that is unsupported, and the work in budget units.
-    pub fn look_in(&mut self, pattern: &'s str, name: &str) -> (Option<bool>, usize) {
+    pub fn search(&mut self, pattern: &'s str, name: &str) -> (Option<bool>, usize) {
         let compiling = if self.compiled.contains_key(pattern) { 0 } else { self.compile(pattern) };
-        let (found, matching) = self.compiled[pattern].as_ref().map_or((None, 0), |pattern| pattern.look_in(name));
+        let (found, matching) = self.compiled[pattern].as_ref().map_or((None, 0), |pattern| pattern.search(name));
         (found, 1 + compiling + matching + name.len() / 8)
     }
 
@@ -43,8 +43,8 @@ mod tests {
     fn a_pattern_is_compiled_once() {
         let class = format!("^[{}]$", "ab".repeat(10_000));
         let mut patterns = Patterns::default();
-        let (found, first) = patterns.look_in(&class, "b");
-        let (_, again) = patterns.look_in(&class, "b");
+        let (found, first) = patterns.search(&class, "b");
+        let (_, again) = patterns.search(&class, "b");
         assert_eq!(found, Some(true));
         assert!(first > 10_000 && again < 100, "{first}, then {again}");
     }

@@ -3,7 +3,7 @@
 use icu_properties::PropertyParser;
 use icu_properties::props::GeneralCategoryGroup;
 
-use super::parser::Trouble::{Syntax, Unknown};
+use super::parser::Failure::{Syntax, Unknown};
 use super::parser::{Parsed, Parser};
 use super::{End, Set, Tree};
 

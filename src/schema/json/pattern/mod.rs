@@ -24,7 +24,7 @@ struct Pattern {
 /// Rejects patterns that Java rejects. Unsupported ones pass.
 pub(super) fn check(pattern: &str) -> Result<(), ParseError> {
     match parser::parse(pattern) {
-        Err(parser::Trouble::Syntax(what)) => Err(wrong(&format!("the pattern {pattern} has {what}"))),
+        Err(parser::Failure::Syntax(what)) => Err(wrong(&format!("the pattern {pattern} has {what}"))),
         _ => Ok(()),
     }
 }
@@ -40,7 +40,7 @@ impl Pattern {
     }
 
     /// Searches a text. Returns None at the work limit, and the work spent.
-    fn look_in(&self, text: &str) -> (Option<bool>, usize) {
+    fn search(&self, text: &str) -> (Option<bool>, usize) {
         matcher::is_found(self, text)
     }
 
@@ -285,10 +285,10 @@ mod tests {
                 continue;
             };
             for text in *found {
-                assert_eq!(compiled.look_in(text).0, Some(true), "{pattern} in {text}");
+                assert_eq!(compiled.search(text).0, Some(true), "{pattern} in {text}");
             }
             for text in *not_found {
-                assert_eq!(compiled.look_in(text).0, Some(false), "{pattern} in {text}");
+                assert_eq!(compiled.search(text).0, Some(false), "{pattern} in {text}");
             }
         }
     }
@@ -308,7 +308,7 @@ mod tests {
     #[test]
     fn a_bomb_is_given_up() {
         let pattern = Pattern::new("^(a+)+$").unwrap();
-        assert_eq!(pattern.look_in(&format!("{}b", "a".repeat(40))).0, None);
+        assert_eq!(pattern.search(&format!("{}b", "a".repeat(40))).0, None);
         assert!(Pattern::new("((((a{99}){99}){99}){99})").is_none());
         assert!(check(&"(".repeat(100_000)).is_err());
     }
@@ -316,7 +316,7 @@ mod tests {
     #[test]
     fn sets_within_sets_are_work_too() {
         let pattern = Pattern::new(&format!("[[{}]]", "a".repeat(20_000))).unwrap();
-        let (found, work) = pattern.look_in(&"b".repeat(9_000));
+        let (found, work) = pattern.search(&"b".repeat(9_000));
         assert_eq!(found, None);
         assert!(work < 300_000, "{work}");
     }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::{End, Greed, Set, Tree};
-use Trouble::{Syntax, Unknown};
+use Failure::{Syntax, Unknown};
 
 /// Groups within groups.
 const MAX_DEPTH: usize = 60;
@@ -12,14 +12,14 @@ const MAX_DEPTH: usize = 60;
 /// Repeats that are written out.
 const MAX_COUNT: usize = 5_000;
 
-pub(crate) enum Trouble {
+pub(crate) enum Failure {
     /// Java rejects it.
     Syntax(&'static str),
     /// Java may accept it, but this parser does not support it.
     Unknown,
 }
 
-pub(super) type Parsed<T> = Result<T, Trouble>;
+pub(super) type Parsed<T> = Result<T, Failure>;
 
 /// The tree and the number of groups.
 pub(super) fn parse(pattern: &str) -> Parsed<(Tree, usize)> {

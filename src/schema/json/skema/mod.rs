@@ -18,7 +18,7 @@ use super::pattern;
 use super::pieces::{Pieces, array, number, object_piece, string, untyped_array, untyped_object};
 use super::value::{Object, Value};
 use crate::schema::java_hash_order;
-use values::{any_number, boolean, dependent_required, int, list, map, names, notes, of_type, text};
+use values::{any_number, boolean, dependent_required, int, list, map, names, annotations, of_type, text};
 
 /// Whether a `$schema` is read by this loader.
 pub fn reads(url: &str) -> bool {
@@ -40,7 +40,7 @@ pub fn load<'v>(
         nodes: Vec::new(),
         text: 0,
         resources,
-        under_way: Vec::new(),
+        in_progress: Vec::new(),
         done: HashMap::new(),
         depth: 0,
         max_depth,
@@ -59,7 +59,7 @@ struct Loader<'r, 'v> {
     text: usize,
     resources: &'r mut Resources<'v>,
     /// The targets in progress, outermost first.
-    under_way: Vec<UnderWay<'v>>,
+    in_progress: Vec<InProgress<'v>>,
     done: HashMap<*const Value<'v>, NodeId>,
     depth: usize,
     max_depth: usize,
@@ -74,7 +74,7 @@ struct Loader<'r, 'v> {
 }
 
 /// A `$ref` target or root in progress. The registry builds it twice, which adds one level of recursion to its paths.
-struct UnderWay<'v> {
+struct InProgress<'v> {
     value: *const Value<'v>,
     first: NodeId,
     second: NodeId,
@@ -129,11 +129,11 @@ impl<'v> Loader<'_, 'v> {
     /// The outermost schema, or what a `$ref` leads to.
     fn target(&mut self, place: Place, value: &'v Value<'v>) -> Result<NodeId, ParseError> {
         let (first, second) = (self.push(Kind::Empty)?, self.push(Kind::Empty)?);
-        self.under_way.push(UnderWay { value, first, second });
+        self.in_progress.push(InProgress { value, first, second });
         let kept = std::mem::take(&mut self.keeps_rest);
         let built = self.built(place, value, Holder::Other)?;
         self.keeps_rest = kept;
-        self.under_way.pop();
+        self.in_progress.pop();
         self.text += 2 * built.text();
         self.nodes[second.index()] = built.clone();
         self.nodes[first.index()] = built;
@@ -152,7 +152,7 @@ impl<'v> Loader<'_, 'v> {
             }
         };
         Ok(Node {
-            notes: notes(object),
+            annotations: annotations(object),
             unprocessed: if self.keeps_rest { rest(object, is_known) } else { Box::default() },
             is_connect_bytes: object.get("connect.type").and_then(Value::as_str) == Some("bytes"),
             written: Some(std::ptr::from_ref(object) as usize),
@@ -353,12 +353,12 @@ impl<'v> Loader<'_, 'v> {
         if self.is_checking {
             return Ok(Kind::Empty);
         }
-        let target = match self.under_way.iter().rposition(|under_way| std::ptr::eq(under_way.value, value)) {
+        let target = match self.in_progress.iter().rposition(|in_progress| std::ptr::eq(in_progress.value, value)) {
             Some(at) => {
                 // The outermost schema is at 0, what it refers to at 1.
-                let is_innermost = at + 1 == self.under_way.len();
+                let is_innermost = at + 1 == self.in_progress.len();
                 let is_second = at < 2 || is_innermost && holder == Holder::Property;
-                if is_second { self.under_way[at].second } else { self.under_way[at].first }
+                if is_second { self.in_progress[at].second } else { self.in_progress[at].first }
             }
             None => match self.done.get(&std::ptr::from_ref(value)) {
                 Some(done) if self.nodes.len() > SHARED_FROM || self.text > SHARED_FROM_TEXT => *done,

@@ -2,7 +2,7 @@
 
 use crate::schema::json::error::{ParseError, wrong};
 use crate::schema::json::keys::key;
-use crate::schema::json::model::{ArrayNode, Default_, Kind, Notes, NumberNode, ObjectNode, StringNode, Text};
+use crate::schema::json::model::{ArrayNode, Default_, Kind, Annotations, NumberNode, ObjectNode, StringNode, Text};
 use crate::schema::json::number::Number;
 use crate::schema::json::pieces::{array, number, object_piece, string, untyped_object};
 use crate::schema::json::value::{Object, Value};
@@ -34,22 +34,22 @@ pub(super) fn dependent_required(value: &Value) -> Result<Kind, ParseError> {
 }
 
 /// The loader does not keep `$id`.
-pub(super) fn notes(object: &Object) -> Option<Box<Notes>> {
-    let mut notes = Notes::default();
+pub(super) fn annotations(object: &Object) -> Option<Box<Annotations>> {
+    let mut annotations = Annotations::default();
     let mut any = false;
     for (name, value) in object.iter() {
         match name {
-            "title" => notes.title = value.as_str().map(Text::from),
-            "description" => notes.description = value.as_str().map(Text::from),
+            "title" => annotations.title = value.as_str().map(Text::from),
+            "description" => annotations.description = value.as_str().map(Text::from),
             "default" => {
                 let is_null = matches!(value, Value::Null); // which counts as no default here
-                notes.default = (!is_null).then(|| Default_ { key: Some(key(value, Number::skema)) });
+                annotations.default = (!is_null).then(|| Default_ { key: Some(key(value, Number::skema)) });
             }
             _ => continue,
         }
         any = true;
     }
-    any.then(|| Box::new(notes))
+    any.then(|| Box::new(annotations))
 }
 
 pub(super) fn text(value: &Value) -> Result<Text, ParseError> {

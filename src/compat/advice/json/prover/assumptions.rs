@@ -2,13 +2,13 @@
 
 use std::collections::HashSet;
 
-use super::{Of, Prover};
+use super::{SideSchema, Prover};
 use crate::compat::advice::json::access::{list, members};
 use crate::compat::advice::json::drafts;
 use crate::compat::advice::json::equivalence::is_anything;
 use crate::compat::advice::json::types::{listed, type_of_value};
 use crate::compat::explain::json::types::ALL;
-use crate::schema::json::{Dialect, Object, Part, Value};
+use crate::schema::json::{Dialect, Object, Subschema, Value};
 
 /// The limit on subschemas assumed at once. Further ones are dropped.
 const MAX_PARTS: usize = 50;
@@ -17,11 +17,11 @@ const MAX_SPLITS: usize = 4;
 
 /// Data that is valid under all of these subschemas.
 #[derive(Clone)]
-pub(crate) struct Known<'v> {
+pub(crate) struct Assumptions<'v> {
     /// Object schemas only, with `$ref`s followed and allOf flattened.
-    pub parts: Vec<Of<'v>>,
+    pub parts: Vec<SideSchema<'v>>,
     /// Subschemas that it does not match: the other branches of a oneOf.
-    pub excluded: Vec<Of<'v>>,
+    pub excluded: Vec<SideSchema<'v>>,
     /// Its possible types.
     pub types: u8,
     /// Combinations that have been split into cases.
@@ -30,7 +30,7 @@ pub(crate) struct Known<'v> {
     is_whole: bool,
 }
 
-impl<'v> Known<'v> {
+impl<'v> Assumptions<'v> {
     pub(crate) fn objects(&self) -> impl Iterator<Item = &'v Object<'v>> {
         self.parts.iter().filter_map(|(_, part)| part.value.as_object())
     }
@@ -41,7 +41,7 @@ impl<'v> Known<'v> {
 
     /// The subschemas in which a keyword means the same as in the reader's draft.
     pub(crate) fn objects_heeding(&self, keyword: &str, reader: Dialect) -> impl Iterator<Item = &'v Object<'v>> {
-        let heeding = move |(_, part): &Of<'v>| {
+        let heeding = move |(_, part): &SideSchema<'v>| {
             let object = part.value.as_object()?;
             let is_met = |value| drafts::is_met_alike(part.dialect(), reader, keyword, value);
             object.get(keyword).is_none_or(is_met).then_some(object)
@@ -60,7 +60,7 @@ impl<'v> Known<'v> {
     }
 
     /// Whether no unsplit branch or conditional could declare further properties.
-    fn speaks_of_all(&self) -> bool {
+    fn declares_all(&self) -> bool {
         let is_open = |object: &Object<'v>| {
             let one_of = list(object, "oneOf");
             let is_split = one_of.is_empty() || self.split.contains(&(one_of.as_ptr() as usize));
@@ -81,13 +81,13 @@ impl<'v> Known<'v> {
     }
 
     /// Restricts the data to these types.
-    pub(crate) fn of_types(&self, types: u8) -> Known<'v> {
-        Known { types: self.types & types, ..self.clone() }
+    pub(crate) fn of_types(&self, types: u8) -> Assumptions<'v> {
+        Assumptions { types: self.types & types, ..self.clone() }
     }
 
     /// A cache key.
     pub(crate) fn id(&self) -> Box<[usize]> {
-        let address = |(_, part): &Of<'v>| std::ptr::from_ref(part.value) as usize;
+        let address = |(_, part): &SideSchema<'v>| std::ptr::from_ref(part.value) as usize;
         let mut ids: Vec<usize> = self.parts.iter().map(address).collect();
         ids.sort_unstable();
         ids.push(usize::from(self.types));
@@ -98,15 +98,15 @@ impl<'v> Known<'v> {
 
 impl<'v> Prover<'_, '_, 'v> {
     /// Assumes these subschemas. None if they contradict each other.
-    pub(crate) fn known(&mut self, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
+    pub(crate) fn known(&mut self, fitting: Vec<SideSchema<'v>>) -> Option<Assumptions<'v>> {
         self.with(
-            &Known { parts: Vec::new(), excluded: Vec::new(), types: ALL, split: Vec::new(), is_whole: true },
+            &Assumptions { parts: Vec::new(), excluded: Vec::new(), types: ALL, split: Vec::new(), is_whole: true },
             fitting,
         )
     }
 
     /// Adds assumptions.
-    pub(crate) fn with(&mut self, known: &Known<'v>, fitting: Vec<Of<'v>>) -> Option<Known<'v>> {
+    pub(crate) fn with(&mut self, known: &Assumptions<'v>, fitting: Vec<SideSchema<'v>>) -> Option<Assumptions<'v>> {
         let mut known = known.clone();
         for (side, part) in fitting {
             let mut next = vec![part];
@@ -125,7 +125,7 @@ impl<'v> Prover<'_, '_, 'v> {
                     known.is_whole = false;
                     continue;
                 }
-                known.types &= self.adviser.room((side, part), 0);
+                known.types &= self.adviser.allowed_types((side, part), 0);
                 known.parts.push((side, part));
                 next.extend(self.adviser.beside(side, part).map(|(_, target)| target));
                 next.extend(self.adviser.parts(side, part, list(object, "allOf")));
@@ -135,7 +135,7 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// Splits into cases by the branches of an anyOf or oneOf, or else by type. None if there is only one.
-    pub(crate) fn cases(&mut self, known: &Known<'v>) -> Option<Vec<Known<'v>>> {
+    pub(crate) fn cases(&mut self, known: &Assumptions<'v>) -> Option<Vec<Assumptions<'v>>> {
         if known.split.len() == MAX_SPLITS {
             return None;
         }
@@ -169,9 +169,9 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// The assumptions for a property. None if it cannot be present.
-    pub(crate) fn property(&mut self, known: &Known<'v>, name: &str) -> Option<Known<'v>> {
+    pub(crate) fn property(&mut self, known: &Assumptions<'v>, name: &str) -> Option<Assumptions<'v>> {
         let mut fitting = Vec::new();
-        let mut is_spoken_of = !known.speaks_of_all();
+        let mut is_spoken_of = !known.declares_all();
         for (side, part) in &known.parts {
             let Some(object) = part.value.as_object() else { continue };
             let mut values: Vec<&'v Value<'v>> = Vec::new();
@@ -197,28 +197,28 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// The assumptions for undeclared properties. None if they are forbidden.
-    pub(crate) fn rest(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
+    pub(crate) fn rest(&mut self, known: &Assumptions<'v>) -> Option<Assumptions<'v>> {
         let mut rest = self.children(known, |object| object.get("additionalProperties"));
-        if rest.is_empty() && known.speaks_of_all() {
+        if rest.is_empty() && known.declares_all() {
             rest = self.unevaluated(known, "unevaluatedProperties");
         }
         self.known(rest)
     }
 
     /// The subschemas that apply to unevaluated properties or items.
-    fn unevaluated(&mut self, known: &Known<'v>, keyword: &str) -> Vec<Of<'v>> {
+    fn unevaluated(&mut self, known: &Assumptions<'v>, keyword: &str) -> Vec<SideSchema<'v>> {
         let all = self.children(known, |object| object.get(keyword));
         all.into_iter().filter(|(_, part)| part.dialect() == Dialect::Later).collect()
     }
 
     /// The assumptions for a tuple position, or for the items after the tuple. None if there can be none.
-    pub(crate) fn item(&mut self, known: &Known<'v>, at: Option<usize>) -> Option<Known<'v>> {
+    pub(crate) fn item(&mut self, known: &Assumptions<'v>, at: Option<usize>) -> Option<Assumptions<'v>> {
         let mut items = self.children_by_draft(known, |draft, object| {
             let items = Items::of(draft, object);
             at.and_then(|at| items.listed.get(at)).or(items.rest)
         });
         let is_spoken_of = known.objects().any(|object| object.has("items") || object.has("contains"));
-        if items.is_empty() && !is_spoken_of && known.speaks_of_all() {
+        if items.is_empty() && !is_spoken_of && known.declares_all() {
             items = self.unevaluated(known, "unevaluatedItems");
         }
         self.known(items)
@@ -227,25 +227,25 @@ impl<'v> Prover<'_, '_, 'v> {
     /// Selects a child from each assumed subschema.
     pub(crate) fn children(
         &mut self,
-        known: &Known<'v>,
+        known: &Assumptions<'v>,
         get: impl Fn(&'v Object<'v>) -> Option<&'v Value<'v>>,
-    ) -> Vec<Of<'v>> {
+    ) -> Vec<SideSchema<'v>> {
         self.children_by_draft(known, |_, object| get(object))
     }
 
     /// Like `children`, for a keyword that depends on the draft.
     pub(crate) fn children_by_draft(
         &mut self,
-        known: &Known<'v>,
+        known: &Assumptions<'v>,
         get: impl Fn(Dialect, &'v Object<'v>) -> Option<&'v Value<'v>>,
-    ) -> Vec<Of<'v>> {
-        let get = |part: &Part<'v>| get(part.dialect(), part.value.as_object()?);
+    ) -> Vec<SideSchema<'v>> {
+        let get = |part: &Subschema<'v>| get(part.dialect(), part.value.as_object()?);
         let parts = known.parts.iter().filter_map(|(side, part)| Some((*side, *part, get(part)?)));
         parts.map(|(side, part, value)| (side, self.adviser.written(side).child(part, value))).collect()
     }
 
     /// The assumptions for every item of an array that is not a tuple.
-    pub(crate) fn any_item(&mut self, known: &Known<'v>) -> Option<Known<'v>> {
+    pub(crate) fn any_item(&mut self, known: &Assumptions<'v>) -> Option<Assumptions<'v>> {
         if known.listed_items() > 0 { None } else { self.item(known, None) }
     }
 }

@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
-use super::assumptions::{Items, Known};
+use super::assumptions::{Items, Assumptions};
 use super::range::{is_below, lower, number, upper};
 use super::values::are_all;
-use super::{Demand, Of, Prover};
+use super::{Constraint, SideSchema, Prover};
 use crate::compat::advice::json::access::{list, members};
 use crate::compat::advice::json::branches::limits;
 use crate::compat::advice::json::drafts;
@@ -15,53 +15,53 @@ use crate::compat::explain::json::types::{FRACTION, STRING};
 use crate::schema::json::{Dialect, Number, Object, Value};
 
 impl<'v> Prover<'_, '_, 'v> {
-    pub(crate) fn meets(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let Demand { part, object, keyword, value, .. } = demand;
+    pub(crate) fn meets(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let Constraint { part, object, keyword, value, .. } = constraint;
         if !limits(keyword, value) || !is_about(keyword, known.types) {
             return true;
         }
         let mut named = members(object, keyword).into_iter().flat_map(Object::iter);
         match keyword {
             "type" => known.types & !types_in(part.dialect(), object) == 0,
-            "enum" | "const" => lists_no_other(known, demand),
+            "enum" | "const" => lists_no_other(known, constraint),
             "required" => {
                 let there = known.required();
                 list(object, keyword).iter().filter_map(Value::as_str).all(|name| there.contains(name))
             }
             "properties" => named.all(|(name, value)| {
                 is_anything(value)
-                    || self.property(known, name).is_none_or(|known| self.fits_value(&known, demand, value))
+                    || self.property(known, name).is_none_or(|known| self.fits_value(&known, constraint, value))
             }),
             "patternProperties" => {
-                named.all(|(pattern, value)| is_anything(value) || self.matching_fit(known, demand, pattern, value))
+                named.all(|(pattern, value)| is_anything(value) || self.matching_fit(known, constraint, pattern, value))
             }
-            "additionalProperties" => is_anything(value) || self.others_fit(known, demand),
+            "additionalProperties" => is_anything(value) || self.others_fit(known, constraint),
             "propertyNames" => {
                 let names = self.children_by_draft(known, |draft, object| {
                     object.get(keyword).filter(|_| drafts::has(draft, keyword))
                 });
                 let names = self.known(names).map(|names| names.of_types(STRING));
-                names.is_none_or(|names| self.fits_value(&names, demand, value))
+                names.is_none_or(|names| self.fits_value(&names, constraint, value))
             }
             "dependencies" | "dependentRequired" | "dependentSchemas" => {
-                named.all(|(name, value)| self.depends(known, demand, name, value))
+                named.all(|(name, value)| self.depends(known, constraint, name, value))
             }
-            "items" | "prefixItems" | "additionalItems" => self.items_fit(known, demand),
-            "unevaluatedItems" => is_anything(value) || self.other_items_fit(known, demand),
-            "contains" => self.contains_as_many(known, demand),
-            "allOf" => branches(value).iter().all(|branch| self.fits_value(known, demand, branch)),
-            "anyOf" => branches(value).iter().any(|branch| self.fits_value(known, demand, branch)),
-            "oneOf" => self.fits_only_one(known, demand),
+            "items" | "prefixItems" | "additionalItems" => self.items_fit(known, constraint),
+            "unevaluatedItems" => is_anything(value) || self.other_items_fit(known, constraint),
+            "contains" => self.contains_as_many(known, constraint),
+            "allOf" => branches(value).iter().all(|branch| self.fits_value(known, constraint, branch)),
+            "anyOf" => branches(value).iter().any(|branch| self.fits_value(known, constraint, branch)),
+            "oneOf" => self.fits_only_one(known, constraint),
             "not" => {
-                let refused = self.child(demand, value);
-                self.is_excluded(known, refused)
+                let rejected = self.child(constraint, value);
+                self.is_excluded(known, rejected)
             }
             "if" => {
                 let branches = [object.get("then"), object.get("else")];
-                self.is_demanded_alike(known, demand, &["if", "then", "else"])
-                    || branches.into_iter().flatten().all(|branch| self.fits_value(known, demand, branch))
+                self.is_assumed_equal(known, constraint, &["if", "then", "else"])
+                    || branches.into_iter().flatten().all(|branch| self.fits_value(known, constraint, branch))
             }
-            "unevaluatedProperties" => is_anything(value) || self.left_unevaluated(known, demand).is_none(),
+            "unevaluatedProperties" => is_anything(value) || self.left_unevaluated(known, constraint).is_none(),
             // Checked together with `if` and `contains`.
             "then" | "else" | "minContains" | "maxContains" => true,
             "minProperties" if known.requires_at_least(value) => true,
@@ -71,22 +71,22 @@ impl<'v> Prover<'_, '_, 'v> {
             _ => {
                 let is_whole = known.types & FRACTION == 0;
                 let mut heeding = known.objects_heeding(keyword, part.dialect());
-                heeding.any(|one| is_as_tight(keyword, one, object, is_whole)) || self.listed_meet(known, demand)
+                heeding.any(|one| is_as_tight(keyword, one, object, is_whole)) || self.listed_meet(known, constraint)
             }
         }
     }
 
-    fn child(&mut self, of: Demand<'v>, value: &'v Value<'v>) -> Of<'v> {
+    fn child(&mut self, of: Constraint<'v>, value: &'v Value<'v>) -> SideSchema<'v> {
         (of.side, self.adviser.written(of.side).child(of.part, value))
     }
 
-    pub(crate) fn fits_value(&mut self, known: &Known<'v>, of: Demand<'v>, value: &'v Value<'v>) -> bool {
+    pub(crate) fn fits_value(&mut self, known: &Assumptions<'v>, of: Constraint<'v>, value: &'v Value<'v>) -> bool {
         let reader = self.child(of, value);
         self.fits(known, reader)
     }
 
     /// Whether the object is closed and declares at most `count` properties.
-    fn lists_at_most(&mut self, known: &Known<'v>, count: &Value<'_>) -> bool {
+    fn lists_at_most(&mut self, known: &Assumptions<'v>, count: &Value<'_>) -> bool {
         let is_named = known.objects().any(|object| members(object, "patternProperties").is_some());
         if is_named || self.rest(known).is_some() {
             return false;
@@ -98,32 +98,32 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// Properties whose names a pattern matches.
-    fn matching_fit(&mut self, known: &Known<'v>, demand: Demand<'v>, pattern: &'v str, value: &'v Value<'v>) -> bool {
+    fn matching_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, pattern: &'v str, value: &'v Value<'v>) -> bool {
         let alike = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
-        if !alike.is_empty() && self.known(alike).is_none_or(|known| self.fits_value(&known, demand, value)) {
+        if !alike.is_empty() && self.known(alike).is_none_or(|known| self.fits_value(&known, constraint, value)) {
             return true;
         }
         let is_spoken_of = |prover: &mut Self, name: &str| prover.adviser.is_found(pattern, name) != Some(false);
-        self.all_properties_fit(known, demand, value, is_spoken_of, |_| true)
+        self.all_properties_fit(known, constraint, value, is_spoken_of, |_| true)
     }
 
     /// Properties that the reader neither lists nor matches.
-    fn others_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let (listed, patterns) = (members(demand.object, "properties"), members(demand.object, "patternProperties"));
+    fn others_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let (listed, patterns) = (members(constraint.object, "properties"), members(constraint.object, "patternProperties"));
         let is_spoken_of = |prover: &mut Self, name: &str| {
             let mut patterns = patterns.into_iter().flat_map(Object::iter);
             let is_listed = listed.is_some_and(|listed| listed.has(name));
             !is_listed && !patterns.any(|(pattern, _)| prover.adviser.is_found(pattern, name) == Some(true))
         };
         let has_not = |pattern: &str| !patterns.is_some_and(|patterns| patterns.has(pattern));
-        self.all_properties_fit(known, demand, demand.value, is_spoken_of, has_not)
+        self.all_properties_fit(known, constraint, constraint.value, is_spoken_of, has_not)
     }
 
     /// Whether the declared, pattern and remaining properties all satisfy a subschema.
     fn all_properties_fit(
         &mut self,
-        known: &Known<'v>,
-        demand: Demand<'v>,
+        known: &Assumptions<'v>,
+        constraint: Constraint<'v>,
         value: &'v Value<'v>,
         is_listed_one: impl Fn(&mut Self, &str) -> bool,
         is_pattern: impl Fn(&str) -> bool,
@@ -134,19 +134,19 @@ impl<'v> Prover<'_, '_, 'v> {
         };
         named("properties").all(|name| {
             !is_listed_one(self, name)
-                || self.property(known, name).is_none_or(|known| self.fits_value(&known, demand, value))
+                || self.property(known, name).is_none_or(|known| self.fits_value(&known, constraint, value))
         }) && named("patternProperties").filter(|pattern| is_pattern(pattern)).all(|pattern| {
             let matching = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
-            self.known(matching).is_none_or(|known| self.fits_value(&known, demand, value))
-        }) && self.rest(known).is_none_or(|known| self.fits_value(&known, demand, value))
+            self.known(matching).is_none_or(|known| self.fits_value(&known, constraint, value))
+        }) && self.rest(known).is_none_or(|known| self.fits_value(&known, constraint, value))
     }
 
     /// A dependency that applies if a property is present.
-    fn depends(&mut self, known: &Known<'v>, demand: Demand<'v>, name: &str, value: &'v Value<'v>) -> bool {
+    fn depends(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, name: &str, value: &'v Value<'v>) -> bool {
         if self.property(known, name).is_none() {
             return true;
         }
-        let reader = demand.part.dialect();
+        let reader = constraint.part.dialect();
         let of_name = |draft: Dialect, object: &'v Object<'v>| {
             let keywords = ["dependencies", "dependentRequired", "dependentSchemas"];
             let mut heeded = keywords.into_iter().filter(|keyword| {
@@ -161,38 +161,38 @@ impl<'v> Prover<'_, '_, 'v> {
             return names.iter().filter_map(Value::as_str).all(|name| there.contains(name));
         }
         let fitting = self.children_by_draft(known, of_name);
-        self.with(known, fitting).is_none_or(|known| self.fits_value(&known, demand, value))
+        self.with(known, fitting).is_none_or(|known| self.fits_value(&known, constraint, value))
     }
 
-    fn items_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let reader = Items::of(demand.part.dialect(), demand.object);
+    fn items_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let reader = Items::of(constraint.part.dialect(), constraint.object);
         let listed = known.listed_items();
         for at in 0..listed.max(reader.listed.len()) {
             let Some(value) = reader.listed.get(at).or(reader.rest) else { continue };
             match self.item(known, Some(at)) {
-                Some(known) if !self.fits_value(&known, demand, value) => return false,
+                Some(known) if !self.fits_value(&known, constraint, value) => return false,
                 Some(_) => {}
                 None => return true,
             }
         }
         reader
             .rest
-            .is_none_or(|value| self.item(known, None).is_none_or(|known| self.fits_value(&known, demand, value)))
+            .is_none_or(|value| self.item(known, None).is_none_or(|known| self.fits_value(&known, constraint, value)))
     }
 
     /// Items that the reader does not evaluate, here or in a sibling subschema.
-    fn other_items_fit(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let Some(reader) = self.known(vec![(demand.side, demand.part)]) else { return false };
+    fn other_items_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let Some(reader) = self.known(vec![(constraint.side, constraint.part)]) else { return false };
         let first = reader.listed_items();
         reader.objects().any(|object| object.has("items"))
             || (first..=known.listed_items().max(first))
-                .all(|at| self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, demand, demand.value)))
+                .all(|at| self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, constraint, constraint.value)))
     }
 
     /// Exactly one branch accepts the data.
-    fn fits_only_one(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let parts = self.adviser.parts(demand.side, demand.part, branches(demand.value));
-        let side = demand.side;
+    fn fits_only_one(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let parts = self.adviser.parts(constraint.side, constraint.part, branches(constraint.value));
+        let side = constraint.side;
         (0..parts.len()).any(|at| {
             self.fits(known, (side, parts[at]))
                 && (0..parts.len()).filter(|other| *other != at).all(|other| {
@@ -203,48 +203,48 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// Whether the data cannot match a subschema, by type or by an excluded branch.
-    fn is_excluded(&mut self, known: &Known<'v>, part: Of<'v>) -> bool {
-        if self.adviser.room(part, 0) & known.types == 0 {
+    fn is_excluded(&mut self, known: &Assumptions<'v>, part: SideSchema<'v>) -> bool {
+        if self.adviser.allowed_types(part, 0) & known.types == 0 {
             return true;
         }
-        let mut refused = self.children(known, |object| object.get("not"));
-        refused.extend(&known.excluded);
+        let mut rejected = self.children(known, |object| object.get("not"));
+        rejected.extend(&known.excluded);
         let Some(fitting) = self.known(vec![part]) else { return true };
-        refused.into_iter().any(|refused| self.fits(&fitting, refused))
+        rejected.into_iter().any(|rejected| self.fits(&fitting, rejected))
     }
 
     /// Whether one assumed subschema has equal values for all these keywords.
-    fn is_demanded_alike(&mut self, known: &Known<'v>, demand: Demand<'v>, keywords: &[&str]) -> bool {
-        known.parts.iter().any(|of| keywords.iter().all(|keyword| self.is_alike(*of, demand, keyword)))
+    fn is_assumed_equal(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, keywords: &[&str]) -> bool {
+        known.parts.iter().any(|of| keywords.iter().all(|keyword| self.is_alike(*of, constraint, keyword)))
     }
 
     /// Whether an assumed `contains` implies the reader's, including its counts.
-    fn contains_as_many(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        let (least, most) = contained(demand.part.dialect(), demand.object);
-        let is_within = |(_, part): &Of<'v>| {
+    fn contains_as_many(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        let (least, most) = contained(constraint.part.dialect(), constraint.object);
+        let is_within = |(_, part): &SideSchema<'v>| {
             let counts = part.value.as_object().map(|object| contained(part.dialect(), object));
             counts.is_some_and(|(is_least, is_most)| least <= is_least && is_most <= most)
         };
         least == 0.0 && most == f64::INFINITY
-            || known.parts.iter().any(|of| is_within(of) && self.is_alike(*of, demand, "contains"))
-            || most == f64::INFINITY && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, demand))
+            || known.parts.iter().any(|of| is_within(of) && self.is_alike(*of, constraint, "contains"))
+            || most == f64::INFINITY && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, constraint))
     }
 
     /// Whether the items that match an assumed `contains` also match the reader's.
-    fn contains_such(&mut self, (side, part): Of<'v>, demand: Demand<'v>) -> bool {
+    fn contains_such(&mut self, (side, part): SideSchema<'v>, constraint: Constraint<'v>) -> bool {
         let item = part.value.as_object().and_then(|object| object.get("contains"));
         let Some(item) = item.filter(|_| drafts::has(part.dialect(), "contains")) else { return false };
         let item = (side, self.adviser.written(side).child(part, item));
-        self.known(vec![item]).is_none_or(|known| self.fits_value(&known, demand, demand.value))
+        self.known(vec![item]).is_none_or(|known| self.fits_value(&known, constraint, constraint.value))
     }
 
-    fn is_alike(&mut self, (side, part): Of<'v>, demand: Demand<'v>, keyword: &str) -> bool {
+    fn is_alike(&mut self, (side, part): SideSchema<'v>, constraint: Constraint<'v>, keyword: &str) -> bool {
         let Some(object) = part.value.as_object() else { return false };
-        match (object.get(keyword).filter(|_| drafts::has(part.dialect(), keyword)), demand.object.get(keyword)) {
+        match (object.get(keyword).filter(|_| drafts::has(part.dialect(), keyword)), constraint.object.get(keyword)) {
             (None, None) => true,
             (Some(one), Some(other)) => {
                 let one = (side, self.adviser.written(side).child(part, one));
-                let other = self.child(demand, other);
+                let other = self.child(constraint, other);
                 self.adviser.same_in(one, other)
             }
             _ => false,
@@ -275,11 +275,11 @@ fn branches<'v>(value: &'v Value<'v>) -> &'v [Value<'v>] {
 }
 
 /// The reader's enumeration contains every value that the writer allows.
-fn lists_no_other<'v>(known: &Known<'v>, reader: Demand<'v>) -> bool {
+fn lists_no_other<'v>(known: &Assumptions<'v>, reader: Constraint<'v>) -> bool {
     let Some(taken) = listed(reader.part.dialect(), reader.object) else { return false };
     let taken: HashSet<Box<str>> = taken.iter().map(key).collect();
-    let is_taken = |value: &Value<'_>| taken.contains(&key(value)) || !known.may_be(value);
-    known.listed().any(|values| values.iter().all(is_taken)) || are_all(&taken, known)
+    let is_accepted = |value: &Value<'_>| taken.contains(&key(value)) || !known.may_be(value);
+    known.listed().any(|values| values.iter().all(is_accepted)) || are_all(&taken, known)
 }
 
 /// Whether a limit is at least as strict as another. The last argument says that all data is integral.

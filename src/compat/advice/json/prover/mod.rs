@@ -16,22 +16,22 @@ use std::collections::HashSet;
 use super::adviser::{Adviser, MAX_STEPS, Side};
 use super::drafts;
 use super::equivalence::is_anything;
-use super::vocabulary::demands;
+use super::vocabulary::constrains;
 use crate::compat::model::direction::Direction;
-use crate::schema::json::{Object, Part, Value};
-use assumptions::Known;
+use crate::schema::json::{Object, Subschema, Value};
+use assumptions::Assumptions;
 
 /// A subschema and the side that it belongs to.
-type Of<'v> = (Side, Part<'v>);
+type SideSchema<'v> = (Side, Subschema<'v>);
 
 /// The depth limit. Deeper constraints are assumed to hold.
 const MAX_DEPTH: usize = 100;
 
 /// One keyword of a reader's subschema.
 #[derive(Clone, Copy)]
-struct Demand<'v> {
+struct Constraint<'v> {
     side: Side,
-    part: Part<'v>,
+    part: Subschema<'v>,
     object: &'v Object<'v>,
     keyword: &'v str,
     value: &'v Value<'v>,
@@ -44,39 +44,39 @@ struct Prover<'p, 'a, 'v> {
     /// A limit was reached, so the proof is incomplete.
     is_cut: bool,
     /// Goals that are proven, or assumed while their proof is in progress.
-    assumed: HashSet<Question>,
+    assumed: HashSet<Goal>,
     /// Goals in the order of assumption, so that those depending on a failed one can be retracted.
-    trail: Vec<Question>,
-    refuted: HashSet<Question>,
-    told: HashSet<Question>,
+    trail: Vec<Goal>,
+    refuted: HashSet<Goal>,
+    reported: HashSet<Goal>,
     depth: usize,
 }
 
-type Question = (Box<[usize]>, usize);
+type Goal = (Box<[usize]>, usize);
 
 impl<'a, 'v> Adviser<'a, 'v> {
     /// Whether readers accept all data in a direction. None if a limit is reached.
-    pub(super) fn is_shown(&mut self, direction: Direction) -> Option<bool> {
+    pub(super) fn is_proven(&mut self, direction: Direction) -> Option<bool> {
         let (mut prover, reader, writer) = self.prover(direction);
-        let is_shown = prover.known(vec![writer]).is_none_or(|known| prover.fits(&known, reader));
-        (!is_shown || !prover.is_over() && !prover.is_cut).then_some(is_shown)
+        let is_proven = prover.known(vec![writer]).is_none_or(|known| prover.fits(&known, reader));
+        (!is_proven || !prover.is_over() && !prover.is_cut).then_some(is_proven)
     }
 
     /// Reports the unproven constraints of a direction.
-    pub(super) fn not_shown(&mut self, direction: Direction) {
+    pub(super) fn report_unproven(&mut self, direction: Direction) {
         let (mut prover, reader, writer) = self.prover(direction);
         if let Some(known) = prover.known(vec![writer]) {
-            prover.tell(&known, reader, 0);
+            prover.report(&known, reader, 0);
         }
     }
 
     /// True unless the counterpart provably accepts all of this subschema's data.
-    pub(super) fn may_take_more(&mut self, one: Of<'v>, counterpart: Of<'v>) -> bool {
+    pub(super) fn may_accept_more(&mut self, one: SideSchema<'v>, counterpart: SideSchema<'v>) -> bool {
         let mut prover = Prover::new(self, Direction::Backward);
         prover.known(vec![one]).is_some_and(|known| !prover.fits(&known, counterpart))
     }
 
-    fn prover(&mut self, direction: Direction) -> (Prover<'_, 'a, 'v>, Of<'v>, Of<'v>) {
+    fn prover(&mut self, direction: Direction) -> (Prover<'_, 'a, 'v>, SideSchema<'v>, SideSchema<'v>) {
         self.steps_left = MAX_STEPS;
         let (new, old) = ((Side::New, self.new.root()), (Side::Old, self.old.root()));
         let (reader, writer) = match direction {
@@ -96,13 +96,13 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
             assumed: HashSet::new(),
             trail: Vec::new(),
             refuted: HashSet::new(),
-            told: HashSet::new(),
+            reported: HashSet::new(),
             depth: 0,
         }
     }
 
     /// Whether the assumptions imply a subschema.
-    fn fits(&mut self, known: &Known<'v>, (side, reader): Of<'v>) -> bool {
+    fn fits(&mut self, known: &Assumptions<'v>, (side, reader): SideSchema<'v>) -> bool {
         let part = self.adviser.followed(side, reader);
         if self.is_over() || is_anything(part.value) || self.adviser.spent(1) {
             return true;
@@ -131,21 +131,21 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
         fits
     }
 
-    fn meets_all(&mut self, known: &Known<'v>, side: Side, part: Part<'v>, object: &'v Object<'v>) -> bool {
-        demands_of(side, part, object).all(|demand| self.is_met(known, demand))
+    fn meets_all(&mut self, known: &Assumptions<'v>, side: Side, part: Subschema<'v>, object: &'v Object<'v>) -> bool {
+        demands_of(side, part, object).all(|constraint| self.is_met(known, constraint))
             && self.adviser.beside(side, part).is_none_or(|target| self.fits(known, target))
     }
 
     /// Proves a constraint directly, or in each case of a split.
-    fn is_met(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
-        if self.meets(known, demand) {
+    fn is_met(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
+        if self.meets(known, constraint) {
             return true;
         }
         if self.is_over() || self.adviser.spent(1) {
             return true;
         }
         match self.cases(known) {
-            Some(cases) => cases.iter().all(|case| self.is_met(case, demand)),
+            Some(cases) => cases.iter().all(|case| self.is_met(case, constraint)),
             None => false,
         }
     }
@@ -157,11 +157,11 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
     }
 }
 
-fn demands_of<'v>(side: Side, part: Part<'v>, object: &'v Object<'v>) -> impl Iterator<Item = Demand<'v>> {
-    let all = object.iter().filter(move |(keyword, _)| demands(keyword) && drafts::has(part.dialect(), keyword));
-    all.map(move |(keyword, value)| Demand { side, part, object, keyword, value })
+fn demands_of<'v>(side: Side, part: Subschema<'v>, object: &'v Object<'v>) -> impl Iterator<Item = Constraint<'v>> {
+    let all = object.iter().filter(move |(keyword, _)| constrains(keyword) && drafts::has(part.dialect(), keyword));
+    all.map(move |(keyword, value)| Constraint { side, part, object, keyword, value })
 }
 
-fn question(known: &Known<'_>, reader: Part<'_>) -> Question {
+fn question(known: &Assumptions<'_>, reader: Subschema<'_>) -> Goal {
     (known.id(), std::ptr::from_ref(reader.value) as usize)
 }

@@ -1,8 +1,8 @@
 //! Reports unproven constraints as advice, unless other advice covers the path.
 
-use super::assumptions::Known;
+use super::assumptions::Assumptions;
 use super::unevaluated::Left;
-use super::{Demand, Of, Prover, demands_of, question};
+use super::{Constraint, SideSchema, Prover, demands_of, question};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::json::adviser::{Segment, place_in_data};
 use crate::compat::model::direction::Direction;
@@ -10,30 +10,30 @@ use crate::schema::json::Value;
 
 impl<'v> Prover<'_, '_, 'v> {
     /// Reports each unproven constraint at its path.
-    pub(crate) fn tell(&mut self, known: &Known<'v>, reader: Of<'v>, place: usize) {
+    pub(crate) fn report(&mut self, known: &Assumptions<'v>, reader: SideSchema<'v>, place: usize) {
         if self.is_over() || self.adviser.spent_at(place) || self.fits(known, reader) {
             return;
         }
         let part = self.adviser.followed(reader.0, reader.1);
-        if !self.told.insert(question(known, part)) {
+        if !self.reported.insert(question(known, part)) {
             return;
         }
-        let Some(object) = part.value.as_object() else { return self.give(known, place, "", false) };
+        let Some(object) = part.value.as_object() else { return self.add_advice(known, place, "", false) };
         self.depth += 1;
-        for demand in demands_of(reader.0, part, object) {
-            if !self.is_met(known, demand) {
-                self.tell_demand(known, demand, place);
+        for constraint in demands_of(reader.0, part, object) {
+            if !self.is_met(known, constraint) {
+                self.report_constraint(known, constraint, place);
             }
         }
         if let Some(target) = self.adviser.beside(reader.0, part) {
-            self.tell(known, target, place);
+            self.report(known, target, place);
         }
         self.depth -= 1;
     }
 
     /// Descends into a keyword's subschemas, or reports the keyword itself.
-    fn tell_demand(&mut self, known: &Known<'v>, demand: Demand<'v>, place: usize) {
-        let Demand { side, part, keyword, value, .. } = demand;
+    fn report_constraint(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, place: usize) {
+        let Constraint { side, part, keyword, value, .. } = constraint;
         match (keyword, value) {
             ("properties", Value::Object(listed)) => {
                 let around = self.adviser.step(place, Segment::Key(keyword));
@@ -41,7 +41,7 @@ impl<'v> Prover<'_, '_, 'v> {
                     if let Some(known) = self.property(known, name) {
                         let place = self.adviser.step(around, Segment::Key(name));
                         let reader = (side, self.adviser.written(side).child(part, value));
-                        self.tell(&known, reader, place);
+                        self.report(&known, reader, place);
                     }
                 }
             }
@@ -50,41 +50,41 @@ impl<'v> Prover<'_, '_, 'v> {
                 for (at, value) in branches.iter().enumerate() {
                     let place = self.adviser.step(around, Segment::Index(at));
                     let reader = (side, self.adviser.written(side).child(part, value));
-                    self.tell(known, reader, place);
+                    self.report(known, reader, place);
                 }
             }
             ("items", Value::Object(_)) => {
                 let place = self.adviser.step(place, Segment::Key(keyword));
                 let reader = (side, self.adviser.written(side).child(part, value));
                 match self.any_item(known) {
-                    Some(known) => self.tell(&known, reader, place),
-                    None => self.give(known, place, "", false),
+                    Some(known) => self.report(&known, reader, place),
+                    None => self.add_advice(known, place, "", false),
                 }
             }
             ("required", Value::Array(names)) => {
                 let there = known.required();
                 for name in names.iter().filter_map(Value::as_str).filter(|name| !there.contains(name)) {
-                    self.tell_required(name, place);
+                    self.report_required(name, place);
                 }
             }
-            ("unevaluatedProperties", _) => self.tell_unevaluated(known, demand, place),
+            ("unevaluatedProperties", _) => self.report_unevaluated(known, constraint, place),
             ("oneOf", _) => {
-                let fits_none = !self.is_met(known, Demand { keyword: "anyOf", ..demand });
-                self.give(known, place, keyword, fits_none);
+                let fits_none = !self.is_met(known, Constraint { keyword: "anyOf", ..constraint });
+                self.add_advice(known, place, keyword, fits_none);
             }
-            _ => self.give(known, place, keyword, false),
+            _ => self.add_advice(known, place, keyword, false),
         }
     }
 
     /// Reports a property that `unevaluatedProperties` rejects.
-    fn tell_unevaluated(&mut self, known: &Known<'v>, demand: Demand<'v>, place: usize) {
-        let Some(left) = self.left_unevaluated(known, demand) else { return };
-        let Left::Property(name) = left else { return self.give(known, place, demand.keyword, false) };
+    fn report_unevaluated(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, place: usize) {
+        let Some(left) = self.left_unevaluated(known, constraint) else { return };
+        let Left::Property(name) = left else { return self.add_advice(known, place, constraint.keyword, false) };
         let place = self.adviser.step(place, Segment::Key("properties"));
         let place = self.adviser.step(place, Segment::Key(name));
         let (subject, path) = (self.adviser.subject(place), self.adviser.path(place, ""));
         self.adviser.breaks.add(self.direction.into());
-        let (version, so) = (&self.adviser.version, self.adviser.refused(self.direction));
+        let (version, so) = (&self.adviser.version, self.adviser.rejected(self.direction));
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
@@ -101,19 +101,19 @@ impl<'v> Prover<'_, '_, 'v> {
                 format!("write {subject} only when no reader uses {version}"),
             ),
         };
-        self.adviser.give(Code::IgnoredKeyword, path, message, remedy);
+        self.adviser.add_advice(Code::IgnoredKeyword, path, message, remedy);
     }
 
     /// A property that the data may lack.
-    fn tell_required(&mut self, name: &'v str, place: usize) {
+    fn report_required(&mut self, name: &'v str, place: usize) {
         let listed = self.adviser.step(place, Segment::Key("properties"));
         let listed = self.adviser.step(listed, Segment::Key(name));
         let data = place_in_data(&self.adviser.path(listed, ""));
-        if self.adviser.told_of.iter().any(|(_, told)| *told == data) || self.adviser.spent_at(listed) {
+        if self.adviser.covered.iter().any(|(_, reported)| *reported == data) || self.adviser.spent_at(listed) {
             return;
         }
         let subject = self.adviser.subject(listed);
-        let (version, so) = (&self.adviser.version, self.adviser.refused(self.direction));
+        let (version, so) = (&self.adviser.version, self.adviser.rejected(self.direction));
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
@@ -131,25 +131,25 @@ impl<'v> Prover<'_, '_, 'v> {
             ),
         };
         let path = self.adviser.path(place, &format!("required/{name}"));
-        self.adviser.give(Code::AcceptedThoughUnreadable, path, message, remedy);
+        self.adviser.add_advice(Code::AcceptedThoughUnreadable, path, message, remedy);
     }
 
     /// Adds advice unless other advice covers the path. Overlap advice does not cover data that matches no branch.
-    fn give(&mut self, known: &Known<'v>, place: usize, keyword: &str, fits_none: bool) {
+    fn add_advice(&mut self, known: &Assumptions<'v>, place: usize, keyword: &str, fits_none: bool) {
         let path = self.adviser.path(place, keyword);
         let data = place_in_data(&path);
-        let is_it = |(code, told): &(Code, String)| {
+        let is_it = |(code, reported): &(Code, String)| {
             let is_of_overlap = *code == Code::BranchesOverlap;
             // That advice covers only the property's presence.
             if *code == Code::RequiredWithDefault {
                 return false;
             }
-            told.strip_prefix(&data).is_some_and(|rest| match rest.is_empty() {
+            reported.strip_prefix(&data).is_some_and(|rest| match rest.is_empty() {
                 true => !(is_of_overlap && fits_none),
                 false => rest.starts_with('/') && matches!(keyword, "anyOf" | "oneOf" | "not") && !is_of_overlap,
             })
         };
-        if self.adviser.told_of.iter().any(is_it) {
+        if self.adviser.covered.iter().any(is_it) {
             return;
         }
         self.adviser.breaks.add(self.direction.into());
@@ -159,7 +159,7 @@ impl<'v> Prover<'_, '_, 'v> {
             _ => format!("{keyword} of {subject}"),
         };
         let is_new = !keyword.is_empty() && !known.objects().any(|object| object.has(keyword));
-        let (version, so) = (&self.adviser.version, self.adviser.refused(self.direction));
+        let (version, so) = (&self.adviser.version, self.adviser.rejected(self.direction));
         let (message, remedy) = match self.direction {
             Direction::Backward => (
                 format!(
@@ -179,7 +179,7 @@ impl<'v> Prover<'_, '_, 'v> {
                 format!("keep {what} as in {version} until no reader uses it"),
             ),
         };
-        self.adviser.told_of.push((Code::AcceptedThoughUnreadable, data));
-        self.adviser.give(Code::AcceptedThoughUnreadable, path, message, remedy);
+        self.adviser.covered.push((Code::AcceptedThoughUnreadable, data));
+        self.adviser.add_advice(Code::AcceptedThoughUnreadable, path, message, remedy);
     }
 }

@@ -1,7 +1,7 @@
 //! Proves `unevaluatedProperties`, which applies to properties that no subschema declares.
 
-use super::assumptions::Known;
-use super::{Demand, Of, Prover};
+use super::assumptions::Assumptions;
+use super::{Constraint, SideSchema, Prover};
 use crate::compat::advice::json::access::{list, members};
 use crate::schema::json::Object;
 
@@ -18,7 +18,7 @@ pub(crate) enum Left<'v> {
 
 impl<'v> Prover<'_, '_, 'v> {
     /// The first possible property that the reader neither evaluates nor accepts.
-    pub(crate) fn left_unevaluated(&mut self, known: &Known<'v>, demand: Demand<'v>) -> Option<Left<'v>> {
+    pub(crate) fn left_unevaluated(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> Option<Left<'v>> {
         let named = |keyword| {
             let all = known.objects().filter_map(move |object| members(object, keyword));
             all.flat_map(|named| named.iter().map(|(name, _)| name))
@@ -35,15 +35,15 @@ impl<'v> Prover<'_, '_, 'v> {
                 }
                 Left::Others => self.rest(known),
             };
-            let reader = (demand.side, demand.part);
+            let reader = (constraint.side, constraint.part);
             of_left.is_some_and(|of_left| {
-                !self.speaks_of(known, reader, *left, true) && !self.fits_value(&of_left, demand, demand.value)
+                !self.evaluates(known, reader, *left, true) && !self.fits_value(&of_left, constraint, constraint.value)
             })
         })
     }
 
     /// Whether a subschema, or a branch that the data matches, certainly evaluates a property.
-    fn speaks_of(&mut self, known: &Known<'v>, (side, part): Of<'v>, left: Left<'v>, is_around: bool) -> bool {
+    fn evaluates(&mut self, known: &Assumptions<'v>, (side, part): SideSchema<'v>, left: Left<'v>, is_around: bool) -> bool {
         let part = self.adviser.followed(side, part);
         let Some(object) = part.value.as_object() else { return false };
         if self.is_over() || self.adviser.spent(1) {
@@ -54,7 +54,7 @@ impl<'v> Prover<'_, '_, 'v> {
             return true;
         }
         self.depth += 1;
-        let mut within: Vec<Of<'v>> = self.adviser.beside(side, part).into_iter().collect();
+        let mut within: Vec<SideSchema<'v>> = self.adviser.beside(side, part).into_iter().collect();
         for keyword in ["allOf", "anyOf", "oneOf"] {
             for branch in self.adviser.parts(side, part, list(object, keyword)) {
                 if keyword == "allOf" || self.fits(known, (side, branch)) {
@@ -62,7 +62,7 @@ impl<'v> Prover<'_, '_, 'v> {
                 }
             }
         }
-        let speaks = within.into_iter().any(|part| self.speaks_of(known, part, left, false));
+        let speaks = within.into_iter().any(|part| self.evaluates(known, part, left, false));
         self.depth -= 1;
         speaks
     }

@@ -2,24 +2,24 @@
 
 use std::collections::HashSet;
 
-use super::assumptions::Known;
+use super::assumptions::Assumptions;
 use super::range::{LARGEST_WHOLE, Limit, is_below, lower, upper};
-use super::{Demand, Prover};
+use super::{Constraint, Prover};
 use crate::compat::advice::json::equivalence::key;
 use crate::compat::explain::json::types::{BOOLEAN, INTEGER, NULL};
 use crate::schema::json::{Number, Object, Value};
 
 impl<'v> Prover<'_, '_, 'v> {
     /// Whether the writer enumerates its values, and each satisfies a constraint.
-    pub(crate) fn listed_meet(&mut self, known: &Known<'v>, demand: Demand<'v>) -> bool {
+    pub(crate) fn listed_meet(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let listed: Vec<&'v [Value<'v>]> = known.listed().collect();
         listed.into_iter().any(|values| {
             !self.adviser.spent(values.len())
-                && values.iter().all(|value| !known.may_be(value) || self.value_meets(value, demand))
+                && values.iter().all(|value| !known.may_be(value) || self.value_meets(value, constraint))
         })
     }
 
-    fn value_meets(&mut self, value: &Value<'v>, Demand { object, keyword, value: limit, .. }: Demand<'v>) -> bool {
+    fn value_meets(&mut self, value: &Value<'v>, Constraint { object, keyword, value: limit, .. }: Constraint<'v>) -> bool {
         let length = |text: &str| text.chars().count() as f64;
         match (keyword, value, limit) {
             ("minimum" | "exclusiveMinimum", Value::Number(text), _) => {
@@ -46,7 +46,7 @@ impl<'v> Prover<'_, '_, 'v> {
 }
 
 /// Whether the values exhaust the writer's range, such as the integers from 1 to 3.
-pub(crate) fn are_all(taken: &HashSet<Box<str>>, known: &Known<'_>) -> bool {
+pub(crate) fn are_all(taken: &HashSet<Box<str>>, known: &Assumptions<'_>) -> bool {
     let has = |value: Value<'_>| taken.contains(&key(&value));
     match known.types {
         NULL => has(Value::Null),
