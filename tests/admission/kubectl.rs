@@ -137,7 +137,7 @@ async fn explain_says_what_a_kind_is_for() {
     let about = |page: String| page.split_once("DESCRIPTION:\n").map(|(_, text)| lines(text)[0].clone());
     assert_eq!(
         about(kubectl(&["explain", "rschema"]).await).as_deref(),
-        Some("What the latest version of one subject of a Kafka Schema Registry is to be.")
+        Some("The desired latest version of one subject in a Kafka schema registry.")
     );
     assert_eq!(
         about(kubectl(&["explain", "rregistry"]).await).as_deref(),
@@ -145,6 +145,6 @@ async fn explain_says_what_a_kind_is_for() {
     );
     assert_eq!(
         about(kubectl(&["explain", "rsubject"]).await).as_deref(),
-        Some("How one subject of a Kafka Schema Registry may change: its compatibility")
+        Some("The configuration of one subject in a Kafka schema registry, such as its")
     );
 }

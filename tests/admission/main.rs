@@ -3,7 +3,6 @@
 // What cannot be set up fails the test.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
-/*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../harness/mod.rs"]
 mod harness;
 

@@ -14,13 +14,13 @@ fn rejected(arguments: &[&str]) -> String {
 }
 
 #[rstest]
-#[case::missing("nowhere.avsc", "nowhere.avsc: there is no such file")]
-#[case::directory(".", ".: a directory; name a file in it")]
+#[case::missing("nowhere.avsc", "nowhere.avsc: no such file")]
+#[case::directory(".", ".: is a directory; name a file in it")]
 #[case::avro_in_json_is_not_guessed(
     "avro.json",
-    "avro.json: named as JSON, but it holds an Avro record; add --type AVRO, or --type JSON if that is meant"
+    "avro.json: named as JSON, but it contains an Avro record; add --type AVRO, or --type JSON if that is intended"
 )]
-#[case::endless("/dev/zero", "/dev/zero: larger than 8 MiB, the most that is compared")]
+#[case::endless("/dev/zero", "/dev/zero: larger than the limit of 8 MiB")]
 fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
     assert_eq!(rejected(&["orders-1.avsc", file]), message);
     assert_eq!(rejected(&["-o", "json", "orders-1.avsc", file]), message, "in JSON as well");

@@ -76,7 +76,7 @@ fn a_name_is_given_once() {
 #[test]
 fn a_reference_that_is_not_there_is_named() {
     let ran = compare("--reference m=nowhere.proto payments-1.proto payments-2.proto");
-    assert_eq!((ran.code, ran.stderr.as_str()), (2, "schema-registrar: nowhere.proto: there is no such file\n"));
+    assert_eq!((ran.code, ran.stderr.as_str()), (2, "schema-registrar: nowhere.proto: no such file\n"));
     let ran = compare("--reference money payments-1.proto payments-2.proto");
     assert!(ran.code == 2 && ran.stderr.contains("write NAME=FILE"), "{}", ran.stderr);
 }

@@ -46,9 +46,7 @@ fn another_registry_that_answers_otherwise_is_named() {
     let new = file("new.proto", "oneof by { int32 visa = 1; int32 coins = 2; }");
     let ran = compare_with(&["--also", "confluent-7.9,confluent-next,redpanda-25", &old, &new], b"");
     let reported: Vec<&str> = ran.stdout.lines().filter(|line| line.contains("RegistriesDiffer")).collect();
-    let next = "warning[RegistriesDiffer]: confluent-8.3 takes this change under BACKWARD, and confluent-next would \
-                refuse it (FIELD_MOVED_TO_EXISTING_ONEOF)";
-    let redpanda = "warning[RegistriesDiffer]: redpanda-25 may answer otherwise: how redpanda-25 judges PROTOBUF \
-                    is not known here; known are the rules of confluent-8.3, confluent-7.9, confluent-next";
+    let next = "warning[RegistriesDiffer]: confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)";
+    let redpanda = "warning[RegistriesDiffer]: redpanda-25 may give a different verdict: the PROTOBUF rules of redpanda-25 are not known; they are known for confluent-8.3, confluent-7.9, confluent-next";
     assert_eq!((ran.code, reported), (0, vec![next, redpanda]));
 }

@@ -3,7 +3,6 @@
 //! A test without the harness: it runs once with all tests, prints what it does, and fails if any step is not as it says.
 //! With DEMO_KEEP set, everything is left running until it is interrupted.
 
-/*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../harness/mod.rs"]
 mod harness;
 

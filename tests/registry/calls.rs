@@ -142,7 +142,7 @@ async fn other_answers_to_a_register() {
         (409, 409, "old code", Register::Incompatible(Refusal { message: "old code".to_owned(), violations: vec![] })),
         (422, 422, "no", Register::Invalid { message: "no".to_owned() }),
         (422, 44302, "references", Register::Refused { message: "references".to_owned() }),
-        (413, 413, "", Register::Refused { message: "status 413 without a word".to_owned() }),
+        (413, 413, "", Register::Refused { message: "status 413 without a message".to_owned() }),
         (400, 0, "too long", Register::Refused { message: "too long".to_owned() }),
         (
             409,
@@ -184,7 +184,7 @@ async fn a_check_asks_about_all_versions_at_once() {
     assert_eq!(fake.log()[0].request.query, [("verbose".to_owned(), "true".to_owned())]);
 
     fake.fail("*", 1, Fault::Reply(rejected(500, 500, "")));
-    assert_eq!(check(BARGE).await, Check::CandidateFailed { message: "status 500 without a word".to_owned() });
+    assert_eq!(check(BARGE).await, Check::CandidateFailed { message: "status 500 without a message".to_owned() });
     fake.fail("*", 1, Fault::Reply(rejected(422, 42201, "Empty schema")));
     assert_eq!(check(BARGE).await, Check::Invalid { message: "Empty schema".to_owned() });
 }

@@ -2,7 +2,6 @@
 
 #![allow(clippy::panic)]
 
-/*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../fake/mod.rs"]
 mod fake;
 #[path = "../harness/mod.rs"]
