@@ -1,8 +1,8 @@
-//! How fast and at what cost 1,000 new Schemas become Ready, on the real servers, beside a yardstick: a bare loop of
-//! register, lookup and status patch, 16 at once. `make bench` prints medians of five interleaved runs.
+//! Measures the time and cost for 1,000 new Schemas to become Ready on real servers. The baseline is a bare loop of
+//! register, lookup and status patch, 16 at a time. `make bench` prints medians of five interleaved runs.
 //!
-//! The Schemas of a run are created before it begins, in a namespace of their own. The operator runs as a process with
-//! the rights of the chart's ServiceAccount; the yardstick in this one, as an admin.
+//! Each run's Schemas are created beforehand in a new namespace. The operator runs as a child process with the chart's
+//! ServiceAccount; the baseline runs in this process as an admin.
 
 mod cost;
 #[path = "../../tests/harness/mod.rs"]
@@ -27,7 +27,6 @@ const RUNS: usize = 5;
 const OPERATOR: &str = "system:serviceaccount:registrar:schema-registrar";
 const PATIENCE: Duration = Duration::from_secs(180);
 
-/// The real servers.
 pub struct Servers {
     api: ApiServer,
     registry: Registry,
@@ -41,13 +40,13 @@ async fn main() {
         return;
     }
     let servers = start().await;
-    println!("{SCHEMAS} Schemas a run, {RUNS} runs of each after one warm-up of each, in turn");
+    println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after one warm-up of each, interleaved");
     let (mut operator, mut yardstick) = (Vec::new(), Vec::new());
     for run in 0..=RUNS {
         let (ours, theirs) = (operator_run(&servers, run).await, yardstick::run(&servers, run).await);
         println!(
-            "{} run {run}: operator {:.2} s, yardstick {:.2} s",
-            if run == 0 { "warm-up" } else { "counted" },
+            "{} run {run}: operator {:.2} s, baseline {:.2} s",
+            if run == 0 { "warm-up" } else { "measured" },
             ours.seconds,
             theirs.seconds
         );
@@ -89,12 +88,12 @@ async fn operator_run(servers: &Servers, run: usize) -> Cost {
         cpu_seconds: operator.cpu().as_secs_f64(),
     };
     operator.sigterm(Duration::from_secs(30)).await;
-    // Until they are gone, the next run's operator would look at these, too.
+    // Otherwise the next run's operator would reconcile these too.
     servers.api.kubectl(&["delete", "namespace", &namespace, "--timeout=300s"], "").await.ok();
     cost
 }
 
-/// Which calls the registry got, whatever the subject.
+/// Prints the registry's request counts by route.
 fn print_calls(requests: &[Request]) {
     let mut calls = BTreeMap::new();
     for request in requests {
@@ -110,7 +109,7 @@ fn print_calls(requests: &[Request]) {
     }
 }
 
-/// A namespace with a registry and its Schemas, none of them looked at yet.
+/// Creates a namespace with a SchemaRegistry and unreconciled Schemas.
 async fn fill(servers: &Servers, namespace: &str) -> String {
     servers.api.kubectl(&["create", "namespace", namespace], "").await.ok();
     let registry = json!({
@@ -139,7 +138,6 @@ async fn create(api: &Api<Schema>, namespace: &str, number: usize) {
     api.create(&PostParams::default(), &schema).await.expect("a Schema is created");
 }
 
-/// The subject of a Schema.
 pub fn subject(namespace: &str, number: usize) -> String {
     format!("{namespace}-s{number}-value")
 }
@@ -152,7 +150,7 @@ pub fn text(number: usize) -> String {
     json!({ "type": "record", "name": format!("Record{number}"), "namespace": "bench", "fields": fields }).to_string()
 }
 
-/// Watches rather than lists, so that looking costs the API server one message a status.
+/// Uses a watch, which costs the API server only one message per status change.
 async fn until_ready(servers: &Servers, namespace: &str, started: Instant) -> f64 {
     let api: Api<Schema> = Api::namespaced(servers.client.clone(), namespace);
     let mut ready = HashSet::new();
@@ -175,7 +173,7 @@ fn is_ready(schema: &Schema) -> bool {
     find_condition(conditions, condition::READY).is_some_and(|ready| ready.status == "True")
 }
 
-/// Writes by a user that the API server's audit log holds so far.
+/// Counts a user's writes in the audit log.
 fn api_writes(servers: &Servers, user: &str) -> usize {
     servers.api.audit().iter().filter(|entry| entry.user == user && entry.is_write()).count()
 }

@@ -1,4 +1,4 @@
-//! The least that has to be done for a Schema: register, lookup, status patch; 16 Schemas at once.
+//! The baseline: only register, lookup and status patch, for 16 Schemas at a time.
 
 use std::time::Instant;
 
@@ -25,13 +25,13 @@ pub async fn run(servers: &Servers, run: usize) -> Cost {
         .for_each_concurrent(AT_ONCE, |number| one(&http, &url, &api, subject(&namespace, number), number))
         .await;
     let seconds = started.elapsed().as_secs_f64();
-    // Until they are gone, the next run's operator would look at these, too.
+    // Otherwise the next run's operator would reconcile these too.
     servers.api.kubectl(&["delete", "namespace", &namespace, "--timeout=300s"], "").await.ok();
     Cost {
         seconds,
         registry_calls: (servers.registry.requests().len() - calls) as f64 / SCHEMAS as f64,
         api_writes: 1.0,
-        // This process does more than the loop: its memory and processor time say nothing.
+        // This process does other work too, so its memory and CPU time are not comparable.
         peak_mib: f64::NAN,
         cpu_seconds: f64::NAN,
     }
@@ -54,6 +54,6 @@ async fn one(http: &reqwest::Client, url: &str, api: &Api<Schema>, subject: Stri
 
 async fn post(http: &reqwest::Client, url: String, body: &str) -> Value {
     let request = http.post(url).header(CONTENT_TYPE, "application/vnd.schemaregistry.v1+json").body(body.to_owned());
-    let answer = request.send().await.and_then(reqwest::Response::error_for_status).expect("the registry takes it");
+    let answer = request.send().await.and_then(reqwest::Response::error_for_status).expect("the registry accepts it");
     serde_json::from_slice(&answer.bytes().await.expect("the answer is read")).expect("the answer is JSON")
 }

@@ -1,5 +1,4 @@
-//! How many ordinary pairs `compare --batch` answers a second: those that real registries judged, of all formats, one
-//! process, one core.
+//! Single-core throughput of `compare --batch` on the recorded pairs of all formats.
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -8,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-/// The pairs are written so often, for a run that takes long enough to be measured.
+/// Repetitions of the input, so that a run is long enough to measure.
 const TIMES: usize = 100;
 const RUNS: usize = 3;
 
@@ -19,7 +18,7 @@ pub fn measure() {
         let start_up = (0..RUNS).map(|_| run(profile, b"")).min().unwrap_or_default();
         let best = (0..RUNS).map(|_| run(profile, &lines)).min().unwrap_or_default();
         let rate = count as f64 / (best - start_up.min(best)).as_secs_f64();
-        println!("compare --batch, {profile}: {count} pairs, {rate:.0} a second on one core");
+        println!("compare --batch, {profile}: {count} pairs, {rate:.0} per second on one core");
     }
 }
 
@@ -45,7 +44,7 @@ fn references(all: &Value) -> Value {
     all.as_array().into_iter().flatten().map(one).collect()
 }
 
-/// How long it takes until everything is answered.
+/// Returns the time to process all lines.
 fn run(profile: &str, lines: &[u8]) -> Duration {
     let start = Instant::now();
     let command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"))

@@ -1,5 +1,5 @@
-//! What the compatibility engine costs: large and awkward schemas at two sizes each, to show how it grows, and ordinary
-//! pairs through `compare --batch`. Every figure is a core's time, which other work on the machine does not count in.
+//! Benchmarks the compatibility engine: large and pathological schemas at two sizes to show scaling, and ordinary pairs
+//! through `compare --batch`. Figures are CPU time, which excludes other load on the machine.
 
 mod batch;
 #[path = "../../tests/bombs/core_time.rs"]
@@ -15,9 +15,9 @@ use schema_registrar::compat::history::{Answer, Past, judge_candidate};
 use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 use schema_registrar::schema::{Reading, Version};
 
-/// Each is run until it has had so much of a core: time is told in hundredths of a second.
+/// Minimum CPU time per case; the clock's resolution is 10 ms.
 const ENOUGH: Duration = Duration::from_millis(300);
-/// From one size to its double: what n·log n grows by, and half as much again for caches that are too small.
+/// Allowed slowdown when the size doubles: n·log n, plus 50% for cache misses.
 const ORDINARY_GROWTH: f64 = 3.5;
 
 fn main() {
@@ -27,7 +27,7 @@ fn main() {
     }
     println!(
         "{:<58} {:>8} {:>10} {:>10} {:>8}",
-        "reading and comparing both ways", "size", "ms", "twice: ms", "growth"
+        "parsing and comparing both ways", "size", "ms", "ms at 2n", "growth"
     );
     for case in schemas::cases() {
         measure_pair(&case);
@@ -40,17 +40,15 @@ fn main() {
     batch::measure();
 }
 
-/// A schema and what it becomes, at any size.
+/// A schema change that can be generated at any size.
 pub struct Case {
-    /// What it is.
     pub name: &'static str,
-    /// Its format.
     pub schema_type: SchemaType,
-    /// How large it is, in its own unit.
+    /// The unit depends on the case.
     pub size: usize,
     /// The old and the new text.
     pub texts: fn(usize) -> (String, String),
-    /// Real schemas look like this: it is to grow as n·log n at most.
+    /// Realistic cases must scale as n·log n or better.
     pub is_ordinary: bool,
 }
 

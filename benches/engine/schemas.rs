@@ -4,24 +4,23 @@ use schema_registrar::api::SchemaType::{self, Avro, Json, Protobuf};
 
 use crate::Case;
 
-/// All pairs.
 pub fn cases() -> Vec<Case> {
     let case = |schema_type, name, size, texts, is_ordinary| Case { name, schema_type, size, texts, is_ordinary };
     vec![
         case(Avro, "record of n fields", 10_000, avro_fields, true),
-        case(Avro, "record of n fields, each of another type", 10_000, avro_fields_changed, true),
+        case(Avro, "record of n fields, all types changed", 10_000, avro_fields_changed, true),
         case(Avro, "record of n nullable records", 5_000, avro_nested, true),
         case(Avro, "union of n records", 500, avro_union, true),
-        case(Avro, "union of n records that hold themselves", 200, avro_recursive_union, false),
+        case(Avro, "union of n recursive records", 200, avro_recursive_union, false),
         case(Avro, "record of n bytes", 1 << 20, avro_bytes, true),
         case(Json, "object of n properties", 10_000, json_properties, true),
-        case(Json, "object of n properties, each of another type", 10_000, json_properties_changed, true),
+        case(Json, "object of n properties, all types changed", 10_000, json_properties_changed, true),
         case(Json, "oneOf of n objects", 100, json_branches, false),
-        case(Json, "n unions of objects that hold each other", 25, json_unions, false),
+        case(Json, "n unions of mutually recursive objects", 25, json_unions, false),
         case(Json, "object of n bytes", 1 << 20, json_bytes, true),
         case(Protobuf, "message of n fields", 10_000, protobuf_fields, true),
-        case(Protobuf, "message of n fields, each of another type", 10_000, protobuf_fields_changed, true),
-        case(Protobuf, "n messages, each of the one before", 5_000, protobuf_messages, true),
+        case(Protobuf, "message of n fields, all types changed", 10_000, protobuf_fields_changed, true),
+        case(Protobuf, "chain of n messages", 5_000, protobuf_messages, true),
         case(Protobuf, "oneof of n members", 5_000, protobuf_oneof, true),
         case(Protobuf, "file of n bytes", 1 << 20, protobuf_bytes, true),
     ]
@@ -30,7 +29,7 @@ pub fn cases() -> Vec<Case> {
 /// A version's text, by its number.
 pub type Version = fn(usize) -> String;
 
-/// Versions by their number: each adds a field that breaks nothing.
+/// Histories in which each version adds a compatible field.
 pub fn histories() -> [(SchemaType, Version); 3] {
     [
         (Avro, |version| avro_record(20 + version % 50, "int")),

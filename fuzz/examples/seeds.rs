@@ -1,4 +1,4 @@
-//! Writes what fuzzing starts from: the schemas and pairs that real registries judged.
+//! Writes the seed corpus from the schemas and pairs recorded on real registries.
 
 use std::path::Path;
 use std::{fs, io};
@@ -18,7 +18,7 @@ fn main() -> io::Result<()> {
         write(root, &parser, &format!("{id}-new"), new)?;
         let mut pair = format!("{format}\n{old}\n---\n{new}");
         for reference in case["old_references"].as_array().into_iter().flatten().take(1) {
-            // Both refer to it by a name of one letter.
+            // The fuzz target gives the reference a one-letter name.
             let (name, text) = (reference["name"].as_str().unwrap_or_default(), &reference["schema"]);
             pair = format!("{}\n---\n{}", pair.replace(name, "r"), text.as_str().unwrap_or_default());
         }

@@ -1,5 +1,7 @@
-//! Any two texts of one format are compared, explained, located and advised on. The first line names the format; a line of three
-//! dashes parts the old text from the new one, and those from a text that both refer to as `r`.
+//! Fuzzes comparison, explanations, source locations and advice.
+//!
+//! The first line names the format. Lines of three dashes separate the old text, the new text, and a text that both
+//! reference as `r`.
 
 #![no_main]
 
@@ -14,7 +16,7 @@ use schema_registrar::compat::locate::{Side, locate_all};
 use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 use schema_registrar::schema::{Reading, Reference, Version};
 
-/// Sentences and hints are made of so many violations: status tells no more.
+/// The maximum number of violations that a status lists.
 const MOST_TOLD: usize = 20;
 
 fuzz_target!(|input: &str| {

@@ -1,4 +1,4 @@
-//! Any text is read as Avro, or refused with a reason.
+//! Any input parses as Avro or returns an error.
 
 #![no_main]
 

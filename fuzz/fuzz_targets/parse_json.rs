@@ -1,4 +1,4 @@
-//! Any text is read as JSON Schema, or refused with a reason.
+//! Any input parses as JSON Schema or returns an error.
 
 #![no_main]
 

@@ -1,4 +1,4 @@
-//! Any text is read as Protobuf, or refused with a reason.
+//! Any input parses as Protobuf or returns an error.
 
 #![no_main]
 

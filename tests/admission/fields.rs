@@ -1,4 +1,4 @@
-//! Which values a field takes: when it is created, and when it is changed.
+//! Field validation on create and update.
 
 use rstest::rstest;
 use serde_json::{Value, json};
@@ -84,7 +84,7 @@ const QUERY: &str = "a URL has no query, no fragment and no white space; write o
 #[case("Schema", json!({"schemaType": "JSON"}), TAKEN)]
 #[case("Schema", json!({"schemaType": "PROTOBUF"}), TAKEN)]
 #[case("Schema", json!({"schemaType": "avro"}), r#"spec.schemaType: Unsupported value: "avro": supported values: "AVRO", "JSON", "PROTOBUF""#)]
-// schema: what is no schema is told on the resource, in words
+// schema: invalid text is admitted, and reported in the status
 #[case("Schema", json!({"schema": ""}), TAKEN)]
 #[case("Schema", json!({"schema": "no schema at all"}), TAKEN)]
 #[case("Schema", json!({"schema": null}), "exactly one of schema and schemaFrom")]
@@ -163,7 +163,6 @@ async fn a_spec_without_any_field_is(#[case] kind: &str, #[case] expected: &str)
     assert_answer(create(kind, &json!({})).await, expected);
 }
 
-/// So many characters, these first.
 fn long(start: &str, length: usize) -> String {
     format!("{start}{}", "x".repeat(length - start.len()))
 }

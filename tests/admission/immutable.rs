@@ -1,4 +1,4 @@
-//! The registry and the subject of a resource are what it is about: neither is changed, taken away or added later.
+//! A resource's registry and subject cannot be changed, removed or added after creation.
 
 use rstest::rstest;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! What kubectl shows, and by which names.
+//! kubectl's columns and resource names.
 
 use kube::api::{Patch, PatchParams};
 use rstest::rstest;
@@ -30,7 +30,7 @@ fn conditions(all: &[(&str, &str, &str, &str)]) -> Value {
     all.iter().map(condition).collect()
 }
 
-/// The words of each line of a table. No cell of ours holds a space, but for the message at the end.
+/// Normalises the spacing of a table. Only the last column, the message, can contain spaces.
 fn lines(table: &str) -> Vec<String> {
     table.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }

@@ -1,6 +1,6 @@
-//! What a real API server takes, refuses, fills in and shows, with the definitions from the chart.
+//! Validation, defaulting and printing of the chart's CRDs on a real API server.
 
-// What cannot be set up fails the test.
+// Setup failures fail the test.
 #![allow(clippy::unwrap_used, clippy::panic)]
 
 /*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
@@ -26,7 +26,7 @@ use tokio::sync::OnceCell;
 
 use harness::ApiServer;
 
-/// The API server of this test binary. Its definitions came with the chart.
+/// The shared API server, with the chart's CRDs installed.
 async fn server() -> &'static ApiServer {
     static SERVER: OnceCell<ApiServer> = OnceCell::const_new();
     SERVER
@@ -53,7 +53,6 @@ async fn resources(kind: &str) -> Api<DynamicObject> {
     Api::namespaced_with(client, "default", &ApiResource::from_gvk_with_plural(&kind, plural))
 }
 
-/// A resource with this spec. The name is new each time.
 fn resource(kind: &str, spec: &Value) -> DynamicObject {
     let name = format!("r-{:012x}", fastrand::u64(..1 << 48));
     let object = json!({
@@ -62,7 +61,7 @@ fn resource(kind: &str, spec: &Value) -> DynamicObject {
     serde_json::from_value(object).unwrap()
 }
 
-/// A spec with nothing but what has to be there.
+/// A spec with only the required fields.
 fn least(kind: &str) -> Value {
     match kind {
         "SchemaRegistry" => json!({"urls": ["http://registry:8081"]}),
@@ -71,7 +70,7 @@ fn least(kind: &str) -> Value {
     }
 }
 
-/// The least spec, with these fields in it.
+/// The minimal spec plus `fields`.
 fn spec(kind: &str, fields: &Value) -> Value {
     let mut spec = least(kind);
     for (name, value) in fields.as_object().unwrap() {
@@ -80,7 +79,7 @@ fn spec(kind: &str, fields: &Value) -> Value {
     spec
 }
 
-/// Creates it, or says why the API server does not.
+/// Creates a resource, or returns the API server's error.
 async fn create(kind: &str, spec: &Value) -> Result<DynamicObject, String> {
     answer(resources(kind).await.create(&PostParams::default(), &resource(kind, spec)).await)
 }
@@ -101,7 +100,7 @@ fn answer(result: kube::Result<DynamicObject>) -> Result<DynamicObject, String> 
     }
 }
 
-/// What a case expects of the API server: that it takes it, or that its refusal holds these words.
+/// Expects acceptance. Any other value is a substring of the expected error.
 const TAKEN: &str = "";
 
 fn assert_answer(answer: Result<DynamicObject, String>, expected: &str) {

@@ -5,10 +5,10 @@ use serde_json::json;
 use crate::harness::Output;
 use crate::server;
 
-/// As many as a text may have.
+/// The maximum length of `spec.schema`.
 const MOST: usize = 524_288;
 
-/// Client-side apply keeps the whole object once more in an annotation, and all of those together may have 256 KiB.
+/// Client-side apply copies the object into an annotation, and annotations are limited to 256 KiB in total.
 const MOST_FOR_CLIENT_SIDE_APPLY: usize = 256 * 1024;
 
 async fn apply(name: &str, text: String, arguments: &[&str]) -> Output {
@@ -30,7 +30,7 @@ async fn the_longest_text_is_taken_by_server_side_apply() {
     assert_eq!(stored_length("longest").await, MOST);
 }
 
-/// Of bytes there are twice as many.
+/// Each character here is two bytes.
 #[tokio::test]
 async fn characters_are_counted_and_not_bytes() {
     apply("longest-umlauts", "ü".repeat(MOST), &["--server-side"]).await.ok();
@@ -50,7 +50,7 @@ async fn the_longest_text_may_not_grow() {
     assert!(rejection.contains("spec.schema: Too long"), "{rejection}");
 }
 
-/// The description of the field says so.
+/// The field's description documents this limit.
 #[tokio::test]
 async fn client_side_apply_takes_less() {
     let rejection = apply("client-side", "x".repeat(MOST_FOR_CLIENT_SIDE_APPLY), &[]).await.rejected();

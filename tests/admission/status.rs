@@ -1,4 +1,4 @@
-//! A status is the operator's: nobody else writes one by the way, and until the first look it says that there was none.
+//! Applying a resource cannot set its status, and the default status marks it as not yet reconciled.
 
 use kube::api::{DynamicObject, Patch, PatchParams, PostParams};
 use rstest::rstest;

@@ -1,4 +1,4 @@
-//! What the API server fills in. The operator and every other reader see these values.
+//! Defaults applied by the API server.
 
 use rstest::rstest;
 use serde_json::{Value, json};

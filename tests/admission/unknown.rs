@@ -1,4 +1,4 @@
-//! A field that no definition knows is a slip of the pen: kubectl refuses it, and whoever insists is warned.
+//! kubectl rejects unknown fields, or warns about them if validation is relaxed.
 
 use rstest::rstest;
 use serde_json::{Value, json};

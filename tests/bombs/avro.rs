@@ -1,8 +1,7 @@
-//! Avro.
 
 use super::{Bomb, alone, pair};
 
-/// Deeper than anything recursive survives.
+/// Deep enough to overflow the stack of any recursive traversal.
 const DEEP: usize = 100_000;
 
 fn record(name: &str, fields: &[String]) -> String {
@@ -46,7 +45,7 @@ pub fn bombs() -> Vec<Bomb> {
     all
 }
 
-/// Types that refer to each other in ways that multiply.
+/// Type references that expand combinatorially.
 fn references() -> Vec<Bomb> {
     let doubling = |levels: usize, innermost: &str| {
         let first = field("f0", &record("N0", &[field("x", &quoted(innermost))]));
@@ -91,7 +90,7 @@ fn references() -> Vec<Bomb> {
     ]
 }
 
-/// Much of one thing.
+/// Schemas with very many sibling elements.
 fn wide() -> Vec<Bomb> {
     let enumeration = |from: usize, count: usize| {
         let symbols: Vec<String> = (from..from + count).map(|at| format!("\"S{at}\"")).collect();
@@ -115,7 +114,7 @@ fn wide() -> Vec<Bomb> {
     };
     let renamed =
         |tag: &str| record("R", &(0..5_000).map(|at| field(&format!("{tag}{at}"), "\"int\"")).collect::<Vec<_>>());
-    // Of each short name there are three, and all have the same fields.
+    // Three types share each short name, and all have the same fields.
     let namesakes = |space: &str, count: usize, aliases: &str| {
         let branch = |at: usize| {
             let next = format!(r#"["null","{space}{}.R{}"]"#, at % 3, at / 3);
@@ -185,7 +184,7 @@ fn wide() -> Vec<Bomb> {
     ]
 }
 
-/// A long name that many things repeat.
+/// Long names that are repeated many times.
 fn long_names() -> Vec<Bomb> {
     let within = |bytes: usize, rest: &str| {
         let namespace = format!("{}b", "a.".repeat(bytes / 2));

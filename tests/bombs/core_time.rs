@@ -1,10 +1,9 @@
-//! A clock that other work on the machine does not count in.
+//! A CPU-time clock, which excludes other load on the machine.
 
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
-/// How much of the cores this process has had: the 14th and 15th field of its own statistics, in hundredths of a
-/// second. Where there are none, the time that has passed.
+/// This process's CPU time, from fields 14 and 15 of `/proc/self/stat` (10 ms units). Falls back to wall time.
 pub fn core_time() -> Duration {
     static START: OnceLock<Instant> = OnceLock::new();
     let passed = START.get_or_init(Instant::now).elapsed();

@@ -1,4 +1,3 @@
-//! JSON Schema.
 
 use super::{Bomb, alone, pair};
 
@@ -43,7 +42,7 @@ pub fn bombs() -> Vec<Bomb> {
     all
 }
 
-/// Numbers that take all memory once they are written out.
+/// Numbers that would exhaust memory if expanded.
 fn numbers() -> Vec<Bomb> {
     let number = |keyword: &str, value: &str| format!(r#"{{"type":"number","{keyword}":{value}}}"#);
     let digits = format!("1{}", "0".repeat(200_000));
@@ -64,7 +63,7 @@ fn numbers() -> Vec<Bomb> {
     ]
 }
 
-/// Schemas that refer to each other in ways that multiply.
+/// References that expand combinatorially.
 fn references() -> Vec<Bomb> {
     let doubling = |levels: usize, innermost: &str| {
         let definition = |at: usize| match at {
@@ -172,7 +171,7 @@ fn references() -> Vec<Bomb> {
     ]
 }
 
-/// Much of one thing.
+/// Schemas with very many sibling elements.
 fn wide() -> Vec<Bomb> {
     let branches = |criterion: &str, count: usize, extra: &str| {
         let branch =

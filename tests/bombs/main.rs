@@ -22,9 +22,9 @@ use schema_registrar::schema::{Form, Reading, Reference, Version};
 #[global_allocator]
 static MEMORY: PeakAlloc = PeakAlloc;
 
-/// What a thread of the operator has.
+/// The stack size of the operator's threads.
 const STACK: usize = 2 << 20;
-/// Beyond the texts themselves.
+/// Excludes the input texts.
 const MAX_MEMORY: usize = 64 << 20;
 /// Detects work that escapes the counted budget. It is not a speed target: spending the whole budget takes about a
 /// second of CPU time on a slow machine.
@@ -32,13 +32,10 @@ const MAX_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } 
 
 /// Two versions of a schema.
 pub struct Bomb {
-    /// What it is.
     pub name: &'static str,
-    /// The schema before.
     pub old: String,
-    /// The schema after.
     pub new: String,
-    /// What both refer to.
+    /// Shared by both versions.
     pub references: Vec<(String, String)>,
 }
 
@@ -47,7 +44,6 @@ pub fn alone(name: &'static str, text: String) -> Bomb {
     pair(name, text.clone(), text)
 }
 
-/// A schema, and what it becomes.
 pub fn pair(name: &'static str, old: String, new: String) -> Bomb {
     Bomb { name, old, new, references: Vec::new() }
 }
@@ -109,7 +105,7 @@ impl Bomb {
         engine::read(schema_type, text, &references, reading, profile)
     }
 
-    /// What is asked of a level's history.
+    /// Checks whether the history blocks all future versions.
     fn freeze(&self, schema_type: SchemaType, profile: &Profile) -> String {
         let past = |(number, text)| Past {
             version: Version::new(number).expect("it is positive"),
@@ -120,7 +116,7 @@ impl Bomb {
         advice.map_or_else(|| "not frozen".to_owned(), |advice| short(&advice.message))
     }
 
-    /// For how many of the violations that a status lists there is a way out.
+    /// Counts the listed violations that have a hint.
     fn fix(&self, schema_type: SchemaType, profile: &Profile) -> String {
         let new = self.read(&self.new, Reading::New, schema_type, profile);
         let schema = self.read(&self.old, Reading::Stored, schema_type, profile);
@@ -139,10 +135,10 @@ impl Bomb {
         format!("{} hints", found.iter().flatten().count())
     }
 
-    /// All that is done about a change.
+    /// Runs the full assessment of a change.
     fn judge(&self, schema_type: SchemaType, profile: &Profile) -> String {
         let mut clock = Clock(Instant::now(), String::new());
-        // Whether it is the same schema is asked before anything else.
+        // The operator compares canonical forms first.
         let _same = Form::read(schema_type, &self.old).ok() == Form::read(schema_type, &self.new).ok();
         clock.tick("form");
         let new = self.read(&self.new, Reading::New, schema_type, profile);
@@ -171,7 +167,7 @@ impl Bomb {
     }
 }
 
-/// What took how long, in milliseconds.
+/// Records the duration of each phase in milliseconds.
 struct Clock(Instant, String);
 
 impl Clock {

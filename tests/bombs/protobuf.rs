@@ -1,4 +1,3 @@
-//! Protobuf.
 
 use super::{Bomb, alone, pair};
 
@@ -42,7 +41,7 @@ pub fn bombs() -> Vec<Bomb> {
     all
 }
 
-/// Messages that refer to each other in ways that multiply.
+/// Message references that expand combinatorially.
 fn references() -> Vec<Bomb> {
     let doubling = |innermost: &str| {
         let message = |at: usize| match at {
@@ -86,7 +85,7 @@ fn references() -> Vec<Bomb> {
     ]
 }
 
-/// Much of one thing.
+/// Schemas with very many sibling elements.
 fn wide() -> Vec<Bomb> {
     let fields = |kind: &str| {
         let all: String = (1..20_000).map(|at| format!("{kind} f{at} = {at}; ")).collect();

@@ -1,4 +1,4 @@
-//! The chart can be a part of somebody's own chart.
+//! The chart works as a subchart.
 
 use serde_json::json;
 

@@ -11,7 +11,7 @@ use crate::{chart, documents};
 
 const TIMEOUT: Duration = Duration::from_secs(150);
 
-/// An operator without work ends at once, and not after the grace that work has.
+/// An idle operator exits without waiting for the shutdown grace period.
 const SOON: Duration = Duration::from_secs(15);
 
 /// The API server of this test binary.
@@ -28,7 +28,7 @@ async fn kubectl(arguments: &[&str], stdin: &str) -> String {
     server().await.kubectl(arguments, stdin).await.ok()
 }
 
-/// Kind, namespace and name of everything in a release, with the version that the API server gave it last.
+/// The resourceVersion of each object in a release, by kind, namespace and name.
 async fn versions(release: &str, namespace: &str) -> BTreeMap<String, String> {
     let manifest = helm(&["get", "manifest", release, "--namespace", namespace]).await;
     let live = kubectl(&["get", "--output=json", "-f", "-"], &manifest).await;
@@ -53,7 +53,7 @@ async fn definitions() -> Vec<String> {
 const ALL: [&str; 3] =
     ["schemaregistries.schemaregistrar.dev", "schemas.schemaregistrar.dev", "subjectconfigs.schemaregistrar.dev"];
 
-/// One test: the definitions are the whole cluster's, and belong to one release.
+/// A single test, because CRDs are cluster-scoped and belong to one release.
 #[tokio::test]
 async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
     let chart = chart();
@@ -88,7 +88,7 @@ async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
     assert_eq!(versions("demo", "registrar").await.len(), 8, "the same release takes its definitions back");
 }
 
-/// The notes' own example is applied as a reader would.
+/// Applies the example from the chart's install notes.
 async fn follow_the_notes(notes: &str) {
     let (_, rest) = notes.split_once("kubectl apply -f - <<EOF\n").expect("the notes have an example");
     let (example, _) = rest.split_once("\nEOF\n").expect("the example ends");
@@ -97,7 +97,7 @@ async fn follow_the_notes(notes: &str) {
     warnings.ok();
 }
 
-/// Its own tests say what it does; here it may do it.
+/// Checks permissions only; `tests/cluster` covers behaviour.
 async fn the_operator_works_with_the_rights_of_the_chart() {
     let server = server().await;
     let kubeconfig = server.service_account("registrar", "demo-schema-registrar").await;

@@ -1,4 +1,4 @@
-//! The chart, by what Helm makes of it and what a real API server makes of that.
+//! Tests the chart with Helm and a real API server.
 
 #[path = "../harness/mod.rs"]
 mod harness;
@@ -14,12 +14,11 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
-/// The chart's folder.
 fn chart() -> String {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string()
 }
 
-/// What `helm template` makes of the chart for the release `demo` in the namespace `kafka`.
+/// The output of `helm template` for the release `demo` in the namespace `kafka`.
 async fn rendered(arguments: &[&str]) -> Vec<Value> {
     let folder = chart();
     let command = ["template", "demo", &folder, "--namespace", "kafka"];

@@ -1,11 +1,11 @@
-//! Names are of what is installed, and short enough for Kubernetes.
+//! Object names derive from the release and fit Kubernetes' length limits.
 
 use rstest::rstest;
 use serde_json::Value;
 
 use crate::{chart, documents, harness, the};
 
-/// Kubernetes takes 63 characters in names of Services and values of labels.
+/// The maximum length of Service names and label values.
 const LIMIT: usize = 63;
 
 async fn of_release(release: &str, namespace: &str, arguments: &[&str]) -> Vec<Value> {
@@ -68,7 +68,7 @@ async fn names_and_labels_are_never_too_long() {
     let documents = of_release(release, &namespace, &[&format!("--set=nameOverride={name}")]).await;
     for document in &documents {
         let metadata = &document["metadata"];
-        // A name that no Service and no label holds may have 253 characters.
+        // Other names may have 253 characters.
         let limit = if document["kind"].as_str().unwrap().starts_with("Cluster") { 253 } else { LIMIT };
         assert!(metadata["name"].as_str().unwrap().len() <= limit, "{metadata}");
         for label in metadata["labels"].as_object().unwrap().values() {
@@ -77,7 +77,7 @@ async fn names_and_labels_are_never_too_long() {
     }
 }
 
-/// What has no namespace would be taken for the other release's.
+/// Cluster-scoped objects would otherwise collide.
 #[tokio::test]
 async fn releases_of_one_name_in_two_namespaces_share_nothing() {
     let [here, there] = [of_release("demo", "here", &[]).await, of_release("demo", "there", &[]).await];

@@ -9,7 +9,7 @@ use crate::{rendered, the};
 
 const NAMESPACE: &str = "strict";
 
-/// What the API server says of the Deployment's pod, made a little different.
+/// Submits the Deployment's pod to the API server after applying `change`.
 async fn pod(change: impl FnOnce(&mut Value)) -> Output {
     let server = server().await;
     let documents = rendered(&[]).await;

@@ -1,4 +1,4 @@
-//! What the chart says without any values: one operator, with no right that it does not use.
+//! The default values render one operator with least privilege.
 
 use clap::Parser;
 use schema_registrar::api::crds;

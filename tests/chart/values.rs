@@ -1,4 +1,4 @@
-//! Every value does what it says, and one that says nothing is refused.
+//! Every chart value takes effect, and invalid values are rejected.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::harness::{self, Output, Scratch};
 use crate::{chart, documents, the};
 
-/// What Helm makes of the chart with values of one's own.
+/// Renders the chart with custom values.
 async fn with(values: &Value) -> Output {
     let scratch = Scratch::new("values");
     let file = scratch.write("values.yaml", &values.to_string()).display().to_string();
@@ -72,7 +72,7 @@ async fn definitions_can_be_left_to_somebody_else() {
     the("Deployment", &documents);
 }
 
-/// Helm takes null for "not even the default".
+/// In Helm, null removes the default.
 #[rstest]
 #[tokio::test]
 async fn what_nothing_needs_may_be_null(
@@ -146,7 +146,7 @@ fn the_schema_and_the_defaults_name_the_same_values() {
     assert_eq!(given, allowed);
 }
 
-/// Every object of the schema that names its values refuses others.
+/// Collects property paths. Every object that declares properties must reject unknown ones.
 fn gather_properties(path: &str, schema: &Value, all: &mut BTreeSet<String>) {
     let Some(properties) = schema["properties"].as_object() else { return };
     assert_eq!(schema["additionalProperties"], false, "{path}");
@@ -156,7 +156,7 @@ fn gather_properties(path: &str, schema: &Value, all: &mut BTreeSet<String>) {
     }
 }
 
-/// Values as far as the schema names them: what is in a free map is not looked at.
+/// Collects value paths, without descending into free-form maps.
 fn gather_values(path: &str, values: &Value, schema: &Value, all: &mut BTreeSet<String>) {
     for (name, value) in values.as_object().into_iter().flatten() {
         if !path.is_empty() && schema["properties"].is_null() {

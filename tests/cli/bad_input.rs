@@ -1,10 +1,10 @@
-//! What cannot be read is told in one line on standard error, and the exit code is 2.
+//! Invalid input produces one line on stderr and exit code 2.
 
 use rstest::rstest;
 
 use crate::command::{Scratch, compare, compare_with};
 
-/// The message, without the program's name. Nothing may stand on standard output.
+/// Returns the error without the program name, and asserts that stdout is empty.
 fn rejected(arguments: &[&str]) -> String {
     let ran = compare_with(arguments, b"");
     assert_eq!((ran.code, ran.stdout.as_str()), (2, ""), "{arguments:?}: {}", ran.stderr);

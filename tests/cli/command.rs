@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// What the program left behind.
 #[derive(Debug)]
 pub struct Ran {
     pub code: i32,
@@ -13,20 +12,19 @@ pub struct Ran {
     pub stderr: String,
 }
 
-/// The folder of the schemas.
 pub fn schemas() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cli/schemas")
 }
 
-/// `schema-registrar compare` with arguments that blanks separate.
+/// Runs `schema-registrar compare` with space-separated arguments.
 pub fn compare(arguments: &str) -> Ran {
     compare_with(&arguments.split_whitespace().collect::<Vec<_>>(), b"")
 }
 
-/// The same with arguments that may hold blanks, and something to read.
+/// Runs `compare` with an argument list and stdin.
 pub fn compare_with(arguments: &[&str], input: &[u8]) -> Ran {
     let mut child = command(arguments).spawn().expect("the program starts");
-    // It may end without reading all of it.
+    // The child may exit before reading all input.
     let _ = child.stdin.take().expect("its input is a pipe").write_all(input);
     let output = child.wait_with_output().expect("the program ends");
     let text = |bytes| String::from_utf8(bytes).expect("the program writes UTF-8");
@@ -34,7 +32,7 @@ pub fn compare_with(arguments: &[&str], input: &[u8]) -> Ran {
     Ran { code, stdout: text(output.stdout), stderr: text(output.stderr) }
 }
 
-/// The program, to be started otherwise.
+/// Builds the command without starting it.
 pub fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
     command.arg("compare").args(arguments).current_dir(schemas());
@@ -45,11 +43,10 @@ pub fn command(arguments: &[&str]) -> Command {
     command
 }
 
-/// A folder that is gone with its last user.
+/// A temporary directory, removed on drop.
 pub struct Scratch(PathBuf);
 
 impl Scratch {
-    /// An empty folder.
     pub fn new() -> Scratch {
         static COUNT: AtomicUsize = AtomicUsize::new(0);
         let number = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -58,12 +55,11 @@ impl Scratch {
         Scratch(folder)
     }
 
-    /// Its path.
     pub fn path(&self) -> &str {
         self.0.to_str().expect("the folder's name is UTF-8")
     }
 
-    /// Writes a file, and gives its path.
+    /// Writes a file and returns its path.
     pub fn file(&self, name: &str, content: impl AsRef<[u8]>) -> String {
         let path = self.0.join(name);
         std::fs::write(&path, content).expect("the file can be written");

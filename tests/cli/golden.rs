@@ -1,5 +1,6 @@
-//! Whole outputs, for each format and each exit code. After a change that is meant:
-//! `UPDATE_GOLDEN=1 cargo test --test cli golden`, and look at what differs.
+//! Golden outputs for each format and exit code.
+//!
+//! After an intended change, run `UPDATE_GOLDEN=1 cargo test --test cli golden` and review the diff.
 
 use std::path::{Path, PathBuf};
 

@@ -1,5 +1,4 @@
-//! No text drives the terminal, and no text makes the output useless: lines of any length, tabs, line ends of Windows,
-//! control characters.
+//! Long lines, tabs, CRLF and control characters neither control the terminal nor garble the output.
 
 use crate::command::{Scratch, compare_with};
 
@@ -60,8 +59,7 @@ fn tabs_and_line_ends_of_windows_are_shown_as_blanks() {
     assert!(reported.contains(shown) && !reported.contains(['\r', '\t']), "{reported}");
 }
 
-/// Escape sequences in a name, a doc, a file's name and an error; also in their form of one byte above ASCII, and marks
-/// that turn the direction of writing.
+/// Covers escape sequences, C1 controls and bidirectional overrides in names, docs, file names and errors.
 #[test]
 fn control_characters_do_not_reach_the_terminal() {
     let scratch = Scratch::new();
@@ -85,7 +83,7 @@ fn control_characters_do_not_reach_the_terminal() {
         };
         let is_json = arguments[0] == "-o";
         let found: Vec<char> = (ran.stdout.clone() + &ran.stderr).chars().filter(obeyed).collect();
-        // JSON keeps texts as they are; only what a terminal obeys is escaped.
+        // JSON output escapes only terminal control characters.
         assert!(found.iter().all(|found| is_json && *found == '\u{202e}'), "{arguments:?}: {found:?}\n{ran:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! The command line as a person or a script meets it: the real program, its output, its exit codes.
+//! End-to-end tests of the binary's output and exit codes.
 
 /*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 mod bad_input;

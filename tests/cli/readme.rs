@@ -1,5 +1,6 @@
-//! What docs/compare.md shows of `compare` is what it prints. After a change that is meant:
-//! `UPDATE_README=1 cargo test --test cli readme`.
+//! The examples in docs/compare.md match the real output.
+//!
+//! After an intended change, run `UPDATE_README=1 cargo test --test cli readme`.
 
 use std::fs;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! References are files by name, for both schemas or for one.
+//! References map names to files, for one schema or both.
 
 use crate::command::{Scratch, compare, compare_with};
 

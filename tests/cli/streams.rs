@@ -1,4 +1,4 @@
-//! Standard output holds the answer and nothing else, and whoever reads it may leave early.
+//! Stdout contains only the result, and a closed pipe is not an error.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
@@ -27,7 +27,7 @@ fn ends_quietly(arguments: &[&str], input: Vec<u8>) -> i32 {
     let mut child = command(arguments).spawn().expect("the program starts");
     let mut stdin = child.stdin.take().expect("its input is a pipe");
     let feeder = thread::spawn(move || {
-        // It may end without reading all of it.
+        // The child may exit before reading all input.
         let _ = stdin.write_all(&input);
     });
     let mut output = BufReader::new(child.stdout.take().expect("its output is a pipe"));
@@ -42,7 +42,7 @@ fn ends_quietly(arguments: &[&str], input: Vec<u8>) -> i32 {
 
 #[test]
 fn a_reader_that_has_seen_enough_is_no_error() {
-    // More than a pipe holds.
+    // Exceeds the pipe buffer.
     let fields = |kind: &str| {
         let fields = (0..500).map(|at| format!(r#"{{"name":"f{at}","type":"{kind}"}}"#)).collect::<Vec<_>>().join(",");
         format!(r#"{{"type":"record","name":"R","fields":[{fields}]}}"#)
@@ -118,7 +118,7 @@ fn an_id_comes_back_as_it_was_written(#[case] id: &str) {
     }
 }
 
-/// What a registry answers about a schema can be given as it is.
+/// A registry's response can be used as input unchanged.
 #[test]
 fn references_may_name_their_subject_and_version() {
     let reference = r#"{"name": "M", "subject": "m-value", "version": 3, "schema": "{\"type\":\"fixed\",\"name\":\"M\",\"size\":1}"}"#;

@@ -1,4 +1,4 @@
-//! The rows of the field's tables, as someone finds them out who has two files and a level.
+//! Runs the textbook compatibility tables through `compare`.
 
 use crate::command::{Scratch, compare_with};
 use crate::rows::rows;

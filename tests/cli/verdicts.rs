@@ -1,8 +1,8 @@
-//! What is asked again of the verdict and of advice where they are easily mistaken.
+//! Edge cases of verdicts and advice.
 
 use crate::command::{Scratch, compare_with};
 
-/// Registries look both ways before they answer under FULL: one that fails one way gives no verdict.
+/// Under FULL, registries check both directions first, so an error in either prevents a verdict.
 #[test]
 fn a_comparison_that_the_registry_fails_over_one_way_is_no_verdict_under_full() {
     let scratch = Scratch::new();

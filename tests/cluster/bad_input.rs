@@ -1,4 +1,4 @@
-//! Whatever a user writes or a registry answers: a clear condition on that resource, and nothing changes for the others.
+//! Bad user input or a bad registry response sets a clear condition on that resource and affects no other.
 
 use futures::future::join_all;
 use kube::api::{Patch, PatchParams};
@@ -18,7 +18,7 @@ const JSON_SCHEMA: &str =
 /// The bound of spec.schema, in code points.
 const BOUND: usize = 524_288;
 
-/// What a person gets: one line of bearable length that is about this resource.
+/// Asserts that the message is one short line about this resource.
 fn assert_clear(it: &Snapshot, about: &str) {
     let message = it.message();
     assert!(message.len() <= 1024 && !message.contains('\n') && message.len() > 20, "not one clear line: {message:?}");
@@ -79,7 +79,7 @@ async fn a_text_that_is_no_schema_is_told_so() {
     stage.end().await;
 }
 
-/// Apicurio would take it for what it looks like, and serve it as Avro.
+/// Apicurio would auto-detect the type, then serve the text as Avro.
 #[tokio::test]
 async fn a_subject_of_avro_gets_no_version_that_is_none() {
     let stage = Stage::new("forgotten-type").await;
@@ -133,7 +133,7 @@ async fn subjects_of_any_characters_are_told_apart() {
         let it = stage.until_schema_is(&name(number), "True", "InSync").await;
         assert_eq!(it.text("/status/subject"), subject(odd));
         stage.until_config_is(&name(number), "True", "InSync").await;
-        // Not the list of versions: for Apicurio a * in it stands for any characters.
+        // Avoids the version list, where Apicurio treats * as a wildcard.
         let latest = stage.registry.version(&subject(odd), "latest").await.expect("it is registered");
         assert_eq!((latest["version"].as_i64(), latest["subject"].as_str()), (Some(1), Some(subject(odd).as_str())));
         assert_eq!(stage.registry.level(&subject(odd)).await.as_deref(), Some("FULL"), "{odd}");
@@ -150,7 +150,7 @@ async fn a_subject_that_cannot_be_addressed_is_told_so() {
         stage.apply(&stage.resource("Schema", name, json!({"subject": subject, "schema": FINE}))).await;
         stage.apply(&stage.resource("SubjectConfig", name, json!({"subject": subject, "compatibility": "FULL"}))).await;
     }
-    // What this registry alone refuses is not the registry's fault either.
+    // A name that only this registry rejects is not a registry failure either.
     let rejected = format!("{}\u{2028}b", stage.subject("refused"));
     stage.apply(&stage.resource("Schema", "refused", json!({"subject": rejected, "schema": FINE}))).await;
     let it = stage.until_schema_is("refused", "False", "InvalidSubject").await;
@@ -206,7 +206,7 @@ async fn a_server_that_answers_like_no_registry_troubles_only_what_names_it() {
     stage.end().await;
 }
 
-/// Of a definition that lets in what ours does not, as an older or a newer release's might.
+/// Uses a looser CRD, as another release might install.
 #[tokio::test]
 async fn an_object_that_does_not_decode_is_told_so_and_the_rest_goes_on() {
     let world = World::start("cluster-undecodable").await;
@@ -247,12 +247,12 @@ async fn an_object_that_does_not_decode_is_told_so_and_the_rest_goes_on() {
     assert_clear(&it, "SchemaRegistry often");
     stage.until_schema_is("after", "True", "InSync").await;
 
-    // One that was in order keeps what is known of it.
+    // A previously valid resource keeps its recorded state.
     stage.patch("Schema", "after", json!({"spec": {"driftPolicy": "Sometimes"}})).await;
     let it = stage.until_schema_is("after", "False", "InvalidResource").await;
     assert_eq!((it.latest(), it.applied(), it.is("Stalled")), (Some(1), Some(1), true), "{it}");
 
-    // What was changed while the odd ones are there is seen; and they, once they are corrected.
+    // Other resources still reconcile, and the invalid ones recover once corrected.
     let other = FINE.replace("Fine", "Finer");
     stage.apply(&stage.config("before", "NONE")).await;
     stage.apply(&stage.schema("before", &other)).await;

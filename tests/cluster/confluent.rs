@@ -1,5 +1,5 @@
-//! What Confluent's registry can do and Apicurio cannot: rollback, revert, modes, unknown outcomes, reads behind writes.
-//! Played by the fake registry, which answers as recordings of the real one do.
+//! Confluent behaviour that Apicurio lacks: rollback, revert, modes, unknown write outcomes and stale reads. Uses the
+//! fake registry, which is verified against recordings.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,7 +21,7 @@ const C: &str =
 
 const REGISTER: &str = "POST /subjects/{}/versions";
 
-/// A namespace with a fake registry of its own, which gives up on a request after two seconds.
+/// A namespace with its own fake registry and a two-second request timeout.
 async fn stage(namespace: &str, flavour: Flavour) -> (Stage<'static>, Fake) {
     let fake = Fake::start(flavour).await;
     let stage = Stage::bare(shared().await, &format!("confluent-{namespace}"), &fake.url()).await;
@@ -33,7 +33,7 @@ async fn stage(namespace: &str, flavour: Flavour) -> (Stage<'static>, Fake) {
     (stage, fake)
 }
 
-/// The Schema orders with this text, once it is in sync.
+/// Applies the Schema `orders` and waits until it is in sync.
 async fn orders(stage: &Stage<'_>, text: &str) -> Arc<Snapshot> {
     stage.apply(&stage.schema("orders", text)).await;
     stage.until_schema_is("orders", "True", "InSync").await
@@ -99,7 +99,7 @@ async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
     for mode in ["READONLY", "READONLY_OVERRIDE"] {
         let path = format!("/mode/{}", stage.subject("orders"));
         assert_eq!(fake.behind("PUT", &path, json!({"mode": mode})).status, 200);
-        // The same schema, written otherwise: there is nothing to write.
+        // A formatting change needs no write.
         orders(&stage, &A.replace(':', ": ")).await;
 
         stage.apply(&stage.schema("orders", B)).await;
@@ -184,7 +184,7 @@ async fn a_write_that_was_not_done_is_done_after_ten_seconds_in_which_it_could_h
     stage.end().await;
 }
 
-/// As where Kafka is gone: reads are served from memory.
+/// Simulates a Kafka outage: reads are still served from memory.
 #[tokio::test]
 async fn a_registry_whose_store_takes_no_writes_is_told_and_left_alone_more_and_more() {
     let (stage, fake) = stage("no-store", Flavour::Confluent).await;
@@ -234,7 +234,7 @@ async fn a_registry_whose_reads_lag_behind_its_writes_is_waited_for() {
     let (stage, fake) = stage("lag", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
-    // The register takes a second, in which the lag that begins with it is set.
+    // Delay the registration so that read lag can be enabled while it is in flight.
     fake.fail(REGISTER, 1, Fault::Delay(Duration::from_secs(1)));
     stage.apply(&stage.schema("orders", B)).await;
     until("the change to be sent", TIMEOUT, async || match fake.count(REGISTER) {
@@ -279,7 +279,7 @@ async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_t
         .until("Schema", "orders", "stalled or through", TIMEOUT, |it| it.is("Stalled") || it.state("Ready") == "True")
         .await;
     stage.until_schema_is("parcels", "True", "InSync").await;
-    // Looked at again with the next drift check, by when the registry is well.
+    // Retried at the next drift check, when the registry has recovered.
     assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(1));
     stage.end().await;
 }
@@ -335,7 +335,7 @@ async fn a_level_that_could_not_be_put_back_is_tried_again_and_not_counted() {
     stage.end().await;
 }
 
-/// Both are woken at once; the level is to be set before it could be missed.
+/// Both resources are queued together; the level must be set first.
 #[tokio::test]
 async fn a_change_waits_for_its_level_when_a_registry_is_no_longer_only_observed() {
     let (stage, fake) = stage("no-longer-observed", Flavour::Confluent).await;
@@ -368,7 +368,7 @@ async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
     orders(&stage, C).await;
     assert_eq!(fake.behind("PUT", "/config", json!({"compatibility": "FORWARD"})).status, 200);
 
-    // Passes BACKWARD: what was written with C has all that A reads.
+    // Passes BACKWARD: C has every field that A reads.
     stage.apply(&stage.schema("orders", A)).await;
     let is_right = |it: &Snapshot| it.reason() == "Incompatible" && it.text("/status/compatibility/level") == "FORWARD";
     let rejected = stage.until("Schema", "orders", "refused under FORWARD", TIMEOUT, is_right).await;
@@ -376,7 +376,7 @@ async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
     stage.end().await;
 }
 
-/// Nobody waits for the sixth drift check, which looks at everything.
+/// Must not wait for the full check that runs on every sixth drift poll.
 #[tokio::test]
 async fn a_version_that_was_in_the_way_and_is_deleted_is_not_told_of_after_the_next_drift_check() {
     let (stage, fake) = stage("in-the-way", Flavour::Confluent).await;
@@ -400,7 +400,7 @@ async fn a_version_that_was_in_the_way_and_is_deleted_is_not_told_of_after_the_n
     stage.end().await;
 }
 
-/// They began to look before; nothing of them was sent.
+/// These reconciles have started but have not sent their writes.
 #[tokio::test]
 async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
     let (stage, fake) = stage("paused-queue", Flavour::Confluent).await;
@@ -418,7 +418,7 @@ async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
     .await;
     let paused = |value: Value| json!({"metadata": {"annotations": {"schemaregistrar.dev/paused": value}}});
     stage.patch("SchemaRegistry", "default", paused(json!("true"))).await;
-    // Of those that nobody looked at, the status speaks of no generation.
+    // Resources that were never reconciled have no observed generation.
     until("all to be paused", TIMEOUT, async || {
         let reasons = names.map(|name| stage.record.newest("Schema", name).map(|it| it.reason().to_owned()));
         if reasons.iter().flatten().filter(|it| *it == "Paused").count() == names.len() {

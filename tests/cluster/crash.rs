@@ -1,4 +1,4 @@
-//! An operator that is killed at any moment and started again registers what is wanted, once.
+//! An operator that is killed at any point and restarted registers each version exactly once.
 
 use std::cell::Cell;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::stage::Stage;
 use super::world::{TIMEOUT, World, shared_registry};
 use crate::harness::until;
 
-/// One world for these tests, and one test at a time in it.
+/// A shared cluster, locked so that these tests run serially.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {
     static WORLD: OnceCell<World> = OnceCell::const_new();
     static TURN: Mutex<()> = Mutex::const_new(());
@@ -47,7 +47,7 @@ async fn killed_at_twenty_moments_it_makes_the_right_versions_and_no_other() {
         }
         over.set(true);
     };
-    // Each is changed as soon as the change before is reported, for as long as there are kills, and once more.
+    // Edit each Schema as soon as its last edit is reported, until one edit after the last kill.
     let changes = join_all((0..SCHEMAS).map(async |number| {
         let name = format!("grown-{number}");
         let mut made = 0;
@@ -91,8 +91,8 @@ async fn edited_while_it_was_down_it_goes_on_or_names_the_version_that_is_in_the
             stage.until_schema_is(name, "True", "InSync").await;
         }
 
-        // Killed while it registers version 2 of the known ones, and of the others their first: with some of them it has just not
-        // told so yet.
+        // Kill it while it registers version 2 of existing Schemas and version 1 of new ones, so some writes go
+        // unreported.
         let registered = registers(&stage).await;
         let moment = registered + random.u64(1..SCHEMAS as u64);
         let kill = async {
@@ -126,8 +126,7 @@ fn is_settled(it: &Snapshot) -> bool {
     it.is("Ready") || it.is("Stalled")
 }
 
-/// Version 2 is there or not, as the kill would have it. Version 3 is there if nothing is in its way, which only an
-/// unreported version 2 may be.
+/// Version 2 may exist, depending on the kill's timing. Version 3 must exist unless an unreported version 2 blocks it.
 fn assert_no_extra_version(held: &[usize], mut before: Vec<usize>, it: &Snapshot) {
     if it.is("Ready") {
         let without_2 = [before.clone(), vec![3]].concat();

@@ -1,5 +1,4 @@
-//! No version that breaks the level which a SubjectConfig demands comes into the registry, whatever level the registry itself
-//! holds the subject to just then.
+//! A version that violates a SubjectConfig's level is never registered, whatever level the registry currently enforces.
 
 use std::time::Duration;
 
@@ -29,7 +28,7 @@ async fn a_level_that_someone_else_loosened_is_put_back_before_a_change_is_judge
     stage.end().await;
 }
 
-/// Apicurio takes no level before the first version. The second one passes BACKWARD, which is in force until then.
+/// Apicurio cannot set a level before the first version. The second version passes BACKWARD, which applies until then.
 #[tokio::test]
 async fn a_change_right_after_the_first_version_waits_for_its_level() {
     let stage = Stage::new("demanded-at-once").await;
@@ -69,7 +68,7 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
             }
         })
         .await;
-        // Of two within a second, status tells one.
+        // Status cannot distinguish two changes within one second.
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
     fake.behind("PUT", &path, json!({"compatibility": "NONE"}));
@@ -84,7 +83,7 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(2));
 
-    // Whoever has found out who does it asks for the level once more.
+    // The user requests another attempt to set the level.
     let now = json!({"metadata": {"annotations": {"schemaregistrar.dev/reconcile-requested-at": "now"}}});
     stage.patch("SubjectConfig", "orders", now).await;
     stage.until_config_is("orders", "True", "InSync").await;

@@ -1,5 +1,4 @@
-//! What no verdict says is told as advice; what was there before is told against the level; what would be overwritten is
-//! named. Each as a person finds it on the resource.
+//! Status reports advice, existing versions that violate the level, and changes that would be overwritten.
 
 use serde_json::{Value, json};
 
@@ -10,20 +9,20 @@ use super::world::TIMEOUT;
 const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""}]}"#;
 
-/// The field note is another one now, as a reader sees it.
+/// Renames the field `note` without an alias.
 const RENAMED: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "remark", "type": "string", "default": ""}]}"#;
 
-/// V1 and a field of someone else.
+/// V1 plus a field added by another client.
 const WITH_COUPON: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""},
     {"name": "coupon", "type": ["null", "string"], "default": null}]}"#;
 
-/// V1 and a field of our own.
+/// V1 plus a field added in the spec.
 const WITH_TOTAL: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""}, {"name": "total", "type": "long", "default": 0}]}"#;
 
-/// Both.
+/// V1 plus both fields.
 const WITH_BOTH: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"},
     {"name": "note", "type": "string", "default": ""},
     {"name": "coupon", "type": ["null", "string"], "default": null},

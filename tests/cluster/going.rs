@@ -1,4 +1,4 @@
-//! A namespace that is deleted goes without a word: nothing is written on what is left of it while the rest goes.
+//! Deleting a namespace causes no writes to its remaining resources.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +14,7 @@ use crate::harness::until;
 const SCHEMAS: usize = 50;
 const CONFIGS: usize = 10;
 
-/// How long a missing registry is missed without a word.
+/// Grace period before a missing SchemaRegistry is reported.
 const UNTOLD: Duration = Duration::from_secs(5);
 
 #[tokio::test]
@@ -42,7 +42,7 @@ async fn nothing_is_written_on_what_goes_with_its_namespace() {
     let went_within = deleted_at.elapsed();
     println!("the namespace went within {went_within:?}");
 
-    // All that was there, and the SchemaRegistry.
+    // All resources, including the SchemaRegistry.
     until("all that went to be recorded", TIMEOUT, async || {
         let gone = stage.record.all()[before..].iter().filter(|snapshot| snapshot.gone).count();
         if gone == SCHEMAS + CONFIGS + 1 { Ok(()) } else { Err(format!("{gone} went")) }
@@ -50,7 +50,7 @@ async fn nothing_is_written_on_what_goes_with_its_namespace() {
     .await;
     let left = stage.record.all().split_off(before);
     let changed: Vec<_> = left.iter().filter(|snapshot| !snapshot.gone).collect();
-    // On a machine this slow the registry is missed for long enough to be told, once.
+    // On a slow machine the grace period expires, and each resource reports that once.
     let most = if went_within < UNTOLD { 0 } else { SCHEMAS + CONFIGS };
     assert!(changed.len() <= most, "{} writes, the first {}", changed.len(), changed[0]);
     assert!(changed.iter().all(|it| it.reason() == "RegistryNotFound"), "something else was written: {}", changed[0]);

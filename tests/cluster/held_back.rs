@@ -1,4 +1,4 @@
-//! What is not written for the registry resource's sake: it is missing, only observed, or paused.
+//! Nothing is written while the SchemaRegistry is missing, observe-only or paused.
 
 use serde_json::json;
 
@@ -45,7 +45,7 @@ async fn a_registry_that_is_only_observed_is_planned_for_and_never_written_to() 
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
     assert_eq!(rejected.text("/status/plan"), "");
-    // With a level that would be set first, that one counts.
+    // The check uses the level that would be set first.
     stage.apply(&stage.config("orders", "NONE")).await;
     stage.until_config_is("orders", "False", "Planned").await;
     let planned = stage.until_schema_is("orders", "False", "Planned").await;
@@ -96,7 +96,7 @@ async fn what_is_paused_is_left_alone() {
     let before = stage.until_schema_is("orders", "Unknown", "Paused").await;
 
     stage.patch("Schema", "orders", json!({"spec": {"schema": WITH_COUPON}})).await;
-    // Another resource that is worked on after it shows that the change was seen and left.
+    // Reconciling a later resource proves that the edit was received and skipped.
     stage.apply(&stage.schema("bills", V1)).await;
     stage.until_schema_is("bills", "True", "InSync").await;
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);

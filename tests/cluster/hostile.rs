@@ -1,4 +1,4 @@
-//! Servers that answer like no registry: pages, nothing, something without end.
+//! Servers with invalid responses: HTML, empty bodies and endless streams.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -13,19 +13,19 @@ use tokio::task::JoinHandle;
 /// How a server answers every request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Habit {
-    /// 200 and a page for people, as a login page or a proxy would.
+    /// 200 with HTML, as from a login page or proxy.
     Page,
-    /// 502 and a page for people.
+    /// 502 with HTML.
     BadGateway,
     /// 200 and no body.
     Nothing,
-    /// 200 and JSON that is about something else.
+    /// 200 with unrelated JSON.
     OtherJson,
     /// 200 and JSON that nests 100,000 levels deep.
     DeepJson,
-    /// 200 and a body without end, as fast as it is read.
+    /// 200 with an endless body at full speed.
     Endless,
-    /// 200 and a body without end, a byte now and then.
+    /// 200 with an endless body, sent slowly.
     Dripping,
     /// A redirect to itself.
     Redirect,
@@ -39,7 +39,7 @@ pub struct Hostile {
 }
 
 impl Hostile {
-    /// Starts one, on a loopback port that was free.
+    /// Listens on a free loopback port.
     pub async fn start(habit: Habit) -> Self {
         let port = crate::harness::free_port();
         let listener = TcpListener::bind(("127.0.0.1", port)).await.expect("the port is free");
@@ -51,7 +51,6 @@ impl Hostile {
         Self { port, task }
     }
 
-    /// Its base URL.
     pub fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }

@@ -1,6 +1,6 @@
-//! Under every level, the resource's verdict is the registry's own, and is what is known of that release.
+//! Under every level, the operator's verdict matches the registry's and the expected one for that release.
 //!
-//! Each case is tried twice: by the operator on one subject, and by plain HTTP on another.
+//! Each case runs twice: through the operator on one subject, and over plain HTTP on another.
 
 use std::fmt;
 
@@ -15,7 +15,6 @@ use crate::harness::{Registry, Release, Storage};
 
 const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
 
-/// What comes of a change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     Accepted,
@@ -23,7 +22,6 @@ enum Verdict {
 }
 use Verdict::{Rejected, Accepted};
 
-/// A change of a schema.
 struct Case {
     /// What changes; part of the subjects' names.
     name: &'static str,
@@ -53,7 +51,7 @@ fn protobuf(name: &'static str, old: &str, new: &str, expected: [Verdict; 3]) ->
     Case { name, schema_type: "PROTOBUF", old: file(old), new: file(new), expected }
 }
 
-/// Alike in both releases, and in Confluent's: what the field's tables and the Avro specification say.
+/// Both Apicurio releases and Confluent follow the Avro specification here.
 fn avro_cases() -> Vec<Case> {
     const ID: &str = r#"{"name": "id", "type": "string"}"#;
     const AMOUNT: &str = r#"{"name": "id", "type": "string"}, {"name": "amount", "type": "double"}"#;
@@ -117,7 +115,7 @@ fn protobuf_cases(release: Release) -> Vec<Case> {
     ]
 }
 
-/// Rows of the field's tables to which Apicurio has another answer than Confluent: Protobuf, by rules of its own.
+/// Textbook Protobuf cases where Apicurio's verdict differs from Confluent's.
 const APICURIO_DIFFERS: &[(&str, [Verdict; 3])] = &[
     ("two-fields-into-a-new-oneof", [Accepted, Accepted, Accepted]),
     ("one-field-into-an-existing-oneof", [Accepted, Accepted, Accepted]),
@@ -126,7 +124,7 @@ const APICURIO_DIFFERS: &[(&str, [Verdict; 3])] = &[
     ("a-varint-to-a-wider-one", [Rejected, Rejected, Rejected]),
 ];
 
-/// What teaching texts say, and do not say.
+/// The textbook cases of `tests/tables`.
 fn field_tables() -> Vec<Case> {
     let verdict = |passes: bool| if passes { Accepted } else { Rejected };
     let expected = |name: &str, passes: [bool; 3]| {
@@ -220,7 +218,7 @@ impl<'a> Tried<'a> {
         stage.resource("Schema", &self.name(), spec)
     }
 
-    /// By what the operator says, which has to fit what the registry then holds.
+    /// The operator's verdict, checked against the registry's contents.
     async fn verdict_of_resource(&self, stage: &Stage<'_>) -> Verdict {
         let is_judged = |it: &super::snapshot::Snapshot| it.is("Ready") || it.reason() == "Incompatible";
         let judged = stage.until("Schema", &self.name(), "judged", TIMEOUT, is_judged).await;
@@ -232,7 +230,7 @@ impl<'a> Tried<'a> {
         verdict
     }
 
-    /// By what the registry answers to someone who just tries.
+    /// The registry's verdict on a direct registration.
     async fn verdict_of_registry(&self, registry: &Plain, subject: &str) -> Verdict {
         let Case { schema_type, old, new, .. } = self.case;
         registry.register(subject, schema_type, old).await.ok();
@@ -279,7 +277,7 @@ async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive()
     stage.end().await;
 }
 
-/// Release 3.0.9 takes NONE for a subject and goes on enforcing the level that holds for all.
+/// Release 3.0.9 accepts NONE for a subject but keeps enforcing the global level.
 #[tokio::test]
 async fn a_level_that_the_registry_takes_and_does_not_hold_is_told() {
     let (world, registry) =

@@ -1,7 +1,8 @@
-//! Proves the operator on real servers: kube-apiserver, Apicurio Registry, and the operator as a process of its own with
-//! the rights of its ServiceAccount. One file a behaviour; what the servers are is in [`world`], what a test sees of them in [`stage`].
+//! End-to-end tests with kube-apiserver, Apicurio Registry, and the operator running as its ServiceAccount.
+//!
+//! Each file covers one behaviour. [`world`] starts the servers, and [`stage`] is the per-test fixture.
 
-// What a test cannot do without fails it.
+// Setup failures fail the test.
 #![allow(clippy::panic)]
 
 /*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }

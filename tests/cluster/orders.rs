@@ -1,4 +1,4 @@
-//! The schemas of an order that the tests change from one to another.
+//! Versions of the `Order` schema shared by the tests.
 
 /// Nothing but an id.
 pub const V1: &str = r#"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "string"}]}"#;

@@ -1,4 +1,4 @@
-//! Where others write to the same subject: someone else behind the operator's back, or a second resource.
+//! Conflicting writers to one subject: an external client or a second resource.
 
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ async fn a_foreign_version_is_reported_and_accepted_on_request() {
     let orders = stage.until_schema_is("orders", "True", "Superseded").await;
     assert_eq!((orders.latest(), orders.applied(), orders.is("Drifted")), (Some(2), Some(1), false));
 
-    // Taken over by putting it into spec.
+    // Adopt the external version by copying it into the spec.
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!(orders.applied(), Some(2));
@@ -86,7 +86,7 @@ async fn a_subject_with_another_schema_is_not_adopted_until_it_is_asked_for() {
     stage.end().await;
 }
 
-/// A registry may take it without what it refers to, and then nobody can read it.
+/// A registry may accept the text without its references, leaving it unreadable.
 #[tokio::test]
 async fn a_version_that_refers_to_others_is_not_replaced_by_one_that_lacks_them() {
     const MONEY: &str = "syntax = \"proto3\"; package common; message Money { int64 units = 1; }";
@@ -246,7 +246,7 @@ async fn of_two_subject_configs_the_older_sets_the_level() {
     stage.end().await;
 }
 
-/// Ownership goes by creation in whole seconds, then by uid: without another second, the wrong one may be the older.
+/// Ownership goes by creation time in whole seconds, then UID. Waiting a second makes the order deterministic.
 async fn a_second_after(it: &Snapshot) {
     let created = it.text("/metadata/creationTimestamp");
     until("the next second", Duration::from_secs(5), async || {
@@ -256,7 +256,7 @@ async fn a_second_after(it: &Snapshot) {
     .await;
 }
 
-/// Two names of one registry that does not say which it is: each resource owns the level, as far as can be known.
+/// With two URLs for a registry that reports no identity, both resources appear to own the level.
 #[tokio::test]
 async fn a_level_that_is_changed_back_again_and_again_is_left_to_a_person() {
     let stage = Stage::new("level-fight").await;

@@ -1,5 +1,5 @@
-//! The registry, or the API server, may go at any moment: the operator stays, does not run hot, and goes on where it was
-//! within half a minute of the return. One registry's trouble is not another's.
+//! The operator survives registry and API server outages without a hot loop, and recovers within 30 seconds. One
+//! registry's outage does not affect another.
 
 use std::time::{Duration, Instant};
 
@@ -13,13 +13,13 @@ use super::stage::Stage;
 use super::world::{TIMEOUT, World, shared, shared_registry};
 use crate::harness::{BlackHole, Registry, Release, Storage, until};
 
-/// From the return of what was away until everything is as it should be.
+/// Maximum time from the end of an outage to convergence.
 const RECOVERY: Duration = Duration::from_secs(30);
 
-/// Schemas that are changed while something is away.
+/// The number of Schemas edited during an outage.
 const SCHEMAS: usize = 40;
 
-/// One world for these tests, and one test at a time in it.
+/// A shared cluster, locked so that these tests run serially.
 async fn world() -> (&'static World, MutexGuard<'static, ()>) {
     static WORLD: OnceCell<World> = OnceCell::const_new();
     static TURN: Mutex<()> = Mutex::const_new(());
@@ -54,7 +54,7 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
     let (world, _turn) = world().await;
     let registry = Registry::start("cluster-outage-registry", Release::V3_3_3, Storage::File).await;
     let stage = stage(world, "registry-outage", &registry.url()).await;
-    // Should all changes have been made before it goes, this is how it is missed.
+    // Drift polling detects the outage even if all edits finish before it.
     stage.watch_for_drift().await;
     let names = names();
     apply_all(&stage, &names, 1).await;
@@ -62,7 +62,7 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
         stage.until_schema_is(name, "True", "InSync").await;
     }
 
-    // Stopped, then killed, while changes are under way: which of them it took nobody knows.
+    // SIGTERM, then SIGKILL, with writes in flight, so their outcome is unknown.
     for (number, by_force) in [(2, false), (3, true)] {
         let before = registers(&stage).await;
         let goes = async {
@@ -83,9 +83,9 @@ async fn a_registry_that_goes_and_comes_back_gets_each_change_once() {
     stage.end().await;
 }
 
-/// The registry is tried, and that is all.
+/// Asserts that only health probes are sent.
 async fn stays_cool_while_it_is_away(stage: &Stage<'_>) {
-    // By the first try, what was under way has ended.
+    // In-flight requests have finished by the first probe.
     wait_for_tries(stage, 1).await;
     let (calls, pings, cpu) = budget(stage).await;
     wait_for_tries(stage, 3).await;
@@ -108,7 +108,7 @@ async fn wait_for_tries(stage: &Stage<'_>, wanted: u64) {
     .await;
 }
 
-/// Calls to the registry, those of them that only try whether it is there, and processor time.
+/// Returns total registry calls, health probes and CPU time.
 async fn budget(stage: &Stage<'_>) -> (u64, u64, Duration) {
     let calls = stage.world.calls(&stage.namespace, "", "").await;
     let pings = stage.world.calls(&stage.namespace, "GET", "/schemas/types").await;
@@ -138,7 +138,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
         stage.until_schema_is(name, "True", "InSync").await;
     }
 
-    // Killed while changes are registered: of some, nobody could be told.
+    // Kill the API server during registration, so some status writes fail.
     apply_all(&stage, &names, 2).await;
     wait_for_registers(&stage, (SCHEMAS + SCHEMAS / 3) as u64).await;
     world.assert_nothing_forbidden();
@@ -152,7 +152,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
     stage.registry.register(&stage.subject(&names[0]), "AVRO", &version(3)).await.ok();
 
     let cpu = world.operator().await.cpu();
-    // A watch is tried again after 0.8 s at most, then 1.6, 3.2, 5; a status that could not be written after 1, 2, 4.
+    // Watches retry after at most 0.8, 1.6, 3.2 and 5 s; status writes after 1, 2 and 4 s.
     let (watches, all) = (tries(world, "watch failed"), tries(world, ""));
     until("each watch to be tried four times", TIMEOUT, async || match tries(world, "watch failed") - watches {
         tried if tried >= 12 => Ok(()),
@@ -167,7 +167,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
     world.server.restart().await;
     let drifted = |it: &Snapshot| it.reason() == "Drifted" && it.latest() == Some(3);
     stage.until("Schema", &names[0], "told as moved on by someone else", RECOVERY, drifted).await;
-    // Changed again at once: what it registered itself while it could tell nobody is not taken for someone else's.
+    // Edit again at once: the operator must not treat its own unreported versions as drift.
     apply_all(&stage, &names, 3).await;
     all_recover(&stage, &names, 3).await;
     world.excuse_forbidden();
@@ -181,7 +181,7 @@ async fn an_api_server_that_is_killed_and_comes_back_finds_the_operator_at_work(
     stage.end().await;
 }
 
-/// How often the operator's log says so far that something could not be had from, or told to, the API server, and that it tries again.
+/// Counts logged retries of API server requests.
 fn tries(world: &World, what: &str) -> usize {
     let log = std::fs::read_to_string(world.server.folder().join("operator.log")).expect("the log is readable");
     log.lines().filter(|line| line.contains("retrying") && line.contains(what)).count()
@@ -198,7 +198,7 @@ async fn a_black_holed_registry_does_not_slow_another_down() {
     let pending: Vec<String> = (0..PENDING).map(|number| format!("pending-{number}")).collect();
     apply_all(&holed, &pending, 1).await;
 
-    // By turns, and each compared with its neighbour, since other work on the machine comes and goes.
+    // Interleave the runs and compare adjacent ones, because machine load varies.
     let mut ratios = Vec::new();
     for round in 0..ROUNDS {
         all_wait(&holed, &pending, "RegistryNotFound").await;
@@ -242,7 +242,7 @@ async fn an_outage_is_noticed_within_two_minutes_though_there_is_nothing_to_do()
     stage.end().await;
 }
 
-/// Waits until all say that they wait, and why.
+/// Waits until every named Schema reports `reason`.
 async fn all_wait(stage: &Stage<'_>, names: &[String], reason: &str) {
     for name in names {
         let waits = |it: &Snapshot| it.state("Ready") == "False" && it.reason() == reason;

@@ -1,4 +1,4 @@
-//! A registry by plain HTTP, beside the operator: to see what it holds, and to do what other people do to it.
+//! Direct HTTP access to a registry, to inspect it and to simulate other clients.
 
 use std::fmt;
 
@@ -8,27 +8,25 @@ use serde_json::{Value, json};
 
 use crate::harness;
 
-/// What a subject in a path is spelt with: letters, digits, and what RFC 3986 calls unreserved.
+/// Percent-encodes everything except RFC 3986 unreserved characters.
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
-/// Speaks to a registry. It belongs to the runtime of the caller.
+/// A registry client, bound to the caller's runtime.
 #[derive(Debug, Clone)]
 pub struct Plain {
     url: String,
     client: reqwest::Client,
 }
 
-/// What a registry answered.
+/// A registry response.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
-    /// HTTP status.
     pub status: u16,
-    /// The body, null where it is no JSON.
+    /// Null if the body is not JSON.
     pub body: Value,
 }
 
 impl Plain {
-    /// For the registry with this base URL.
     pub fn new(url: &str) -> Self {
         Self::with_client(url, harness::http())
     }
@@ -38,7 +36,6 @@ impl Plain {
         Self { url: url.to_owned(), client }
     }
 
-    /// Its base URL.
     pub fn url(&self) -> &str {
         &self.url
     }
@@ -68,25 +65,24 @@ impl Plain {
         texts
     }
 
-    /// The version which the registry says is this schema.
+    /// Looks up the version that matches a schema.
     pub async fn lookup(&self, subject: &str, schema_type: &str, text: &str, references: &Value) -> Option<i64> {
         let body = json!({"schema": text, "schemaType": schema_type, "references": references});
         let answer = self.ask(Method::POST, &format!("/subjects/{}", encoded(subject)), Some(body)).await;
         answer.body["version"].as_i64().filter(|_| answer.status == 200)
     }
 
-    /// Registers, as someone else than the operator.
+    /// Registers a schema as an external client.
     pub async fn register(&self, subject: &str, schema_type: &str, text: &str) -> Answer {
         self.register_referring(subject, schema_type, text, json!([])).await
     }
 
-    /// The same with references: a list of `name`, `subject` and `version`.
+    /// Registers a schema with references: a list of `name`, `subject` and `version`.
     pub async fn register_referring(&self, subject: &str, schema_type: &str, text: &str, references: Value) -> Answer {
         let body = json!({"schema": text, "schemaType": schema_type, "references": references});
         self.ask(Method::POST, &format!("/subjects/{}/versions", encoded(subject)), Some(body)).await
     }
 
-    /// Deletes a subject.
     pub async fn delete(&self, subject: &str) {
         self.ask(Method::DELETE, &format!("/subjects/{}", encoded(subject)), None).await.ok();
     }
@@ -97,13 +93,12 @@ impl Plain {
         answer.body["compatibilityLevel"].as_str().map(ToOwned::to_owned)
     }
 
-    /// Sets the level of a subject.
     pub async fn set_level(&self, subject: &str, level: &str) {
         let body = json!({"compatibility": level});
         self.ask(Method::PUT, &format!("/config/{}", encoded(subject)), Some(body)).await.ok();
     }
 
-    /// A read is tried once more: on a busy machine one may fail for reasons of its own.
+    /// Reads are retried once, because they can fail spuriously under load.
     async fn ask(&self, method: Method, path: &str, body: Option<Value>) -> Answer {
         let first = self.ask_once(&method, path, body.as_ref()).await;
         let answer =

@@ -1,4 +1,4 @@
-//! A converged fleet is quiet: it is looked at, and nothing is written to the API server or the registry, and nothing is told.
+//! Converged resources are polled, but cause no writes and no events.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::harness::until;
 const SCHEMAS: usize = 200;
 const CONFIGS: usize = 20;
 
-/// A drift check takes place every 5 s; a minute has so many, of which each sixth looks at more than the list of versions.
+/// One minute of drift checks at 5 s intervals. Every sixth reads more than the version list.
 const LOOKS: u64 = 12;
 
 #[tokio::test]
@@ -27,7 +27,7 @@ async fn a_converged_fleet_is_quiet() {
     for name in &names[..CONFIGS] {
         stage.until_config_is_at_rest(name).await;
     }
-    // The audit log is behind the watch by a moment; one round of looks is more than that.
+    // Wait one more round, because the audit log lags the watch.
     wait_for_looks(&stage, 1).await;
     let (asked, sent) = (stage.world.asked_by_operator().len(), registry.requests().len());
     let (recorded, reported) = (stage.record.all().len(), stage.all_events().await.len());
@@ -53,13 +53,13 @@ async fn a_converged_fleet_is_quiet() {
     stage.end().await;
 }
 
-/// Waits until, on average, each subject's versions were looked at so often from now on.
+/// Waits for an average of `rounds` more drift checks per subject.
 async fn wait_for_looks(stage: &Stage<'_>, rounds: u64) {
     let before = looks(stage).await;
     let wanted = rounds * SCHEMAS as u64;
     let limit = TIMEOUT + Duration::from_secs(10) * u32::try_from(rounds).expect("a few");
     until(&format!("{wanted} looks at subjects"), limit, async || {
-        // It takes a minute, and asking for the count is not for nothing.
+        // Poll slowly: the wait lasts a minute, and scraping metrics has a cost.
         tokio::time::sleep(Duration::from_secs(1)).await;
         let made = looks(stage).await - before;
         if made >= wanted { Ok(()) } else { Err(format!("{made} were made")) }
@@ -67,12 +67,12 @@ async fn wait_for_looks(stage: &Stage<'_>, rounds: u64) {
     .await;
 }
 
-/// How often the operator asked the stage's registry for the versions of a subject, or for the latest one.
+/// Counts the operator's requests for a version list or a latest version.
 async fn looks(stage: &Stage<'_>) -> u64 {
     stage.world.calls(&stage.namespace, "GET", "/subjects/{subject}/versions").await
 }
 
-/// Another schema for each.
+/// A distinct schema for each name.
 fn text(name: &str) -> String {
     let record = name.replace('-', "_");
     format!(

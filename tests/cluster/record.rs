@@ -15,10 +15,9 @@ use super::snapshot::Snapshot;
 use super::world::TIMEOUT;
 use crate::harness::until;
 
-/// Our kinds.
 pub const KINDS: [&str; 3] = ["Schema", "SubjectConfig", "SchemaRegistry"];
 
-/// Between two tries to watch.
+/// Delay between watch retries.
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// What was recorded so far. Stops when dropped.
@@ -31,13 +30,13 @@ pub struct Record {
 #[derive(Debug, Default)]
 struct Seen {
     snapshots: Vec<Arc<Snapshot>>,
-    /// Where the newest of a kind and name is.
+    /// Index of the newest snapshot, by kind and name.
     newest: HashMap<(&'static str, String), usize>,
     kinds_listed: usize,
 }
 
 impl Record {
-    /// Begins, and waits until nothing can be missed.
+    /// Starts recording and waits until the watches are established.
     pub async fn begin(client: &Client, namespace: &str) -> Self {
         let seen = Arc::new(Mutex::new(Seen::default()));
         let watch = |kind| tokio::spawn(watch(api(client, namespace, kind), kind, seen.clone()));
@@ -88,7 +87,7 @@ async fn watch(api: Api<DynamicObject>, kind: &'static str, seen: Arc<Mutex<Seen
     let mut events = watcher::watcher(api, watcher::Config::default()).boxed();
     while let Some(event) = events.next().await {
         let Ok(event) = event else {
-            // The API server is away, which some tests see to; the watch goes on where it was.
+            // Some tests stop the API server; the watch resumes afterwards.
             tokio::time::sleep(PAUSE).await;
             continue;
         };
@@ -108,7 +107,7 @@ impl Seen {
         self.newest.get(&(kind, name.to_owned())).map(|index| &self.snapshots[*index])
     }
 
-    /// A watch that begins anew shows again what was seen before.
+    /// Records a snapshot, ignoring duplicates from a restarted watch.
     fn take_in(&mut self, kind: &'static str, object: &DynamicObject, gone: bool) {
         let object = serde_json::to_value(object).expect("an object is JSON");
         let snapshot = Snapshot { kind, object, gone };

@@ -1,4 +1,4 @@
-//! An object that is deleted and created anew never shows the status of the one before, however fast that happens.
+//! A deleted and recreated object never gets its predecessor's status.
 
 use futures::future::join_all;
 use schema_registrar::api::SchemaType;
@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::stage::Stage;
 
-/// So many at once, which is the load.
+/// The number of objects recreated concurrently.
 const OBJECTS: usize = 6;
 const TIMES: usize = 50;
 
@@ -21,7 +21,7 @@ async fn an_object_created_anew_never_shows_the_old_ones_status() {
         let name = format!("object-{object}");
         for time in 0..TIMES {
             stage.apply(&incarnation(&stage, &name, time)).await;
-            // One in three is left until it is reported, the others go while they are looked at.
+            // One in three waits for its status; the others are deleted mid-reconcile.
             if random.u8(..3) == 0 {
                 stage.until_schema_is(&name, "True", "InSync").await;
             }
@@ -37,7 +37,7 @@ async fn an_object_created_anew_never_shows_the_old_ones_status() {
     let shown: Vec<_> = recorded.iter().filter(|it| it.kind == "Schema" && it.observed() != -1).collect();
     assert!(shown.len() >= OBJECTS * TIMES / 4, "only {} versions have a status", shown.len());
     for it in shown {
-        // That the subject is its own is checked for every object of every test; the fingerprint only where texts tell objects apart.
+        // Every test verifies the subject. Here the texts differ, so the fingerprint can be verified too.
         let own = Form::read(SchemaType::Avro, it.text("/spec/schema")).unwrap().fingerprint();
         let applied = it.text("/status/lastApplied/fingerprint");
         assert!(applied.is_empty() || applied == own.as_str(), "another one's schema: {it}");
@@ -46,7 +46,7 @@ async fn an_object_created_anew_never_shows_the_old_ones_status() {
     stage.end().await;
 }
 
-/// The object at its so manieth time: another subject and another schema than before.
+/// The nth incarnation of an object, with its own subject and schema.
 fn incarnation(stage: &Stage<'_>, name: &str, time: usize) -> serde_json::Value {
     let text = format!(r#"{{"type": "fixed", "name": "Time", "size": {}}}"#, time + 1);
     stage.resource("Schema", name, json!({"subject": stage.subject(&format!("{name}.{time}")), "schema": text}))

@@ -1,5 +1,4 @@
-//! The chart gives the operator exactly the rights that it uses: nothing that it asks for is forbidden, and every verb of
-//! every rule is asked for.
+//! The chart's RBAC is exact: no request is forbidden, and every granted verb is used.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +25,7 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
     stage.apply(&stage.config("orders", "FULL")).await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
-    // Refused, mended, and refused again: the second time the same event is counted up.
+    // The second rejection increments the existing event's count.
     for text in [BROKEN, V1, BROKEN, V1] {
         stage.apply(&stage.schema("orders", text)).await;
         let (ready, reason) = if text == V1 { ("True", "InSync") } else { ("False", "Incompatible") };
@@ -44,7 +43,7 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
     stage.end().await;
 }
 
-/// Then the status that is written speaks of an older version of the object, and the live one is read.
+/// Provokes status write conflicts, which make the operator read the live object.
 async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
     let hole = BlackHole::open().await;
     let mut registry = stage.registry_resource("hole", &hole.url());
@@ -88,7 +87,7 @@ fn right(entry: &AuditEntry) -> Right {
     (entry.group.clone(), resource, entry.verb.clone())
 }
 
-/// Every right in every role that is bound to the operator's ServiceAccount.
+/// Every permission granted to the operator's ServiceAccount.
 async fn granted(world: &World) -> BTreeSet<Right> {
     let client = world.server.client().await;
     let bindings: Api<ClusterRoleBinding> = Api::all(client.clone());

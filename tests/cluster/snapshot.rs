@@ -2,24 +2,19 @@
 
 use serde_json::Value;
 
-/// A version of a Schema, SubjectConfig or SchemaRegistry.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// The kind.
     pub kind: &'static str,
-    /// The whole object.
     pub object: Value,
-    /// Whether this is what was left when it was deleted.
+    /// Whether this snapshot comes from a deletion event.
     pub gone: bool,
 }
 
 impl Snapshot {
-    /// `metadata.name`.
     pub fn name(&self) -> &str {
         self.text("/metadata/name")
     }
 
-    /// `metadata.uid`.
     pub fn uid(&self) -> &str {
         self.text("/metadata/uid")
     }
@@ -29,27 +24,24 @@ impl Snapshot {
         self.text("/metadata/resourceVersion").parse().expect("resource versions are numbers")
     }
 
-    /// `metadata.generation`.
     pub fn generation(&self) -> i64 {
         self.number("/metadata/generation")
     }
 
-    /// The generation that the status speaks of; -1 before the first look.
+    /// `status.observedGeneration`; -1 before the first reconcile.
     pub fn observed(&self) -> i64 {
         self.number("/status/observedGeneration")
     }
 
-    /// Whether the status speaks of the spec as it is.
+    /// Whether the status describes the current generation.
     pub fn is_observed(&self) -> bool {
         self.observed() == self.generation()
     }
 
-    /// A condition.
     pub fn condition(&self, name: &str) -> Option<&Value> {
         self.conditions().iter().find(|condition| condition["type"] == name)
     }
 
-    /// All conditions.
     pub fn conditions(&self) -> &[Value] {
         self.object.pointer("/status/conditions").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default()
     }
@@ -59,17 +51,16 @@ impl Snapshot {
         self.condition(condition).and_then(|condition| condition["status"].as_str()).unwrap_or_default()
     }
 
-    /// Whether a condition is true.
     pub fn is(&self, condition: &str) -> bool {
         self.state(condition) == "True"
     }
 
-    /// Why Ready is as it is.
+    /// The Ready condition's reason.
     pub fn reason(&self) -> &str {
         self.condition("Ready").and_then(|ready| ready["reason"].as_str()).unwrap_or_default()
     }
 
-    /// What a person reads.
+    /// The Ready condition's message.
     pub fn message(&self) -> &str {
         self.condition("Ready").and_then(|ready| ready["message"].as_str()).unwrap_or_default()
     }
@@ -103,7 +94,7 @@ impl Snapshot {
     }
 }
 
-/// In a message: what it is, and its status.
+/// Prints the object's identity and status.
 impl std::fmt::Display for Snapshot {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let (kind, name, generation) = (self.kind, self.name(), self.generation());

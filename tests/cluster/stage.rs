@@ -1,4 +1,4 @@
-//! The namespace in which one test plays: its resources, what is recorded of them, and its registry.
+//! The per-test fixture: a namespace, the recorded history of its resources, and a registry.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -19,13 +19,10 @@ use super::truth::Truth;
 use super::world::{TIMEOUT, World, shared, shared_registry};
 use crate::harness::until;
 
-/// One test's namespace.
 pub struct Stage<'world> {
-    /// Where it is.
     pub world: &'world World,
-    /// Its name.
     pub namespace: String,
-    /// Its registry, beside the operator.
+    /// Direct access to the registry.
     pub registry: Plain,
     /// Every version of every resource in it.
     pub record: Record,
@@ -56,7 +53,7 @@ impl Stage<'static> {
 }
 
 impl<'world> Stage<'world> {
-    /// A namespace without any resource. `registry` is the base URL of the registry that [`registry`](Self::registry) speaks to.
+    /// An empty namespace. `registry` is the base URL for [`registry`](Self::registry).
     pub async fn bare(world: &'world World, namespace: &str, registry: &str) -> Self {
         let client = world.server.client().await;
         let metadata = ObjectMeta { name: Some(namespace.to_owned()), ..ObjectMeta::default() };
@@ -75,7 +72,7 @@ impl<'world> Stage<'world> {
         }
     }
 
-    /// Checks that all that was recorded is true, and ends the stage. Every test ends with this.
+    /// Verifies every recorded status and cleans up. Every test ends with this.
     pub async fn end(self) {
         self.vet().await;
         self.end_without_vetting().await;
@@ -85,8 +82,8 @@ impl<'world> Stage<'world> {
     pub async fn end_without_vetting(self) {
         self.ended.set(true);
         self.world.assert_nothing_forbidden();
-        // What nobody looks at any more is not to keep the operator and the registry busy.
-        // A new client: the API server may be closing the idle connections of the old one.
+        // Clean up so that finished tests add no load. Use a new client, because the API server may be closing idle
+        // connections.
         let client = self.world.server.client().await;
         for kind in KINDS {
             let deleted = api(&client, &self.namespace, kind)
@@ -96,7 +93,7 @@ impl<'world> Stage<'world> {
         }
     }
 
-    /// Checks that all that was recorded so far is true. To be called before a test takes something from the registry.
+    /// Verifies every status recorded so far. Call it before deleting anything from the registry.
     pub async fn vet(&self) {
         let mut truth = self.truth.take();
         truth.vet(&self.record.all(), &self.registry).await;
@@ -108,17 +105,17 @@ impl<'world> Stage<'world> {
         format!("{}.{name}", self.namespace)
     }
 
-    /// A SchemaRegistry `default` for the stage's registry, asked as fast as it can.
+    /// The SchemaRegistry `default` for this test's registry, with a high rate limit.
     pub fn default_registry(&self) -> Value {
         self.registry_resource("default", self.registry.url())
     }
 
-    /// The same for any registry.
+    /// A SchemaRegistry for any URL.
     pub fn registry_resource(&self, name: &str, url: &str) -> Value {
         self.resource("SchemaRegistry", name, json!({"urls": [url], "limits": {"requestsPerSecond": 1000}}))
     }
 
-    /// Has the registry looked at for drift every five seconds, which is as often as it gets.
+    /// Sets the drift check interval to its minimum of five seconds.
     pub async fn watch_for_drift(&self) {
         self.patch("SchemaRegistry", "default", json!({"spec": {"driftCheckSeconds": 5}})).await;
         self.until_registry_is("default", "True", "Connected").await;
@@ -134,7 +131,6 @@ impl<'world> Stage<'world> {
         self.resource("SubjectConfig", name, json!({"subject": self.subject(name), "compatibility": level}))
     }
 
-    /// Any resource of ours.
     pub fn resource(&self, kind: &str, name: &str, spec: Value) -> Value {
         json!({
             "apiVersion": "schemaregistrar.dev/v1alpha1",
@@ -144,7 +140,7 @@ impl<'world> Stage<'world> {
         })
     }
 
-    /// Applies a resource, as its user, on the server's side.
+    /// Applies a resource with server-side apply.
     pub async fn apply(&self, resource: &Value) {
         let name = resource["metadata"]["name"].as_str().expect("a resource has a name");
         let params = PatchParams::apply("user").force();
@@ -160,7 +156,6 @@ impl<'world> Stage<'world> {
             .await;
     }
 
-    /// Applies a ConfigMap.
     pub async fn apply_config_map(&self, name: &str, data: Value) {
         let metadata = json!({"name": name, "namespace": self.namespace});
         self.kubectl_apply(&[json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data})])
@@ -226,23 +221,23 @@ impl<'world> Stage<'world> {
         .await;
     }
 
-    /// Waits until a Schema's status speaks of what was applied last, and Ready has this status and reason.
+    /// Waits until a Schema's status is current and Ready has this status and reason.
     pub async fn until_schema_is(&self, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
         self.until_is("Schema", name, ready, reason).await
     }
 
-    /// The same of a SubjectConfig.
+    /// Waits until a SubjectConfig's status is current and Ready has this status and reason.
     pub async fn until_config_is(&self, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
         self.until_is("SubjectConfig", name, ready, reason).await
     }
 
-    /// Waits until a SubjectConfig is in sync and has nothing more to tell: its subject's versions were held to its level.
+    /// Waits until a SubjectConfig is in sync and its history audit has finished.
     pub async fn until_config_is_at_rest(&self, name: &str) {
         let is = |it: &Snapshot| it.is("Ready") && !it.text("/status/history/summary").is_empty();
         self.until("SubjectConfig", name, "held to the versions", TIMEOUT, is).await;
     }
 
-    /// Waits until a SchemaRegistry's status speaks of what was applied last, and Ready has this status and reason.
+    /// Waits until a SchemaRegistry's status is current and Ready has this status and reason.
     pub async fn until_registry_is(&self, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
         self.until_is("SchemaRegistry", name, ready, reason).await
     }
@@ -252,7 +247,7 @@ impl<'world> Stage<'world> {
         self.until(kind, name, &format!("{ready} {reason}"), TIMEOUT, is).await
     }
 
-    /// Waits until a condition holds of an object whose status speaks of what was applied last.
+    /// Waits until an object's status is current and satisfies the predicate.
     pub async fn until(
         &self,
         kind: &'static str,
@@ -268,7 +263,7 @@ impl<'world> Stage<'world> {
         .await
     }
 
-    /// The object, if its status speaks of what was applied last and the condition holds.
+    /// The object, if its status is current and satisfies the predicate.
     pub fn settled(
         &self,
         kind: &'static str,
@@ -299,7 +294,7 @@ impl<'world> Stage<'world> {
         events.into_iter().map(line).collect()
     }
 
-    /// Waits until an event about a resource begins like this, and returns it.
+    /// Waits for an event with this prefix and returns it.
     pub async fn until_event(&self, kind: &str, name: &str, beginning: &str) -> String {
         until(&format!("an event of {kind} {name}: {beginning}"), TIMEOUT, async || {
             let events = self.events(kind, name).await;
@@ -313,7 +308,7 @@ impl<'world> Stage<'world> {
         api(&self.client, &self.namespace, kind)
     }
 
-    /// Remembers what an older status cannot speak of.
+    /// Records a write so that waits ignore older statuses.
     fn note(&self, object: DynamicObject) {
         let kind = object.types.as_ref().map(|types| types.kind.as_str()).unwrap_or_default();
         let Some(kind) = KINDS.into_iter().find(|it| *it == kind) else { return };
@@ -323,7 +318,7 @@ impl<'world> Stage<'world> {
     }
 }
 
-/// What is there instead of what is waited for. Put into words only if the wait is over.
+/// The last observed state, formatted only if the wait times out.
 pub struct NotYet(Option<Arc<Snapshot>>);
 
 impl fmt::Display for NotYet {

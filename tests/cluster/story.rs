@@ -1,4 +1,4 @@
-//! What a team writes is what the registry holds, or the resource says why not.
+//! The basic lifecycle: the registry matches the spec, or the status explains why not.
 
 use serde_json::json;
 
@@ -194,7 +194,7 @@ async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
 
-    // This release takes a schema with another doc for the one that it has.
+    // This release treats a doc-only change as the same schema.
     let documented = V1.replace(r#""name": "Order""#, r#""name": "Order", "doc": "one order""#);
     stage.apply(&stage.schema("orders", &documented)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
@@ -230,7 +230,7 @@ async fn another_schema_type_is_refused_under_a_level() {
     stage.end().await;
 }
 
-/// This release fails over any change of a JSON Schema of the draft 2020-12.
+/// This release returns an error for any change to a draft 2020-12 JSON Schema.
 #[tokio::test]
 async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles_no_other() {
     let stage = Stage::new("fails-over").await;

@@ -1,7 +1,6 @@
-//! Status never lies: every status that the operator wrote, in every test, is held against what was the case.
+//! Verifies every status that the operator writes in any test.
 //!
-//! Three judges, none of which is ours: the rules by which Flux checks conditions (FAIL0001 to FAIL0007 of fluxcd/pkg), the code of
-//! kstatus, and the registry itself.
+//! The three oracles are independent: Flux's condition rules (FAIL0001 to FAIL0007), kstatus, and the registry.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -12,7 +11,7 @@ use super::plain::Plain;
 use super::snapshot::Snapshot;
 use crate::harness;
 
-/// Reasons for which only a person can help.
+/// Reasons that require user action.
 const REFUSED: [&str; 10] = [
     "Incompatible",
     "InvalidSchema",
@@ -26,10 +25,10 @@ const REFUSED: [&str; 10] = [
     "RegistryReadOnly",
 ];
 
-/// Conditions that tell of something bad, or unfinished, when they are true.
+/// Conditions with negative polarity.
 const NEGATIVE: [&str; 3] = ["Stalled", "Reconciling", "Drifted"];
 
-/// What was checked so far.
+/// Tracks which snapshots have been verified.
 #[derive(Debug, Default)]
 pub struct Truth {
     vetted: usize,
@@ -37,7 +36,7 @@ pub struct Truth {
 }
 
 impl Truth {
-    /// Checks what was recorded and not checked yet.
+    /// Verifies the snapshots recorded since the last call.
     pub async fn vet(&mut self, record: &[Arc<Snapshot>], registry: &Plain) {
         let new = &record[self.vetted..];
         self.vetted = record.len();
@@ -52,7 +51,7 @@ impl Truth {
         }
     }
 
-    /// The version that the status names is in the registry, with the id that it names, and is this spec.
+    /// Asserts that the reported version and id exist in the registry and match the spec.
     async fn registry_holds(&mut self, snapshot: &Snapshot, registry: &Plain) {
         let (subject, text) = (snapshot.text("/spec/subject").to_owned(), snapshot.text("/spec/schema").to_owned());
         let text = text.trim_start_matches('\u{feff}').to_owned();
@@ -83,8 +82,7 @@ fn written_by_operator(record: &[Arc<Snapshot>]) -> impl Iterator<Item = &Snapsh
     })
 }
 
-/// FAIL0001 to FAIL0007, for a status when it was written: it speaks of the generation that was observed, which may be older than
-/// the spec by then, and each condition speaks of the same.
+/// Checks FAIL0001 to FAIL0007. All conditions must have the status's observed generation, which may lag the spec.
 fn conditions_are_sound(snapshot: &Snapshot) {
     let hold = |rule: &str, holds: bool| assert!(holds, "{rule}: {snapshot}");
     let negative = NEGATIVE.into_iter().any(|condition| snapshot.is(condition));
@@ -100,13 +98,13 @@ fn conditions_are_sound(snapshot: &Snapshot) {
     hold("a negative condition is there only while it is true", present_means_true);
 }
 
-/// What the status says of the object is so of this object, and not of an older one by that name.
+/// Asserts that the status describes this object, not a predecessor with the same name.
 fn speaks_of_itself(snapshot: &Snapshot) {
     let (reported, asked) = (snapshot.text("/status/subject"), snapshot.text("/spec/subject"));
     assert!(reported.is_empty() || asked.is_empty() || reported == asked, "the status speaks of another subject: {snapshot}");
 }
 
-/// What kstatus makes of it: fresh and unobserved is in progress, refused has failed.
+/// kstatus must report unreconciled objects as InProgress and rejected ones as Failed.
 fn waits_end_when_they_should(snapshot: &Snapshot, status: &str) {
     let expected = |expected: &str| assert_eq!(status, expected, "kstatus: {snapshot}");
     if !snapshot.is_observed() {

@@ -1,6 +1,6 @@
-//! The servers that tests stand on: an API server with the chart installed, and the operator as the chart's ServiceAccount.
+//! The test cluster: an API server with the chart installed, and the operator running as the chart's ServiceAccount.
 //!
-//! Most tests share one world and one registry, and are kept apart by namespaces. A test that kills something makes its own.
+//! Most tests share one cluster and registry, isolated by namespace. Tests that kill a process start their own.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -10,15 +10,14 @@ use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
 use crate::harness::{ApiServer, AuditEntry, Operator, Registry, Release, Storage, chart};
 
-/// How long anything that works may take on a busy machine.
+/// Generous, to allow for a loaded machine.
 pub const TIMEOUT: Duration = Duration::from_secs(150);
 
 /// An API server and its operator. Stopped when dropped.
 #[derive(Debug)]
 pub struct World {
-    // Dropped in this order: what talks to the other one first.
+    // Declared first so that it is dropped before the API server.
     operator: Mutex<Operator>,
-    /// The API server.
     pub server: ApiServer,
     was_killed: AtomicBool,
     excused: AtomicUsize,
@@ -26,7 +25,7 @@ pub struct World {
 }
 
 impl World {
-    /// Starts one whose operator is ready. `name` is what its folder is called.
+    /// Starts a cluster and waits for the operator. `name` names its scratch directory.
     pub async fn start(name: &str) -> Self {
         let server = ApiServer::start(name).await;
         chart::install(&server).await;
@@ -38,7 +37,6 @@ impl World {
         world
     }
 
-    /// The operator, as a process.
     pub async fn operator(&self) -> MutexGuard<'_, Operator> {
         self.operator.lock().await
     }
@@ -70,15 +68,14 @@ impl World {
         String::from_utf8_lossy(&log).into_owned()
     }
 
-    /// Panics with the end of its log if the operator has ended by itself.
+    /// Panics with the log tail if the operator has exited.
     pub async fn assert_operator_runs(&self) {
         let mut operator = self.operator().await;
         let ended = operator.ended().filter(|_| !self.was_killed.load(Ordering::SeqCst));
         assert!(ended.is_none(), "the operator has ended, {ended:?}; its log ends:\n{}", operator.log_tail());
     }
 
-    /// How often the operator, since it was started, called the registries of a namespace by a method and a route; both may be
-    /// beginnings.
+    /// Counts a namespace's registry calls since the operator started. `method` and `route` are prefixes.
     pub async fn calls(&self, namespace: &str, method: &str, route: &str) -> u64 {
         let metrics = self.operator().await.metrics().await;
         let parts = [format!("namespace=\"{namespace}\""), format!("method=\"{method}"), format!("route=\"{route}")];
@@ -87,34 +84,34 @@ impl World {
         counted.map(|line| line.rsplit(' ').next().and_then(|count| count.parse::<u64>().ok()).expect("a count")).sum()
     }
 
-    /// What the operator asked of the API server, as far as it was answered.
+    /// The operator's completed API server requests.
     pub fn asked_by_operator(&self) -> Vec<AuditEntry> {
         self.server.audit_of(chart::USER)
     }
 
-    /// Checks that the operator never asked for what it may not.
+    /// Asserts that RBAC denied none of the operator's requests.
     pub fn assert_nothing_forbidden(&self) {
         let asked = self.asked_by_operator().split_off(self.excused.load(Ordering::SeqCst));
-        // On a slow machine something is told while its namespace goes, where nothing may be created any more.
+        // On a slow machine an event may be emitted in a terminating namespace, which forbids creation.
         let is_late = |entry: &AuditEntry| entry.namespace == "going" && entry.resource == "events";
         let forbidden: Vec<_> = asked.into_iter().filter(|entry| entry.code == 403 && !is_late(entry)).collect();
         assert!(forbidden.is_empty(), "the operator asked for what it may not: {forbidden:#?}");
     }
 
-    /// Has [`assert_nothing_forbidden`](Self::assert_nothing_forbidden) leave out what was asked so far. An API server that has just
-    /// started forbids everything until it has loaded the rights.
+    /// Makes [`assert_nothing_forbidden`](Self::assert_nothing_forbidden) ignore earlier requests. A restarted API
+    /// server denies everything until it has loaded RBAC.
     pub fn excuse_forbidden(&self) {
         self.excused.store(self.asked_by_operator().len(), Ordering::SeqCst);
     }
 }
 
-/// The world that tests share which leave it as it is.
+/// The cluster shared by non-disruptive tests.
 pub async fn shared() -> &'static World {
     static WORLD: OnceCell<World> = OnceCell::const_new();
     WORLD.get_or_init(|| World::start("cluster")).await
 }
 
-/// The registry that tests share which leave it as it is: release 3.3.3, with the level BACKWARD for all.
+/// The registry shared by non-disruptive tests: release 3.3.3 with the global level BACKWARD.
 pub async fn shared_registry() -> &'static Registry {
     static REGISTRY: OnceCell<Registry> = OnceCell::const_new();
     REGISTRY

@@ -1,4 +1,4 @@
-//! Avro: every case at both releases, both ways: the verdict, and what differs where, in the registry's order.
+//! Avro verdicts, differences and their order, for both releases and directions.
 
 use schema_registrar::compat::avro::differences;
 use schema_registrar::compat::effort::Effort;
@@ -28,7 +28,7 @@ fn avro_verdicts_are_the_registrys() {
     assert!(misses.is_empty(), "{} of {ran} differ:\n{}", misses.len(), misses.join("\n"));
 }
 
-/// What we say otherwise than the registry.
+/// Describes any mismatch with the recorded result.
 fn miss(case: &Case, said: &Recorded, rules: &AvroRules) -> Option<String> {
     let ours = answer(case, rules);
     let theirs = json!({

@@ -1,4 +1,4 @@
-//! What teaching texts say of compatibility: the rows of their tables, and what levels guarantee.
+//! Textbook compatibility tables, and the guarantees of each level.
 
 use std::path::Path;
 
@@ -36,7 +36,7 @@ fn answers(schema_type: SchemaType, old: &str, new: &str) -> [Answer; 3] {
     [Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level))
 }
 
-/// Who is, of two schemas in Avro.
+/// The upgrade order for an Avro change.
 fn upgraded_first(old: &str, new: &str) -> Option<UpgradeOrder> {
     let read = |text| engine::read(SchemaType::Avro, text, &[], Reading::Stored, &CONFLUENT_8_3).expect("it is Avro");
     let change = Change {
@@ -65,7 +65,7 @@ fn every_row_of_the_tables_is_answered_as_it_says() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The tables as a page for people. UPDATE_README=1 writes it anew.
+/// The docs page matches the tables. UPDATE_README=1 regenerates it.
 #[test]
 fn the_page_of_changes_has_every_row() {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/what-passes.md");
@@ -102,7 +102,7 @@ fn as_page() -> String {
     page
 }
 
-/// Without what all of a format have.
+/// Strips the format's boilerplate.
 fn shown(text: &str) -> String {
     text.replace("syntax = \"proto3\"; ", "").replace("\"$schema\":\"http://json-schema.org/draft-07/schema#\",", "")
 }
@@ -122,7 +122,7 @@ fn what_a_level_guarantees(#[case] level: Level, #[case] who_reads: &[Direction]
     assert_eq!(compared(level, &[version(1), version(2), version(3)]), with);
 }
 
-/// A change that one level alone lets pass, and who is upgraded first for it.
+/// The upgrade order of changes that pass only one level.
 #[rstest]
 #[case::backward("id: string", [Passes, Refused, Refused], UpgradeOrder::ConsumersFirst)]
 #[case::forward("id: string; amount: double; note: string", [Refused, Passes, Refused], UpgradeOrder::ProducersFirst)]
@@ -148,7 +148,7 @@ fn each_step_passes_and_the_way_as_a_whole_does_not() {
 
 const NOTHING: [Answer; 3] = [Refused, Refused, Refused];
 const BOTH: [Answer; 3] = [Passes, Passes, Passes];
-/// Scalars that can stand for each other are in groups; none outside its group.
+/// Scalars are interchangeable only within their group.
 #[test]
 fn protobuf_numbers_are_not_all_interchangeable() {
     let groups: &[&[&str]] = &[
@@ -171,7 +171,7 @@ fn protobuf_numbers_are_not_all_interchangeable() {
     }
 }
 
-/// Kafka Streams reads old state with new code: FULL asks for that as well, FORWARD and NONE do not.
+/// Kafka Streams reads old state with new code. FULL guarantees that; FORWARD and NONE do not.
 #[rstest]
 #[case(Level::Backward, true)]
 #[case(Level::BackwardTransitive, true)]
@@ -184,7 +184,7 @@ fn kafka_streams_is_safe_where_new_readers_read_old_data(#[case] level: Level, #
     assert_eq!(directions(level).contains(&Direction::Backward), is_safe);
 }
 
-/// What NONE lets pass may break both ways, so that the order of upgrades does matter: all at once.
+/// A change accepted under NONE may break both directions, so all clients must upgrade together.
 #[test]
 fn none_guarantees_nothing() {
     let (old, new) = (order("a: int"), order("b: string"));

@@ -1,4 +1,4 @@
-//! Histories of one subject, replayed: each operation is answered as the registry answered it, at both releases.
+//! Replays recorded subject histories and compares each response, for both releases.
 
 use std::collections::BTreeMap;
 
@@ -16,10 +16,10 @@ const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CO
 struct History {
     id: String,
     format: String,
-    /// What the operations name by their place here.
+    /// Operations refer to these by index.
     schemas: Vec<String>,
     ops: Vec<Operation>,
-    /// One answer an operation, by release.
+    /// One response per operation, by release.
     observed: BTreeMap<String, Vec<Value>>,
 }
 
@@ -75,7 +75,7 @@ impl History {
     fn answer(&self, subject: &mut Subject, operation: &Operation) -> Value {
         match operation {
             Operation::SetLevel { level } => subject.set_level(level.parse().expect("a level")),
-            // Folds what is written in several ways, none of which occurs.
+            // Normalization does not affect any schema in these histories.
             Operation::SetNormalize => json!({ "status": 200 }),
             Operation::Register { schema } => subject.register(self.text(*schema)),
             Operation::RegisterOtherType => subject.register(self.other_type()),
@@ -92,7 +92,7 @@ impl History {
         Text { schema_type, text: &self.schemas[schema] }
     }
 
-    /// Which text it was is not told, and does not matter: it is another type.
+    /// The recording omits the text; only its different schema type matters.
     fn other_type(&self) -> Text<'static> {
         match self.text(0).schema_type {
             SchemaType::Avro => Text { schema_type: SchemaType::Json, text: r#"{"type":"object"}"# },

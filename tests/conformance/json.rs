@@ -54,11 +54,11 @@ fn json_verdicts_are_those_of_the_registry() {
 struct Tally {
     wrong: Vec<String>,
     is_unsettled: bool,
-    /// In what hangs on how branches were matched.
+    /// Whether results that depend on branch matching differ.
     differs: bool,
 }
 
-/// Rules that break nothing, by the registry's own word: it lists them where it takes the change.
+/// Rules that the registry lists for changes that it accepts.
 fn harmless_rules(cases: &[Case]) -> HashSet<&str> {
     let listed = cases.iter().flat_map(|case| case.verdicts.values()).flat_map(|answer| {
         let accepted = |verdict: &Value, list| if verdict == &Value::Bool(true) { Option::as_ref(list) } else { None };
@@ -97,7 +97,7 @@ fn judge(case: &Case, answer: &Recorded, rules: &JsonRules, harmless: &HashSet<&
         tally.is_unsettled |= ours.is_unsettled;
         let listed: Vec<String> = ours.differences.iter().map(|d| format!("{} {}", d.rule, d.path)).collect();
         if ours.is_unsettled || answer.diff_paths_unstable {
-            // Of places that vary only the rules are left.
+            // Compare only rules if the paths are non-deterministic.
             let reported = |line: &str| if answer.diff_paths_unstable { rule(line) } else { line }.to_owned();
             let breaking = |list: &[String]| {
                 let mut all: Vec<String> =

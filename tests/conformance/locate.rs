@@ -1,5 +1,4 @@
-//! What breaks stands somewhere: for each difference of the cases that breaks, a place in one of the two texts is
-//! found, unless it may lie in a reference.
+//! Every breaking difference has a source location in one of the two texts, unless it may be in a reference.
 
 use schema_registrar::compat::engine::{Parsed, differences, read};
 use schema_registrar::compat::locate::locate_all;
@@ -33,7 +32,7 @@ fn schema_type(case: &Case) -> schema_registrar::api::SchemaType {
     case.format.parse().expect("the case is of a schema type")
 }
 
-/// Both schemas, where they can be read.
+/// Both schemas, if they parse.
 fn parsed(case: &Case) -> Option<(Parsed, Parsed)> {
     let nothing: &[Reference] = &[];
     let old = read(schema_type(case), &case.old, nothing, Reading::Stored, &CONFLUENT_8_3).ok()?;

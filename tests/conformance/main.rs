@@ -1,5 +1,7 @@
-//! Our verdicts equal those that a real registry gave. A slice of the cases lies here; all of them are run where
-//! CONFORMANCE_VECTORS names their folder, and each test says how many it ran.
+//! The engine's verdicts match those recorded from real registries.
+//!
+//! The repository contains a subset of the cases. Set CONFORMANCE_VECTORS to a directory to run the full set. Each test
+//! prints its case count.
 
 mod avro;
 mod field_tables;

@@ -1,4 +1,4 @@
-//! Karapace and Apicurio: the verdicts on every pair of a format that their profiles judge, both ways.
+//! Karapace and Apicurio verdicts, in both directions, for the formats that their profiles support.
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use serde_json::Value;
 
 use crate::vectors::{self, Case};
 
-/// Apicurio takes a schema that differs only in the default of an enum for the one that it has, so the second version
-/// that this candidate refers to was never made there, and the candidate is refused.
+/// Apicurio deduplicates schemas that differ only in an enum default. It never created the version that this candidate
+/// references, so it rejected the candidate.
 const NOT_REPRODUCED: &[(&str, &str)] = &[("gen-avro-01022", "apicurio-3.3.3")];
 
 const REGISTRIES: [(&str, &Profile); 2] = [("karapace-6.2.0", &KARAPACE_6), ("apicurio-3.3.3", &APICURIO_3)];
@@ -20,7 +20,7 @@ const REGISTRIES: [(&str, &Profile); 2] = [("karapace-6.2.0", &KARAPACE_6), ("ap
 const FORMATS: [(&str, SchemaType); 3] =
     [("AVRO", SchemaType::Avro), ("JSON", SchemaType::Json), ("PROTOBUF", SchemaType::Protobuf)];
 
-/// What the registries said to one pair.
+/// The recorded verdicts for one pair.
 #[derive(Deserialize)]
 struct Answers {
     id: String,
@@ -73,7 +73,7 @@ fn verdicts_of_other_registries_are_theirs() {
     assert!(ran > 0, "there are no cases");
 }
 
-/// Whether a profile judges a format at all. It answers so for all of its schemas, or for none.
+/// Whether a profile supports a format.
 fn is_judged(schema_type: SchemaType, profile: &Profile) -> bool {
     match schema_type {
         SchemaType::Avro => profile.avro.is_some(),
@@ -82,7 +82,7 @@ fn is_judged(schema_type: SchemaType, profile: &Profile) -> bool {
     }
 }
 
-/// What we say otherwise than the registry.
+/// Describes any mismatch with the recorded result.
 fn miss(case: &Case, schema_type: SchemaType, answer: &Recorded, profile: &Profile) -> Option<String> {
     let (own, candidates) = (references(&case.old_references), references(&case.new_references));
     let old = engine::read_stored(schema_type, &case.old, &own, &candidates, profile);

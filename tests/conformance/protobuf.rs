@@ -11,7 +11,7 @@ use crate::vectors::{self, Recorded};
 
 const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CONFLUENT_NEXT)];
 
-/// What we say of a pair: the differences each way, or nothing where the registry refuses a text.
+/// The engine's differences in each direction; absent if a text is invalid.
 struct Ours {
     backward: Vec<Difference>,
     forward: Vec<Difference>,
@@ -42,7 +42,7 @@ fn compatible(differences: &[Difference]) -> bool {
     !differences.iter().any(|difference| difference.breaks)
 }
 
-/// What is wrong about our answer; nothing, if it is what the registry said.
+/// Describes any mismatch with the recorded result.
 fn miss(answer: &Recorded, ours: Result<Option<Ours>, String>) -> Option<String> {
     let ours = match ours {
         Ok(ours) => ours,
@@ -105,7 +105,7 @@ fn referred(references: &[vectors::Reference]) -> Vec<Reference<'_>> {
     references.iter().map(|reference| Reference { name: &reference.name, text: &reference.schema }).collect()
 }
 
-/// One of the cases that compat.md lists: a pair, judged in one direction.
+/// A recorded pair, checked in one direction.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Listed {
@@ -141,8 +141,8 @@ struct ListedDifference {
     ok: bool,
 }
 
-/// The registry takes a reference to one version of one subject for unchanged, without looking at its text. That a
-/// version has two texts can be made up in a case only: here, the earlier one counts.
+/// The registry assumes that references to the same subject and version are equal. If a synthetic case gives one
+/// version two texts, the earlier is used.
 fn text_of<'a>(reference: &'a ListedReference, earlier: &'a [ListedReference]) -> Reference<'a> {
     let same = |other: &&ListedReference| (&other.subject, other.version) == (&reference.subject, reference.version);
     let text = &earlier.iter().find(same).unwrap_or(reference).schema;

@@ -1,4 +1,4 @@
-//! Tables of changes with what a registry answers to them, put to the engine as a whole: texts, a level, a profile.
+//! Runs tables of schema changes and expected verdicts through the engine.
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::engine::{self, Parsed, Unreadable};
@@ -7,22 +7,21 @@ use schema_registrar::compat::levels::{Verdict, Violation};
 use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 use schema_registrar::schema::{Reading, Reference, Version};
 
-/// A change, and what is answered to it.
+/// A change and its expected verdicts.
 pub struct Row {
     /// The number of the report that it comes from.
     pub number: u32,
-    /// What it is about.
     pub about: &'static str,
     /// The live versions, oldest first.
     pub old: &'static [&'static str],
     /// The candidate.
     pub new: &'static str,
-    /// What the versions refer to: name and text.
+    /// The old versions' references, as name and text.
     pub old_references: &'static [(&'static str, &'static str)],
-    /// What the candidate refers to.
+    /// The candidate's references.
     pub new_references: &'static [(&'static str, &'static str)],
-    /// A question such as `BACKWARD`, `FULL LENIENT` or `BACKWARD next`, and the answer: `ok`, `500`, `42201`, or what
-    /// breaks: `RULE path, RULE path`, with the version before it where it is not the only one.
+    /// Pairs of settings (`BACKWARD`, `FULL LENIENT`, `BACKWARD next`) and expected result: `ok`, `500`, `42201`, or
+    /// `RULE path, RULE path`, prefixed with the version if there are several.
     pub says: &'static [(&'static str, &'static str)],
 }
 
@@ -37,7 +36,7 @@ pub const fn row(
     Row { number, about, old, new, old_references: &[], new_references: &[], says }
 }
 
-/// Puts every question of every row; says how many there were.
+/// Checks every row and prints the number of checks.
 pub fn check(schema_type: SchemaType, rows: &[Row]) {
     let mut wrong = Vec::new();
     let mut asked = 0;

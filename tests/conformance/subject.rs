@@ -1,5 +1,4 @@
-//! One subject as a registry keeps it: versions that come and go, and a level. Only what it is asked is modelled; what
-//! a candidate is told comes from the engine.
+//! A minimal model of a registry subject: its versions and level. Verdicts come from the engine.
 
 use std::collections::BTreeSet;
 
@@ -11,10 +10,9 @@ use schema_registrar::compat::{Direction, Policy, Profile};
 use schema_registrar::schema::{Form, Reading, Version};
 use serde_json::{Value, json};
 
-/// What a registry without a configuration of its own goes by.
+/// The level of an unconfigured registry.
 const DEFAULT_LEVEL: Level = Level::Backward;
 
-/// A text of some type.
 #[derive(Clone, Copy, Debug)]
 pub struct Text<'t> {
     pub schema_type: SchemaType,
@@ -32,7 +30,6 @@ pub enum Against {
     Number(i64),
 }
 
-/// Which version is deleted.
 #[derive(Clone, Copy, Debug)]
 pub enum Which {
     Latest,
@@ -52,7 +49,6 @@ impl Kept {
     }
 }
 
-/// The subject.
 pub struct Subject {
     profile: &'static Profile,
     versions: Vec<Kept>,
@@ -69,7 +65,7 @@ impl Subject {
         json!({ "status": 200 })
     }
 
-    /// A text that a live version has keeps that version, whatever the level; else it is judged against the live ones.
+    /// Returns the live version with this text, whatever the level. Otherwise checks it against the live versions.
     pub fn register(&mut self, new: Text<'_>) -> Value {
         let candidate = self.read(new, Reading::New);
         if candidate.as_ref().is_err_and(Unreadable::is_refusal) {
@@ -91,7 +87,7 @@ impl Subject {
         json!({ "status": 200, "version": number })
     }
 
-    /// Never looks the text up: also one that is registered is compared.
+    /// Always compares, even if the text is already registered.
     pub fn check(&self, new: Text<'_>, against: Against) -> Value {
         if self.read(new, Reading::New).is_err_and(|error| error.is_refusal()) {
             return json!({ "status": 200, "is_compatible": false });
@@ -124,7 +120,7 @@ impl Subject {
         json!({ "status": 200, "value": self.live().collect::<Vec<_>>() })
     }
 
-    /// A version is hidden first; only a hidden one can be deleted for good.
+    /// Permanent deletion requires a soft delete first.
     pub fn delete_version(&mut self, which: Which, permanent: bool) -> Value {
         let number = match which {
             Which::Number(number) => Some(number),
@@ -185,9 +181,8 @@ impl Subject {
         judge_candidate(&candidate, &history, self.level(), self.profile, Policy::Strict).verdict
     }
 
-    /// What the registry's messages tell: the version that it stopped at, and what it found there. Confluent leaves the
-    /// version out where a level asks for both directions and the forward one alone fails, and tells of another type in
-    /// a plain sentence.
+    /// Adds the first failing version and its differences, as the registry reports them. Confluent omits the version if
+    /// only the forward half of FULL fails, and reports a schema type change as plain text.
     fn reported(&self, mut answer: Value, violations: &[Violation]) -> Value {
         let stopped_at = violations[0].version;
         let there = || violations.iter().filter(|violation| violation.version == stopped_at);

@@ -1,4 +1,4 @@
-//! The cases, and where they are read from.
+//! Loads the recorded test vectors.
 
 #![allow(dead_code, reason = "each format's test uses a part")]
 
@@ -7,28 +7,22 @@ use std::path::PathBuf;
 
 use serde::Deserialize;
 
-/// One pair of schemas and what the registry said of it, by release.
+/// A schema pair and its recorded verdicts.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Case {
-    /// Names the case.
     pub id: String,
     /// AVRO, JSON or PROTOBUF.
     pub format: String,
-    /// The earlier schema.
     pub old: String,
-    /// The later one.
     pub new: String,
-    /// What the earlier one refers to.
     #[serde(default)]
     pub old_references: Vec<Reference>,
-    /// What the later one refers to.
     #[serde(default)]
     pub new_references: Vec<Reference>,
-    /// What the registry said: "8.3.1" and "head".
+    /// By release: "8.3.1" and "head".
     pub verdicts: BTreeMap<String, Recorded>,
 }
 
-/// A named schema.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Reference {
     /// The name that the schema uses.
@@ -36,14 +30,12 @@ pub struct Reference {
     /// The subject that it was registered under.
     #[serde(default)]
     pub subject: String,
-    /// Its version there.
     #[serde(default)]
     pub version: i64,
-    /// Its text.
     pub schema: String,
 }
 
-/// What one release said.
+/// The result recorded from one release.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Recorded {
     /// true, false or "error".
@@ -56,27 +48,27 @@ pub struct Recorded {
     /// `TYPE path`, in the checker's order.
     #[serde(default)]
     pub forward_diffs: Option<Vec<String>>,
-    /// The types of all backward differences, those that break nothing too.
+    /// The types of all backward differences, including compatible ones.
     #[serde(default)]
     pub types: Option<Vec<String>>,
-    /// The same under LENIENT.
+    /// The verdict under LENIENT.
     #[serde(default)]
     pub backward_lenient: serde_json::Value,
-    /// The same under LENIENT.
+    /// The verdict under LENIENT.
     #[serde(default)]
     pub forward_lenient: serde_json::Value,
-    /// The places of allOf branches vary from run to run: only types can be compared.
+    /// The paths of allOf branches are non-deterministic, so only types can be compared.
     #[serde(default)]
     pub diff_paths_unstable: bool,
-    /// What went wrong, where something did.
+    /// Error messages, if any.
     #[serde(default)]
     pub errors: serde_json::Value,
-    /// HTTP status and error code, where something went wrong.
+    /// HTTP status and error code of a failed request.
     #[serde(default)]
     pub http: serde_json::Value,
 }
 
-/// All cases of one format, and whether they are all there are or the slice.
+/// The cases of one format, and a label for the set: full or subset.
 pub fn pairs(format: &str) -> (Vec<Case>, &'static str) {
     let (folder, which) = folder();
     let text = std::fs::read_to_string(folder.join("confluent-verdicts.jsonl")).expect("the cases can be read");
@@ -84,7 +76,6 @@ pub fn pairs(format: &str) -> (Vec<Case>, &'static str) {
     (all.filter(|case| case.format.eq_ignore_ascii_case(format)).collect(), which)
 }
 
-/// Where the cases are.
 pub fn folder() -> (PathBuf, &'static str) {
     match std::env::var_os("CONFORMANCE_VECTORS") {
         Some(folder) => (folder.into(), "all cases"),

@@ -1,4 +1,4 @@
-//! A copy of `examples/` that a story may edit, with the registry of the stage in place of the one that the files name.
+//! An editable copy of `examples/` that points at the demo's registry.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,12 +12,10 @@ const PLACEHOLDER: &str = "http://localhost:8081";
 #[derive(Debug)]
 pub struct Checkout(PathBuf);
 
-/// What an edit changed, whole lines.
+/// The lines changed by an edit.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Edit {
-    /// The lines that went.
     pub removed: Vec<String>,
-    /// The lines that came.
     pub added: Vec<String>,
 }
 
@@ -28,18 +26,18 @@ impl Checkout {
         Ok(Self(folder))
     }
 
-    /// Where the folder `examples` is.
+    /// The parent directory of `examples`.
     pub fn folder(&self) -> &Path {
         &self.0
     }
 
-    /// Replaces the one place where `old` stands in a file.
+    /// Replaces the only occurrence of `old` in a file.
     pub fn edit(&self, file: &str, old: &str, new: &str) -> Result<Edit, Failure> {
         let path = self.0.join(file);
         let before = fs::read_to_string(&path)?;
         let places = before.matches(old).count();
         if places != 1 {
-            return Err(Failure::new(format!("{file} has {places} places to edit, not one: {old}")));
+            return Err(Failure::new(format!("expected one match in {file}, found {places}: {old}")));
         }
         let after = before.replacen(old, new, 1);
         fs::write(&path, &after)?;
@@ -51,7 +49,6 @@ impl Checkout {
         Ok(fs::write(self.0.join(file), text)?)
     }
 
-    /// Reads a file.
     pub fn read(&self, file: &str) -> Result<String, Failure> {
         Ok(fs::read_to_string(self.0.join(file))?)
     }
@@ -69,7 +66,7 @@ fn copy(from: &Path, to: &Path, registry: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The lines between those that both texts begin with and those that both end with.
+/// The lines between the common prefix and the common suffix.
 fn difference(before: &str, after: &str) -> Edit {
     let (before, after): (Vec<&str>, Vec<&str>) = (before.lines().collect(), after.lines().collect());
     let same = |(a, b): &(&&str, &&str)| a == b;

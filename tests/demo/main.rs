@@ -1,7 +1,7 @@
-//! `make demo`: the operator on real servers, told as a story with the real output of kubectl.
+//! `make demo`: a walkthrough of the operator on real servers, with real kubectl output.
 //!
-//! A test without the harness: it runs once with all tests, prints what it does, and fails if any step is not as it says.
-//! With DEMO_KEEP set, everything is left running until it is interrupted.
+//! It also runs as a test without libtest, and fails if any check fails. With DEMO_KEEP set, the servers run until
+//! interrupted.
 
 /*SOFT*/ macro_rules! assert_eq { ($a:expr, $b:expr $(, $($r:tt)*)?) => { match (&$a, &$b) { (a, b) => if !(*a == *b) { println!("\n---- x \npanicked at {}:{}\n  left: {:?}\n right: {:?}", file!(), line!(), a, b) } } } }
 #[path = "../harness/mod.rs"]
@@ -40,7 +40,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// `cargo test` hands its filters and flags to every test program, also to one without the harness.
+/// Applies the filters and flags that `cargo test` passes even to binaries without libtest.
 fn is_asked_for() -> bool {
     let (flags, filters): (Vec<_>, Vec<_>) = std::env::args().skip(1).partition(|it| it.starts_with('-'));
     if flags.iter().any(|flag| flag == "--list") {
@@ -60,7 +60,7 @@ async fn demo() -> Result<ExitCode, Failure> {
         reported = tell(keep()) => reported,
         _ = stop.recv() => {
             println!();
-            Err(Failure::new("interrupted; everything that was started is stopped"))
+            Err(Failure::new("interrupted; all servers are stopped"))
         }
     }
 }
@@ -69,7 +69,7 @@ fn keep() -> bool {
     std::env::var_os("DEMO_KEEP").is_some_and(|keep| !keep.is_empty() && keep != "0")
 }
 
-/// The failure of a step is shown where it happens, and makes the exit code.
+/// Runs the demo. A failed step is printed in place and sets the exit code.
 async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     let begun = Instant::now();
     let screen = Screen::new();
@@ -79,7 +79,7 @@ async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     let reported = story::tell(&shell, &mut stage).await;
     match &reported {
         Ok(()) => shell.screen.title(&format!(
-            "{} steps, {} things checked, all as they should be, in {:.0} s",
+            "{} steps, {} checks passed in {:.0} s",
             shell.screen.steps(),
             shell.screen.checks(),
             begun.elapsed().as_secs_f64()
@@ -92,7 +92,7 @@ async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     if keep {
         leave_running(&shell, &stage).await?;
     } else if reported.is_ok() {
-        shell.screen.note("make demo KEEP=1 leaves it running, to play with");
+        shell.screen.note("make demo KEEP=1 leaves the servers running");
     }
     Ok(if reported.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -115,8 +115,8 @@ async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
         format!("curl {}/metrics", stage.operator_url()),
         format!("tail -f {}", stage.folder().join("operator.log").display()),
         String::new(),
-        "# Namespace shop has its SchemaRegistry already: apply a Schema of a name of yours.".to_owned(),
-        "# The operator is a process beside the cluster, as the chart's ServiceAccount; the chart's Deployment has no node.".to_owned(),
+        "# Namespace shop already has a SchemaRegistry, so you can apply your own Schema.".to_owned(),
+        "# The cluster has no nodes; the operator runs as a local process with the chart's ServiceAccount.".to_owned(),
     ] {
         shell.screen.line(&line);
     }

@@ -1,4 +1,4 @@
-//! What README.md shows of kubectl is what kubectl prints, numbers and times apart.
+//! The kubectl output in README.md matches the real output, except for numbers and times.
 
 use std::collections::HashSet;
 use std::fs;
@@ -6,8 +6,7 @@ use std::path::Path;
 
 use super::shell::Failure;
 
-/// The lines of README.md's blocks of console output that none of these texts has. A line `…` stands for what was left out,
-/// one that begins with `$` is the command.
+/// Returns the README.md console lines missing from `printed`. Skips elisions (`…`) and commands (`$`).
 pub fn differs_from(printed: &[&str]) -> Result<Vec<String>, Failure> {
     let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("README.md"));
     let readme = readme.map_err(|error| Failure::new(format!("README.md cannot be read: {error}")))?;

@@ -1,10 +1,10 @@
-//! What the demo looks like: headings, commands, their output, and what was checked. Colour on a terminal only.
+//! Formats the demo's headings, commands, output and checks.
 
 use std::cell::Cell;
 use std::fmt::Display;
 use std::io::IsTerminal;
 
-/// Standard output, and the count of what was shown on it.
+/// Writes to stdout and counts steps and checks.
 #[derive(Debug)]
 pub struct Screen {
     colour: bool,
@@ -22,7 +22,7 @@ enum Paint {
 }
 
 impl Screen {
-    /// Colour where standard output is a terminal that has some, and NO_COLOR does not ask for none.
+    /// Uses colour if stdout is a colour terminal and NO_COLOR is unset.
     pub fn new() -> Self {
         let unset = |name: &str| std::env::var_os(name).is_none_or(|value| value.is_empty());
         let dumb = std::env::var_os("TERM").is_some_and(|term| term == "dumb");
@@ -30,7 +30,6 @@ impl Screen {
         Self { colour, steps: Cell::new(0), checks: Cell::new(0) }
     }
 
-    /// A line that stands out.
     pub fn title(&self, text: &str) {
         println!("\n{}", self.paint(Paint::Bold, text));
     }
@@ -42,22 +41,18 @@ impl Screen {
         self.note(narration);
     }
 
-    /// A remark.
     pub fn note(&self, text: &str) {
         println!("  {}", self.paint(Paint::Dim, text));
     }
 
-    /// A command as a person types it.
     pub fn command(&self, line: &str) {
         println!("\n  {}", self.paint(Paint::Cyan, &format!("$ {line}")));
     }
 
-    /// What a command printed.
     pub fn output(&self, text: &str) {
         text.trim_end().lines().for_each(|line| self.line(line));
     }
 
-    /// One line of text.
     pub fn line(&self, text: &str) {
         println!("{}", format!("  {text}").trim_end());
     }
@@ -69,28 +64,24 @@ impl Screen {
         added.iter().for_each(|line| println!("  {}", self.paint(Paint::Green, &format!("+{line}"))));
     }
 
-    /// Something that was checked.
     pub fn checked(&self, claim: &str) {
         self.checks.set(self.checks.get() + 1);
         println!("  {} {claim}", self.paint(Paint::Green, "✓"));
     }
 
-    /// A blank line.
     pub fn gap(&self) {
         println!();
     }
 
-    /// Something that is not as it should be, in the present step.
+    /// Prints a failure of the current step.
     pub fn failed(&self, what: impl Display) {
         println!("\n  {} step {}: {what}", self.paint(Paint::Red, "✗"), self.steps.get());
     }
 
-    /// How many steps there were.
     pub fn steps(&self) -> usize {
         self.steps.get()
     }
 
-    /// How many things were checked.
     pub fn checks(&self) -> usize {
         self.checks.get()
     }

@@ -1,4 +1,4 @@
-//! A person's terminal: runs what a person would type, and shows it with what it printed.
+//! Runs commands and echoes them with their output.
 
 use std::fmt::Debug;
 use std::path::PathBuf;
@@ -11,28 +11,25 @@ use super::harness::{Output, programs, tools};
 use super::screen::Screen;
 use super::stage::Stage;
 
-/// The namespace of the story.
+/// The demo's namespace.
 pub const NAMESPACE: &str = "shop";
 
-/// Why the demo cannot go on.
+/// An error that stops the demo.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
-    /// Something is not as it should be.
+    /// A check failed.
     #[error("{0}")]
     NotSo(String),
-    /// A file or a process of this machine.
-    #[error("the machine does not play along: {0}")]
+    #[error("I/O error: {0}")]
     System(#[from] std::io::Error),
-    /// The registry, asked by the demo itself.
-    #[error("the registry does not answer the demo: {0}")]
+    #[error("registry request failed: {0}")]
     Registry(#[from] reqwest::Error),
-    /// Text that is not the JSON that it should be.
-    #[error("what was answered is not JSON: {0}")]
+    #[error("the response is not valid JSON: {0}")]
     Json(#[from] serde_json::Error),
 }
 
 impl Failure {
-    /// Something is not as it should be.
+    /// A check failed.
     pub fn new(what: impl Into<String>) -> Self {
         Self::NotSo(what.into())
     }
@@ -41,9 +38,7 @@ impl Failure {
 /// A terminal with kubectl and curl.
 #[derive(Debug)]
 pub struct Shell {
-    /// Where everything is shown.
     pub screen: Screen,
-    /// Where commands run.
     pub checkout: Checkout,
     kubeconfig: PathBuf,
     registry: String,
@@ -51,7 +46,7 @@ pub struct Shell {
 }
 
 impl Shell {
-    /// Opens one in a fresh namespace, as the administrator of the stage's cluster.
+    /// Opens a shell in a new namespace as the cluster admin.
     pub async fn open(screen: Screen, stage: &Stage) -> Result<Self, Failure> {
         let folder = stage.folder().join(NAMESPACE);
         let registry = stage.registry.url();
@@ -68,7 +63,7 @@ impl Shell {
         Ok(shell)
     }
 
-    /// Runs a kubectl command, shows it and what it printed.
+    /// Runs a kubectl command and echoes it with its output.
     pub async fn run(&self, line: &str) -> Result<String, Failure> {
         self.screen.command(line);
         let printed = self.quietly(line).await?;
@@ -79,7 +74,7 @@ impl Shell {
     /// Runs a kubectl command. Its words are split at spaces.
     pub async fn quietly(&self, line: &str) -> Result<String, Failure> {
         let Output { stdout, stderr, code, .. } = self.start(line).await;
-        if code == 0 { Ok(stdout) } else { Err(Failure::new(format!("`{line}` ended with {code}: {}", stderr.trim()))) }
+        if code == 0 { Ok(stdout) } else { Err(Failure::new(format!("`{line}` exited with {code}: {}", stderr.trim()))) }
     }
 
     /// An object as JSON.
@@ -88,7 +83,7 @@ impl Shell {
         Ok(serde_json::from_str(&text)?)
     }
 
-    /// Asks the registry, and shows that as curl would.
+    /// Queries the registry and prints the equivalent curl command.
     pub async fn curl(&self, path: &str) -> Result<Value, Failure> {
         self.screen.command(&format!("curl -K curlrc $REGISTRY{path}"));
         let text = self.get(path).await?;
@@ -96,7 +91,7 @@ impl Shell {
         Ok(serde_json::from_str(&text)?)
     }
 
-    /// Registers the schema in a file, as someone with curl would who does not know of the operator.
+    /// Registers a schema file directly, bypassing the operator.
     pub async fn curl_register(&self, subject: &str, file: &str) -> Result<Value, Failure> {
         self.screen.command(&format!("curl -K curlrc --json @{file} $REGISTRY/subjects/{subject}/versions"));
         let body = self.checkout.read(file)?;
@@ -107,7 +102,7 @@ impl Shell {
         Ok(serde_json::from_str(&text)?)
     }
 
-    /// The versions of a subject that the registry holds.
+    /// The subject's registered versions.
     pub async fn versions(&self, subject: &str) -> Result<Value, Failure> {
         Ok(serde_json::from_str(&self.get(&format!("/subjects/{subject}/versions")).await?)?)
     }
@@ -121,18 +116,18 @@ impl Shell {
         Ok(())
     }
 
-    /// Checks a claim and shows that it holds.
+    /// Checks a claim and prints it.
     pub fn check<T: PartialEq + Debug>(&self, claim: &str, found: T, wanted: T) -> Result<(), Failure> {
         if found == wanted {
             self.screen.checked(claim);
             return Ok(());
         }
-        Err(Failure::new(format!("not so: {claim} (found {found:?}, wanted {wanted:?})")))
+        Err(Failure::new(format!("check failed: {claim} (found {found:?}, expected {wanted:?})")))
     }
 
     async fn start(&self, line: &str) -> Output {
         let mut words = line.split_whitespace();
-        assert_eq!(words.next(), Some("kubectl"), "the only program of this shell");
+        assert_eq!(words.next(), Some("kubectl"), "this shell only runs kubectl");
         let mut command = Command::new(programs::kubernetes().kubectl);
         let home = self.kubeconfig.parent().unwrap_or(self.checkout.folder());
         command.env("KUBECONFIG", &self.kubeconfig).env("HOME", home).env_remove("KUBECACHEDIR");

@@ -10,7 +10,7 @@ use super::shell::Failure;
 /// The registry account of the operator.
 pub const ACCOUNT: User = User { name: "registrar", password: "demo-password", role: Role::Admin };
 
-/// The servers, the last started first: that is the order in which they are stopped.
+/// The servers, declared in shutdown order.
 #[derive(Debug)]
 pub struct Stage {
     operator: Operator,
@@ -18,7 +18,6 @@ pub struct Stage {
     pub ca: String,
     /// The registry; its registry-wide level is BACKWARD.
     pub registry: Registry,
-    /// The control plane.
     pub server: ApiServer,
 }
 
@@ -39,28 +38,28 @@ impl Stage {
         started("Apicurio Registry 3.3.3 with TLS and basic auth, level BACKWARD", begun);
         let begun = Instant::now();
         chart::install(&server).await;
-        started("the chart, with Helm: definitions, ServiceAccount, RBAC", begun);
+        started("the Helm chart: CRDs, ServiceAccount, RBAC", begun);
         let begun = Instant::now();
         let operator = chart::start_operator(&server).await;
         started("the operator, as that ServiceAccount", begun);
         Self { operator, ca: pki.ca().to_owned(), registry, server }
     }
 
-    /// Where the operator is asked how it is.
+    /// The base URL of the health and metrics endpoints.
     pub fn operator_url(&self) -> String {
         self.operator.url()
     }
 
-    /// Where logs are.
+    /// The log directory.
     pub fn folder(&self) -> &Path {
         self.server.folder()
     }
 
-    /// An operator that ended, whatever it did before, is a failure.
+    /// Fails if the operator has exited.
     pub fn operator_runs(&mut self) -> Result<(), Failure> {
         match self.operator.ended() {
             None => Ok(()),
-            Some(status) => Err(Failure::new(format!("the operator ended, {status}:\n{}", self.operator.log_tail()))),
+            Some(status) => Err(Failure::new(format!("the operator exited, {status}:\n{}", self.operator.log_tail()))),
         }
     }
 }

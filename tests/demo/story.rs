@@ -1,4 +1,4 @@
-//! The story, step by step. A step shows what a person does and sees, and then checks what it claims.
+//! The demo's steps. Each runs a user's commands and checks the result.
 
 use serde_json::{Value, json};
 
@@ -9,7 +9,6 @@ use super::stage::{ACCOUNT, Stage};
 
 const ORDERS: &str = "examples/orders-value.yaml";
 
-/// Tells it all.
 pub async fn tell(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
     credentials(shell, stage).await?;
     first_version(shell).await?;
@@ -78,14 +77,14 @@ async fn imports(shell: &Shell) -> Result<(), Failure> {
 }
 
 async fn first_version(shell: &Shell) -> Result<(), Failure> {
-    shell.screen.step("A first version", "A folder that says where the registry is, and what is to be in it.");
+    shell.screen.step("A first version", "Apply a directory that declares the registry and its schemas.");
     // The default of ten minutes is long for a demo.
     shell.edit("examples/registry.yaml", "driftCheckSeconds: 600", "driftCheckSeconds: 5")?;
     shell.run("kubectl apply -f examples/").await?;
     shell.quietly("kubectl wait --for=condition=Ready --timeout=2m --all rregistry,rschema,rsubject").await?;
     shell.run("kubectl get registrar").await?;
     shell.screen.gap();
-    shell.check("orders-value holds version 1", shell.versions("orders-value").await?, json!([1]))?;
+    shell.check("orders-value has version 1", shell.versions("orders-value").await?, json!([1]))?;
     for (kind, plural, wanted) in [
         ("rregistry", "registries are connected", "Connected"),
         ("rschema", "Schemas are in sync", "InSync"),
@@ -105,11 +104,11 @@ async fn compatible_change(shell: &Shell) -> Result<(), Failure> {
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
     shell.screen.gap();
-    shell.check("orders-value holds versions 1 and 2", shell.versions("orders-value").await?, json!([1, 2]))
+    shell.check("orders-value has versions 1 and 2", shell.versions("orders-value").await?, json!([1, 2]))
 }
 
 async fn incompatible_change(shell: &Shell) -> Result<(), Failure> {
-    let narration = "A new field without a default: with this schema nobody could read the orders that are there.";
+    let narration = "A new field without a default: consumers could not read existing orders.";
     shell.screen.step("An incompatible change", narration);
     shell.edit(ORDERS, PLACED_AT, &format!("{CURRENCY}\n        {PLACED_AT}"))?;
     apply(shell, ORDERS).await?;
@@ -118,7 +117,7 @@ async fn incompatible_change(shell: &Shell) -> Result<(), Failure> {
     let described = shell.run("kubectl describe rschema orders-value").await?;
     let versions = shell.curl("/subjects/orders-value/versions").await?;
     shell.screen.gap();
-    shell.check("the registry still holds versions 1 and 2", versions, json!([1, 2]))?;
+    shell.check("the registry still has versions 1 and 2", versions, json!([1, 2]))?;
     let schema = shell.object("rschema", "orders-value").await?;
     shell.check("Ready is False, Incompatible", reason(&schema), "Incompatible")?;
     let violation = &schema["status"]["compatibility"]["violations"][0];
@@ -136,14 +135,14 @@ async fn the_fix(shell: &Shell) -> Result<(), Failure> {
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
     shell.screen.gap();
-    shell.check("orders-value holds versions 1, 2 and 3", shell.versions("orders-value").await?, json!([1, 2, 3]))?;
+    shell.check("orders-value has versions 1, 2 and 3", shell.versions("orders-value").await?, json!([1, 2, 3]))?;
     let schema = shell.object("rschema", "orders-value").await?;
     shell.check("it is compatible again", condition(&schema, "Compatible")["status"].as_str(), Some("True"))?;
     shell.check("and no longer stalled", condition(&schema, "Stalled"), &Value::Null)
 }
 
 async fn formatting(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
-    shell.screen.step("Only formatting changes", "The same schema in another layout makes no version.");
+    shell.screen.step("Only formatting changes", "Reformatting a schema does not create a version.");
     let before = writes(stage).await;
     shell.edit(ORDERS, CURRENCY_WITH_DEFAULT, CURRENCY_LAID_OUT)?;
     apply(shell, ORDERS).await?;
@@ -151,13 +150,13 @@ async fn formatting(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     shell.run("kubectl get rschema orders-value").await?;
     shell.screen.gap();
     let versions = shell.versions("orders-value").await?;
-    shell.check("orders-value still holds versions 1, 2 and 3", versions, json!([1, 2, 3]))?;
+    shell.check("orders-value still has versions 1, 2 and 3", versions, json!([1, 2, 3]))?;
     shell.check("the registry was not written to", writes(stage).await, before)
 }
 
 async fn tightened(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/orders-value-level.yaml";
-    shell.screen.step("A tighter level", "From now on old readers must be able to read new orders, too.");
+    shell.screen.step("A stricter level", "From now on old readers must be able to read new orders, too.");
     shell.edit(file, "compatibility: BACKWARD", "compatibility: FULL")?;
     apply(shell, file).await?;
     shell.run(&ready("rsubject/orders-value")).await?;
@@ -171,7 +170,7 @@ async fn tightened(shell: &Shell) -> Result<(), Failure> {
 
 async fn one_commit(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/shipments.yaml";
-    let narration = "Schema and level change in one apply; the level is set before the schema is judged.";
+    let narration = "Schema and level change in one apply; the level is set before the schema is checked.";
     shell.screen.step("A breaking change, on purpose", narration);
     shell.edit(file, "compatibility: FULL_TRANSITIVE", "compatibility: NONE")?;
     shell.edit(file, WEIGHT_AS_TEXT, WEIGHT_AS_NUMBER)?;
@@ -179,15 +178,15 @@ async fn one_commit(shell: &Shell) -> Result<(), Failure> {
     shell.run(&ready("rschema/shipments-value")).await?;
     shell.run("kubectl get rsubject,rschema shipments-value").await?;
     shell.screen.gap();
-    shell.check("shipments-value holds versions 1 and 2", shell.versions("shipments-value").await?, json!([1, 2]))?;
+    shell.check("shipments-value has versions 1 and 2", shell.versions("shipments-value").await?, json!([1, 2]))?;
     let warnings = "kubectl get events --output=json --field-selector=type=Warning,involvedObject.name=shipments-value";
-    shell.check("it was never refused on the way", items(&shell.quietly(warnings).await?)?.len(), 0)
+    shell.check("the change was never rejected", items(&shell.quietly(warnings).await?)?.len(), 0)
 }
 
 async fn set_back(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/shipments.yaml";
-    let narration = "The next commit sets the level back, and is told what that means after such a break.";
-    shell.screen.step("And the level again", narration);
+    let narration = "The next commit restores the level. Status reports the versions that violate it.";
+    shell.screen.step("Restoring the level", narration);
     shell.edit(file, "compatibility: NONE", "compatibility: FULL_TRANSITIVE")?;
     apply(shell, file).await?;
     shell.run(&ready("rsubject/shipments-value")).await?;
@@ -197,14 +196,14 @@ async fn set_back(shell: &Shell) -> Result<(), Failure> {
     shell.screen.gap();
     shell.check("FULL_TRANSITIVE is in force", in_force, &json!("FULL_TRANSITIVE"))?;
     let broken = &history["violations"][0];
-    shell.check("version 2 is named as what breaks it", &broken["version"], &json!(2))?;
+    shell.check("version 2 is reported as a violation", &broken["version"], &json!(2))?;
     let is_frozen = history["advice"].to_string().contains("SubjectFrozen");
-    shell.check("no schema could pass it any more, and the way out is told", is_frozen, true)
+    shell.check("status explains that no new schema can pass, and how to fix that", is_frozen, true)
 }
 
 async fn advised(shell: &Shell) -> Result<(), Failure> {
-    let narration = "A field gets another name. Every level lets that pass; the old values are lost all the same.";
-    shell.screen.step("What no verdict says", narration);
+    let narration = "A field is renamed. Every level accepts the change, but the old values are lost.";
+    shell.screen.step("Compatible, but data is lost", narration);
     shell.edit(ORDERS, NOTE, REMARK)?;
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
@@ -212,15 +211,15 @@ async fn advised(shell: &Shell) -> Result<(), Failure> {
     let schema = shell.object("rschema", "orders-value").await?;
     shell.screen.gap();
     let versions = shell.versions("orders-value").await?;
-    shell.check("orders-value holds versions 1 to 5", versions, json!([1, 2, 3, 4, 5]))?;
+    shell.check("orders-value has versions 1 to 5", versions, json!([1, 2, 3, 4, 5]))?;
     let codes = schema["status"]["advice"].as_array().cloned().unwrap_or_default();
     let is_told = codes.iter().any(|advice| advice["code"] == "RenameWithoutAlias");
     shell.check("the advice names the lost values", is_told, true)
 }
 
 async fn behind_the_back(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
-    let narration = "Someone registers a version by hand. (Looked for every 5 s here, every 10 min by default.)";
-    shell.screen.step("Behind the operator's back", narration);
+    let narration = "Someone registers a version by hand. (Drift is checked every 5 s here, every 10 min by default.)";
+    shell.screen.step("An external change", narration);
     let text = schema_text(&shell.checkout.read(ORDERS)?).replace(PLACED_AT, &format!("{CHANNEL}\n{PLACED_AT}"));
     shell.checkout.write("by-hand.json", &json!({"schema": text}).to_string())?;
     shell.curl_register("orders-value", "by-hand.json").await?;
@@ -233,12 +232,12 @@ async fn behind_the_back(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     shell.check("Ready is False, Drifted", reason(&schema), "Drifted")?;
     let message = condition(&schema, "Ready")["message"].as_str().unwrap_or_default();
     shell.check("the message names version 4", message.contains("version 4"), true)?;
-    shell.check("version 4 was left as it is", shell.versions("orders-value").await?, json!([1, 2, 3, 4]))?;
+    shell.check("version 4 is unchanged", shell.versions("orders-value").await?, json!([1, 2, 3, 4]))?;
     shell.check("the registry was not written to", writes(stage).await, before)
 }
 
 async fn taken_over(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
-    shell.screen.step("And taken over", "The team likes that version: what it adds goes into the file.");
+    shell.screen.step("Adopting the change", "The team keeps that version by copying its change into the manifest.");
     let before = writes(stage).await;
     shell.edit(ORDERS, PLACED_AT, &format!("{CHANNEL}\n        {PLACED_AT}"))?;
     apply(shell, ORDERS).await?;
@@ -251,11 +250,11 @@ async fn taken_over(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     shell.check("the registry was not written to", writes(stage).await, before)
 }
 
-/// Not a step of the story, but true through all of it.
+/// Checks invariants of the whole run.
 fn all_along(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
-    shell.screen.title("All along");
+    shell.screen.title("Throughout the demo");
     stage.operator_runs()?;
-    shell.screen.checked("the operator ran");
+    shell.screen.checked("the operator kept running");
     let asked = stage.server.audit().into_iter().filter(|entry| entry.user == chart::USER);
     let (forbidden, allowed): (Vec<_>, Vec<_>) = asked.partition(|entry| entry.code == 403);
     let claim = format!("none of its {} requests to the API server was forbidden", allowed.len());
@@ -289,13 +288,13 @@ const CURRENCY_LAID_OUT: &str = "{
 const WEIGHT_AS_TEXT: &str = r#"{"name": "weight", "type": "string"}"#;
 const WEIGHT_AS_NUMBER: &str = r#"{"name": "weight", "type": "double"}"#;
 
-/// How often the registry was asked to register something for orders-value.
+/// Counts register requests for orders-value.
 async fn writes(stage: &Stage) -> usize {
     let of_orders = |request: &Request| request.is_write() && request.path.contains("/subjects/orders-value/");
     stage.registry.requests_so_far().await.iter().filter(|request| of_orders(request)).count()
 }
 
-/// The schema in a file with one Schema, which ends with it.
+/// Extracts the schema text, which must be the manifest's last field.
 fn schema_text(file: &str) -> String {
     file.split_once("schema: |\n").map_or(file, |(_, text)| text).to_owned()
 }

@@ -1,4 +1,4 @@
-//! What users copy works: the files in `examples/`, and the YAML in README.md.
+//! Validates the files in `examples/` and the YAML in the docs.
 
 #[path = "../harness/mod.rs"]
 mod harness;

@@ -1,5 +1,6 @@
-//! Answers much as Apicurio 3.3.3 does through its `ccompat` API, where that differs from Confluent's in what a client
-//! sees. There are no recordings of it: the real server is part of the tests. This one is for faults and lag.
+//! Approximates Apicurio 3.3.3's `ccompat` API where it differs from Confluent's.
+//!
+//! Used only for faults and lag. It has no recordings, because other tests run the real server.
 
 use serde_json::{Map, Value, json};
 
@@ -8,7 +9,7 @@ use super::judge::{Comparison, Difference, Judge};
 use super::store::{Entry, GLOBAL, Store};
 use super::text;
 
-/// Where its `ccompat` API stands.
+/// The base path of the `ccompat` API.
 pub const PREFIX: &str = "/apis/ccompat/v7";
 
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
@@ -37,7 +38,7 @@ pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
     plain(answer.unwrap_or_else(|rejection| rejection))
 }
 
-/// It answers with the plain type, whatever was asked for.
+/// Apicurio responds with the plain JSON content type, whatever the Accept header.
 fn plain(answer: Answer) -> Answer {
     Answer { content_type: Some("application/json".to_owned()), ..answer }
 }
@@ -52,7 +53,7 @@ fn versions(store: &Store, subject: &str, request: &Request) -> Result<Answer, A
         return Err(subject_not_found(subject));
     }
     let number = |key, default| request.param(key).and_then(|text| text.parse().ok()).unwrap_or(default);
-    // Only the first 500 can be had, in pages or not.
+    // Only the first 500 are available, even with paging.
     let page = numbers.into_iter().take(500).skip(number("offset", 0)).take(number("limit", 500));
     Ok(Answer::ok(page.map(Value::from).collect()))
 }
@@ -77,7 +78,7 @@ fn stored(subject: &str, entry: &Entry) -> Value {
     body
 }
 
-/// Type, text as sent, text in its own form.
+/// The request's schema type, raw text and canonical text.
 fn sent(request: &Request) -> Option<(String, String, String)> {
     let body = request.json()?;
     let schema_type = body["schemaType"].as_str().unwrap_or("AVRO").to_owned();
@@ -86,7 +87,7 @@ fn sent(request: &Request) -> Option<(String, String, String)> {
     Some((schema_type, raw, canonical.identity))
 }
 
-/// An invalid schema is one that is not found.
+/// An invalid schema is reported as not found.
 fn lookup(store: &Store, request: &Request, subject: &str) -> Result<Answer, Answer> {
     if !store.exists(subject) {
         return Err(subject_not_found(subject));
@@ -133,7 +134,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
     Ok(Answer::ok(json!({"id": id})))
 }
 
-/// It never says why.
+/// The response includes no reasons.
 fn check(store: &Store, judge: &Judge, request: &Request, subject: &str) -> Result<Answer, Answer> {
     if !store.is_live(subject) {
         return Err(subject_not_found(subject));
@@ -164,7 +165,7 @@ fn level_of(store: &Store, subject: &str) -> String {
     level(subject).or_else(|| level(GLOBAL)).and_then(Value::as_str).unwrap_or("NONE").to_owned()
 }
 
-/// A subject without a level of its own reads NONE, unless what is in force is asked for.
+/// An unconfigured subject returns NONE unless the effective level is requested.
 fn config(store: &mut Store, request: &Request, subject: &str) -> Result<Answer, Answer> {
     match request.method.as_str() {
         "GET" if subject != GLOBAL && !store.exists(subject) => Err(subject_not_found(subject)),

@@ -1,4 +1,4 @@
-//! Answers as Confluent Schema Registry 8.3.1 does, without rules and contexts.
+//! Emulates Confluent Schema Registry 8.3.1, without rules and contexts.
 
 mod compatibility;
 mod delete;
@@ -19,7 +19,7 @@ use read::{by_id, find, lookup, schema, stored, subjects, versions};
 use register::register;
 use settings::{config, mode, mode_of};
 
-/// A result whose error is an answer too.
+/// A result whose error is an HTTP response.
 type Answered<T = Answer> = Result<T, Answer>;
 
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
@@ -90,7 +90,7 @@ fn not_permitted(message: String) -> Answer {
     Answer::error(422, 42205, message)
 }
 
-/// What a mode is called that takes no writes.
+/// Fails if the subject's mode forbids writes.
 fn writable(store: &Store, subject: &str) -> Answered<()> {
     if mode_of(store, subject).starts_with("READONLY") {
         let subject = if subject == GLOBAL { "null" } else { subject };

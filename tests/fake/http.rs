@@ -1,8 +1,8 @@
-//! A request as the fake sees it, and an answer as it gives it.
+//! The fake's request and response types.
 
 use serde_json::{Value, json};
 
-/// What every flavour answers with, except for routes that it does not know.
+/// The response content type, except for unknown routes.
 pub const REGISTRY_JSON: &str = "application/vnd.schemaregistry.v1+json";
 
 /// A request, decoded.
@@ -16,7 +16,7 @@ pub struct Request {
 }
 
 impl Request {
-    /// `path` as it stands in a URL, with its query.
+    /// `path` is percent-encoded and includes the query.
     pub fn new(method: &str, path: &str, body: Vec<u8>) -> Request {
         let (path, query) = path.split_once('?').unwrap_or((path, ""));
         let path = path.split('/').filter(|segment| !segment.is_empty()).map(decoded).collect();
@@ -43,7 +43,7 @@ impl Request {
         (self.method.as_str(), self.path.iter().map(String::as_str).collect())
     }
 
-    /// Whether it asks for a change.
+    /// Whether the request modifies the registry.
     pub fn is_write(&self) -> bool {
         match self.parts() {
             ("GET" | "HEAD", _) => false,
@@ -52,7 +52,7 @@ impl Request {
         }
     }
 
-    /// The subject, if it is about one.
+    /// The subject in the path, if any.
     pub fn subject(&self) -> Option<&str> {
         match self.parts().1.as_slice() {
             ["subjects" | "config" | "mode", subject, ..] | ["compatibility", "subjects", subject, ..] => {
@@ -67,7 +67,6 @@ fn decoded(text: &str) -> String {
     percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-/// An answer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
     pub status: u16,
@@ -91,7 +90,7 @@ impl Answer {
         }
     }
 
-    /// A refusal in the registries' common form.
+    /// An error in the registries' common format.
     pub fn error(status: u16, code: i64, message: impl Into<String>) -> Answer {
         Answer::json(status, json!({"error_code": code, "message": message.into()}))
     }
@@ -110,7 +109,7 @@ impl Answer {
         self
     }
 
-    /// The body as JSON, null where it is none.
+    /// The parsed body, or null if it is not JSON.
     pub fn value(&self) -> Value {
         serde_json::from_slice(&self.body).unwrap_or_default()
     }

@@ -1,4 +1,4 @@
-//! Who decides whether two schemas are compatible, for the fake: a closure, by default a few rules of Avro.
+//! The fake's pluggable compatibility checker. The default implements a few Avro rules.
 
 use std::sync::Arc;
 
@@ -11,13 +11,13 @@ pub struct Comparison<'a> {
     pub schema_type: &'a str,
     /// The candidate, as it was sent.
     pub new: &'a str,
-    /// The version, as the registry keeps it.
+    /// The stored version's text.
     pub old: &'a str,
     /// BACKWARD: the new schema reads. Otherwise the old one does.
     pub backward: bool,
 }
 
-/// One thing that breaks a reader.
+/// An incompatibility.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Difference {
     /// A field of the reader has no default, and the writer lacks it.
@@ -26,14 +26,14 @@ pub enum Difference {
     Type { path: String, reader: String, writer: String },
     /// Records with different names.
     Name { expected: String },
-    /// In the registry's own words.
+    /// A verbatim registry message.
     Words(String),
 }
 
-/// Answers with what breaks; nothing means compatible.
+/// Returns the incompatibilities; empty means compatible.
 pub type Judge = Arc<dyn Fn(&Comparison) -> Vec<Difference> + Send + Sync>;
 
-/// Of Avro: names of records, fields without default, and primitive types. All else is compatible.
+/// Checks Avro record names, missing defaults and primitive types. Accepts everything else.
 pub fn simple(comparison: &Comparison) -> Vec<Difference> {
     if comparison.schema_type != "AVRO" {
         return Vec::new();

@@ -1,4 +1,4 @@
-//! Answers as Karapace 6.2.0 does, without users.
+//! Emulates Karapace 6.2.0 without authentication.
 
 use serde_json::{Map, Value, json};
 
@@ -10,7 +10,7 @@ use super::text::{self, Canonical};
 
 const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
-/// It cuts messages here.
+/// Karapace truncates messages to this length.
 const MESSAGE: usize = 300;
 
 type Answered<T = Answer> = Result<T, Answer>;
@@ -78,7 +78,7 @@ fn version_not_found(version: impl std::fmt::Display) -> Answer {
     Answer::error(404, 40402, format!("Version {version} not found."))
 }
 
-/// Whether it was ever heard of: also by a level that was set or removed.
+/// Whether the subject exists. Setting or removing a level also creates it.
 fn known(store: &Store, subject: &str) -> bool {
     store.exists(subject) || store.configs.contains_key(subject)
 }
@@ -155,7 +155,7 @@ fn by_id(store: &Store, id: &str, what: &[&str]) -> Answered {
     match what {
         [] => {
             let entry = store.by_id(number).map(|(_, entry)| entry);
-            // It keeps contents for ever.
+            // Karapace never deletes schema content.
             let entry = entry.or_else(|| store.kept.iter().find(|entry| entry.id == number));
             entry.map(|entry| Answer::ok(schema(entry))).ok_or_else(|| Answer::error(404, 40403, "Schema not found"))
         }
@@ -168,7 +168,7 @@ fn by_id(store: &Store, id: &str, what: &[&str]) -> Answered {
     }
 }
 
-// ---- what a request carries
+// ---- request parsing
 
 /// Whether a version of the subject references a deleted one, which breaks every comparison.
 fn has_dead_reference(store: &Store, subject: &str) -> bool {
@@ -231,7 +231,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
             && entry.text == sent.canonical.text
             && entry.references == sent.references
     };
-    // The format is no part of what it knows a schema by.
+    // Karapace ignores the schema type when matching.
     if let Some(entry) =
         store.live(subject).find(|entry| entry.text == sent.canonical.text && entry.references == sent.references)
     {
@@ -251,7 +251,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
     }
     let kept = || store.everything().map(|(_, entry)| entry).chain(&store.kept);
     let known = kept().find(|entry| same(entry)).map(|entry| entry.id);
-    // A text that it knows already is read back in the format that it had first.
+    // A known text keeps the type that it was first registered with.
     let first = kept().find(|entry| entry.text == sent.canonical.text).map(|entry| entry.schema_type.clone());
     let entry = Entry {
         version: store.next_version(subject),
@@ -321,7 +321,7 @@ fn delete_version(store: &mut Store, request: &Request, subject: &str, version: 
 
 // ---- compatibility
 
-/// Of the first version, oldest first, that the schema does not go with.
+/// The messages for the oldest incompatible version.
 fn incompatibilities(judge: &Judge, sent: &Sent, targets: &[Entry], level: &str) -> Option<Vec<String>> {
     let level = level.trim_end_matches("_TRANSITIVE");
     targets.iter().filter(|_| level != "NONE").find_map(|old| {
@@ -356,7 +356,7 @@ fn check(store: &Store, judge: &Judge, request: &Request, subject: &str, version
         }
     };
     let level = level_of(store, subject);
-    // A transitive level looks at all, whichever version was named.
+    // A transitive level checks all versions, whichever was requested.
     let targets: Vec<Entry> =
         if level.ends_with("_TRANSITIVE") { store.live(subject).cloned().collect() } else { vec![named.clone()] };
     Ok(Answer::ok(match incompatibilities(judge, &sent, &targets, &level) {
@@ -402,7 +402,7 @@ fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
             Ok(Answer::ok(json!({"compatibility": word})))
         }
         "DELETE" if subject != GLOBAL => {
-            // Whoever was never heard of is known from now on.
+            // This creates an unknown subject.
             store.configs.insert(subject.to_owned(), Map::new());
             Ok(Answer::ok(json!({"compatibility": level_of(store, subject)})))
         }
@@ -410,7 +410,7 @@ fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     }
 }
 
-/// How its validation of bodies says that the level is missing, or no string.
+/// The validation error for a missing or non-string level.
 fn missing(body: &Value) -> Answer {
     let complaint = match body.get("compatibility") {
         None => json!({"type": "missing", "loc": ["body", "compatibility"], "msg": "Field required", "input": body}),

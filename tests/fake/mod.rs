@@ -1,9 +1,9 @@
-//! An in-process schema registry for what a real one cannot be told to do: faults, lag, other implementations' answers.
+//! An in-process schema registry that simulates faults, lag and other implementations.
 //!
-//! Confluent's and Karapace's flavours are held to reality: `tests/registry/recordings.rs` replays what real servers
-//! answered. Compatibility is decided by a [`Judge`], by default a few rules of Avro.
+//! `tests/registry/recordings.rs` verifies the Confluent and Karapace flavours against real responses. A [`Judge`]
+//! decides compatibility, by default with a few Avro rules.
 //!
-//! Included by a test binary with `#[path = "../fake/mod.rs"] mod fake;`.
+//! Include it with `#[path = "../fake/mod.rs"] mod fake;`.
 
 // Each test binary uses a part of the fake.
 #![allow(dead_code)]
@@ -36,7 +36,7 @@ pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
 use store::{Entry, Store};
 
-/// Whose answers the fake gives.
+/// The implementation to emulate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flavour {
     /// 8.3.1, the community build.
@@ -47,30 +47,30 @@ pub enum Flavour {
     Apicurio,
 }
 
-/// What goes wrong with a request.
+/// A fault to inject into a request.
 #[derive(Clone, Debug)]
 pub enum Fault {
-    /// Answered as usual, after so long.
+    /// Responds normally after a delay.
     Delay(Duration),
-    /// Not done, never answered.
+    /// Hangs without applying the request.
     NeverAnswer,
-    /// Done, never answered.
+    /// Applies the request, then hangs.
     DoneNeverAnswer,
-    /// Not done; the connection breaks off.
+    /// Resets the connection without applying the request.
     Reset,
-    /// Done; the connection breaks off.
+    /// Applies the request, then resets the connection.
     DoneReset,
-    /// Not done; answered so.
+    /// Sends this response without applying the request.
     Reply(Answer),
-    /// Done; answered so all the same.
+    /// Applies the request, then sends this response.
     DoneReply(Answer),
-    /// An answer of this type that never ends.
+    /// An endless response with this content type.
     Endless,
-    /// An answer that breaks off in the middle.
+    /// A response that ends mid-body.
     Truncated,
 }
 
-/// A request that arrived, in the order of arrival.
+/// An entry in the request log.
 #[derive(Clone, Debug)]
 pub struct Logged {
     pub request: Request,
@@ -96,7 +96,7 @@ struct Shared {
 
 struct Inner {
     store: Store,
-    /// As it was before the last write, for reads that lag.
+    /// The state before the last write, for stale reads.
     before: Store,
     lagging_reads: usize,
     /// Serves all reads while a replay lasts.
@@ -142,18 +142,18 @@ impl Fake {
         Fake { flavour: self.flavour, address, shared: self.shared.clone(), server }
     }
 
-    /// Lets the next `times` requests of a route go wrong. `{}` in it stands for any segment: `GET /subjects/{}/versions`;
-    /// `*` alone is every route. The base URL's prefix is left out.
+    /// Injects a fault into the next `times` requests to a route, such as `GET /subjects/{}/versions`. `{}` matches any
+    /// segment and `*` any route. Omit the base URL's prefix.
     pub fn fail(&self, route: &str, times: usize, fault: Fault) {
         self.inner().faults.push((route.to_owned(), times, fault));
     }
 
-    /// Faults that have not happened yet do not.
+    /// Clears pending faults.
     pub fn heal(&self) {
         self.inner().faults.clear();
     }
 
-    /// The next `reads` reads answer as before the last write.
+    /// The next `reads` reads return the state before the last write.
     pub fn lag(&self, reads: usize) {
         self.inner().lagging_reads = reads;
     }
@@ -182,22 +182,22 @@ impl Fake {
         store.add(subject, Entry { version, id, schema_type, text, identity, references, metadata, deleted, ts });
     }
 
-    /// Who decides about compatibility from now on.
+    /// Replaces the compatibility checker.
     pub fn judge(&self, judge: impl Fn(&Comparison) -> Vec<Difference> + Send + Sync + 'static) {
         self.inner().judge = Arc::new(judge);
     }
 
-    /// What arrived so far.
+    /// The requests received so far.
     pub fn log(&self) -> Vec<Logged> {
         self.inner().log.clone()
     }
 
-    /// The routes of what arrived so far.
+    /// The routes of the requests received so far.
     pub fn routes(&self) -> Vec<String> {
         self.inner().log.iter().map(|logged| logged.route.clone()).collect()
     }
 
-    /// How often a route was asked for, written as in [`Fake::fail`].
+    /// Counts requests to a route, written as in [`Fake::fail`].
     pub fn count(&self, route: &str) -> usize {
         self.inner().log.iter().filter(|logged| logged.route == route).count()
     }
@@ -208,24 +208,23 @@ impl Fake {
         times.collect::<Vec<_>>().windows(2).map(|pair| pair[1] - pair[0]).collect()
     }
 
-    /// Forgets what arrived.
     pub fn clear_log(&self) {
         self.inner().log.clear();
     }
 
-    /// Does something behind everybody's back: not over HTTP, without faults, not in the log.
+    /// Applies a request directly, bypassing HTTP, faults and the log.
     pub fn behind(&self, method: &str, path: &str, body: Value) -> Answer {
         let prefix = if self.flavour == Flavour::Apicurio { apicurio::PREFIX } else { "" };
         let body = if body.is_null() { Vec::new() } else { body.to_string().into_bytes() };
         self.inner().handle(self.flavour, &Request::new(method, &format!("{prefix}{path}"), body))
     }
 
-    /// Ids are given from here on.
+    /// Sets the next schema id.
     pub fn ids_from(&self, id: i64) {
         self.inner().store.next_id = id;
     }
 
-    /// Stops listening and cuts every connection. What is stored stays.
+    /// Stops listening and resets all connections, keeping the data.
     pub fn stop(&self) {
         if let Some(server) = self.server.lock().expect("no panic while locked").take() {
             server.abort();
@@ -272,7 +271,7 @@ impl Inner {
         handle(&mut self.store, &judge, request)
     }
 
-    /// The first fault that waits for this route.
+    /// The next pending fault for this route.
     fn fault(&mut self, route: &str) -> Option<Fault> {
         let at = self.faults.iter().position(|(of, times, _)| *times > 0 && (of == route || of == "*"))?;
         self.faults[at].1 -= 1;
@@ -280,7 +279,7 @@ impl Inner {
     }
 }
 
-/// Whether a flavour can read a schema: of Protobuf it knows messages of scalar fields only.
+/// Whether the fake can parse a schema. Protobuf support is limited to scalar fields.
 pub fn reads(flavour: Flavour, schema_type: &str, schema: &str) -> bool {
     match flavour {
         Flavour::Karapace => text::karapace(schema_type, schema, &[]).is_ok(),

@@ -1,4 +1,4 @@
-//! The HTTP server of the fake: on loopback, on a free port, with connections that can be cut.
+//! The fake's loopback HTTP server, whose connections can be reset.
 
 use std::io;
 use std::net::SocketAddr;
@@ -12,7 +12,7 @@ use axum::serve::{IncomingStream, Listener};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 
-/// Cuts a connection: what is written from then on fails, and the peer sees a reset.
+/// A handle that resets a connection: later writes fail.
 #[derive(Clone, Debug, Default)]
 pub struct Cut(Arc<AtomicBool>);
 
@@ -35,7 +35,6 @@ impl Connected<IncomingStream<'_, Cuttable>> for Cut {
 /// A listener whose connections can be cut.
 pub struct Cuttable(pub TcpListener);
 
-/// One of its connections.
 pub struct Connection {
     stream: TcpStream,
     cut: Cut,
@@ -65,7 +64,7 @@ impl AsyncRead for Connection {
 impl AsyncWrite for Connection {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context, bytes: &[u8]) -> Poll<io::Result<usize>> {
         if let Err(error) = self.cut.check() {
-            // Closing with nothing to linger for sends a reset rather than an orderly end.
+            // Zero linger makes close send RST instead of FIN.
             self.stream.set_zero_linger()?;
             return Poll::Ready(Err(error));
         }

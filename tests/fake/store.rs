@@ -1,11 +1,11 @@
-//! What a registry holds.
+//! The fake registry's data.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
-/// The key under which the registry-wide level and mode stand. No subject is called so.
+/// The key of the global level and mode. Not a valid subject name.
 pub const GLOBAL: &str = "";
 
 /// A version of a subject.
@@ -24,19 +24,18 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The text that the judge compares: with Avro references inlined.
+    /// The text for compatibility checks, with Avro references inlined.
     pub fn compared(&self) -> &str {
         if self.references.is_empty() { &self.text } else { &self.identity }
     }
 }
 
-/// Everything.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub subjects: BTreeMap<String, BTreeMap<i64, Entry>>,
     pub configs: BTreeMap<String, Map<String, Value>>,
     pub modes: BTreeMap<String, String>,
-    /// Ids of contents that no version holds any more, where a registry keeps them for ever.
+    /// Deleted content, for registries that never release ids.
     pub kept: Vec<Entry>,
     pub next_id: i64,
     pub clock: i64,
@@ -109,14 +108,14 @@ impl Store {
         self.subjects.entry(subject.to_owned()).or_default().insert(entry.version, entry);
     }
 
-    /// Marks versions as deleted and answers their numbers.
+    /// Marks versions as deleted and returns their numbers.
     pub fn soft_delete(&mut self, subject: &str, only: Option<i64>) -> Vec<i64> {
         let versions = self.subjects.get_mut(subject).into_iter().flat_map(|versions| versions.values_mut());
         let chosen = versions.filter(|entry| !entry.deleted && only.is_none_or(|only| entry.version == only));
         chosen.map(|entry| (entry.deleted = true, entry.version).1).collect()
     }
 
-    /// Removes versions for good and answers their numbers. With the last one goes what was set for the subject.
+    /// Removes versions permanently and returns their numbers. Removing the last also removes the subject's settings.
     pub fn hard_delete(&mut self, subject: &str, only: Option<i64>) -> Vec<i64> {
         let Some(versions) = self.subjects.get_mut(subject) else {
             return Vec::new();
@@ -141,7 +140,7 @@ impl Store {
     }
 }
 
-/// The same for the same content, everywhere.
+/// A deterministic hash of the content.
 pub fn guid(text: &str, metadata: Option<&Value>) -> String {
     let digest = Sha256::digest(format!("{text}\n{}", metadata.map(Value::to_string).unwrap_or_default()));
     let hex: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();

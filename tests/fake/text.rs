@@ -1,6 +1,6 @@
-//! Schema texts as registries keep them: Confluent's canonical forms and Karapace's, of what the tests use of each format.
+//! Confluent's and Karapace's canonical forms, for the syntax that the tests use.
 //!
-//! Written from recordings, apart from the product's own notion of equality, which it is to be held against.
+//! Derived from recordings and independent of the product's canonical form, so that it can serve as an oracle.
 
 mod avro;
 
@@ -137,17 +137,19 @@ impl<'de> Visitor<'de> for JsonVisitor {
     }
 }
 
-/// A schema as a registry keeps it.
+/// A schema in the registry's stored form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Canonical {
-    /// What the registry answers.
+    /// The text that the registry returns.
     pub text: String,
-    /// Equal for what the registry takes for the same schema, looking closer than at the text.
+    /// Equal for schemas that the registry considers semantically equal.
     pub identity: String,
 }
 
-/// As Confluent keeps it; else what its parser says, after `details: `. Normalizing sorts the keys of JSON Schema,
-/// and aliases and unknown properties of Avro; in Protobuf it only qualifies type names.
+/// Confluent's stored form, or the parser error that follows `details: `.
+///
+/// Normalizing sorts JSON Schema keys, and Avro aliases and unknown properties. In Protobuf it only qualifies type
+/// names.
 pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[String]) -> Result<Canonical, String> {
     match schema_type {
         "AVRO" => {
@@ -183,7 +185,7 @@ pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[S
     }
 }
 
-/// As Karapace keeps it: JSON with sorted keys. Two texts of Avro that mean the same are the same only for a lookup.
+/// Karapace's stored form: JSON with sorted keys. Only lookups compare Avro semantically.
 pub fn karapace(schema_type: &str, text: &str, references: &[String]) -> Result<Canonical, String> {
     match schema_type {
         // It keeps comments.

@@ -1,4 +1,4 @@
-//! Avro schemas: named types by number, so that they can refer to each other in any way.
+//! Generates Avro schemas. Named types are indexed, which allows arbitrary references.
 
 use std::collections::HashSet;
 
@@ -25,7 +25,6 @@ const NAMESPACES: [&str; 2] = ["n", "m"];
 const FIELDS: [&str; 5] = ["a", "b", "c", "d", "e"];
 const SYMBOLS: [&str; 4] = ["P", "Q", "R", "S"];
 
-/// A schema.
 #[derive(Clone, Debug)]
 pub struct Avro {
     pub definitions: Vec<Definition>,
@@ -39,7 +38,7 @@ pub enum Type {
     Array(Box<Type>),
     Map(Box<Type>),
     Union(Vec<Type>),
-    /// A definition, by its place.
+    /// An index into the definitions.
     Named(usize),
 }
 
@@ -68,7 +67,7 @@ pub struct Field {
     pub default: Option<u8>,
 }
 
-/// A change of a schema; what it does depends on what is at the place.
+/// A mutation whose effect depends on the target element.
 #[derive(Clone, Debug)]
 pub struct Edit {
     what: u8,
@@ -78,13 +77,12 @@ pub struct Edit {
     default: Option<u8>,
 }
 
-/// Any schema.
 pub fn schemas() -> impl Strategy<Value = Avro> {
     (vec(definition(), 1..5), prop_oneof![4 => Just(Type::Named(0)), 1 => kind()])
         .prop_map(|(definitions, root)| Avro { definitions, root }.repaired())
 }
 
-/// A schema, and one that was made of it by some changes.
+/// A schema and a mutated copy.
 pub fn changes() -> impl Strategy<Value = (Avro, Avro)> {
     (schemas(), vec(edit(), 0..4)).prop_map(|(old, edits)| {
         let new = edits.iter().fold(old.clone(), Avro::edited);
@@ -92,7 +90,7 @@ pub fn changes() -> impl Strategy<Value = (Avro, Avro)> {
     })
 }
 
-/// The same, and then names and aliases cross: what has an alias is still there, or has moved to another namespace.
+/// Changes with colliding names and aliases: the aliased name still exists or has moved to another namespace.
 #[allow(dead_code, reason = "not every suite needs it")]
 pub fn crossed() -> impl Strategy<Value = (Avro, Avro)> {
     (changes(), vec(any::<(u8, u16, u16)>(), 1..3)).prop_map(|((old, mut new), crossings)| {
@@ -156,7 +154,6 @@ fn edit() -> impl Strategy<Value = Edit> {
 }
 
 impl Avro {
-    /// The schema with a change made.
     pub fn edited(mut self, edit: &Edit) -> Avro {
         if let Some(at) = place(&self.definitions, edit.at) {
             self.definitions[at].edit(edit);
@@ -188,8 +185,7 @@ impl Avro {
         }
     }
 
-    /// The same with every definition under another name, wherever it is named. Names that differ only in their
-    /// namespaces still do.
+    /// Renames every definition consistently. Equal short names stay equal.
     pub fn renamed(mut self) -> Avro {
         let other = |name: &String| name.replace("n.", "x.y.Renamed").replace("m.", "z.Renamed");
         for definition in &mut self.definitions {
@@ -199,14 +195,14 @@ impl Avro {
         self
     }
 
-    /// The same with fields, symbols and branches in another order.
+    /// Reorders fields, symbols and branches.
     pub fn reordered(mut self, order: u64) -> Avro {
         for definition in &mut self.definitions {
             match &mut definition.body {
                 Body::Record(fields) => {
                     shuffle(fields, order);
                     fields.iter_mut().for_each(|field| {
-                        // A default is one of the first branch: that one stays.
+                        // The default belongs to the first branch, so that branch stays first.
                         let from = usize::from(field.default.is_some());
                         field.kind.reorder(order, from);
                     });
@@ -219,12 +215,12 @@ impl Avro {
         self
     }
 
-    /// One text, each type written where it is met first.
+    /// Renders one text, defining each type at first use.
     pub fn text(&self) -> String {
         self.written(&self.root, &mut HashSet::new()).to_string()
     }
 
-    /// A text, and texts that it refers to: name and text, each after those that it needs itself.
+    /// Renders a text and its references, as name and text in dependency order.
     pub fn text_and_references(&self) -> (String, Vec<(String, String)>) {
         let mut outside = HashSet::new();
         let mut references = Vec::new();
@@ -238,7 +234,7 @@ impl Avro {
         (self.written(&self.root, &mut outside).to_string(), references)
     }
 
-    /// Makes it valid where it is not, with as little change as there can be.
+    /// Makes the schema valid with minimal changes.
     fn repaired(mut self) -> Avro {
         let mut names = HashSet::new();
         for (at, definition) in self.definitions.iter_mut().enumerate() {
@@ -328,7 +324,7 @@ impl Avro {
             Type::Map(_) => Some(json!({})),
             Type::Union(branches) => self.default(branches.first()?, which),
             Type::Named(at) => match &self.definitions[*at].body {
-                // One that holds another record may not be known yet.
+                // A nested record may not be defined yet.
                 Body::Record(fields) => {
                     let is_primitive = |field: &Field| matches!(field.kind, Type::Primitive(_));
                     let value = |field: &Field| Some((field.name.clone(), self.default(&field.kind, which)?));
@@ -342,7 +338,7 @@ impl Avro {
     }
 }
 
-/// Fields of one name are one field, and an alias names no field of the same record.
+/// Removes duplicate fields, and aliases that name a sibling field.
 fn repair_fields(fields: &mut Vec<Field>) {
     let mut names = HashSet::new();
     fields.retain(|field| names.insert(field.name.clone()));
@@ -405,7 +401,7 @@ fn edit_fields(fields: &mut Vec<Field>, edit: &Edit, other_name: &str) {
     }
 }
 
-/// A type that reads it, or that it reads.
+/// A type related to `kind` by promotion, in either direction.
 fn promoted(kind: &Type, with: u16) -> Type {
     match kind {
         Type::Primitive(at @ 2..=5) => Type::Primitive(2 + (at - 2 + 1 + usize::from(with) % 3) % 4),
@@ -438,8 +434,7 @@ impl Type {
         }
     }
 
-    /// Types are there, unions hold no union and no type twice, and a value of a record need not go on for ever: it
-    /// has an earlier type, or itself, only where there can be none of it.
+    /// Ensures that references resolve, unions have no nested unions or duplicates, and recursion can terminate.
     fn repair(&mut self, owner: Option<usize>, names: &[String]) {
         match self {
             Type::Named(at) => {

@@ -1,5 +1,6 @@
-//! Small schemas of each format and changes of them, for tests that hold for any schema. What is generated is a model,
-//! which shrinks, and from which texts are written in more than one way.
+//! Generators of small schemas and changes for property tests.
+//!
+//! Each produces a shrinkable model that can be rendered in several equivalent ways.
 
 #![allow(dead_code, reason = "each test uses a part")]
 
@@ -12,8 +13,8 @@ use std::fmt::Debug;
 use proptest::strategy::Strategy;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-/// Checks a property on so many generated values. They are the same in every run, unless PROPERTY_SEED is set; with
-/// PROPERTY_TIMES there are so many times as many.
+/// Checks a property on `cases` generated values. PROPERTY_SEED overrides the fixed seed, and PROPERTY_TIMES multiplies
+/// the count.
 pub fn for_all<S>(cases: u32, values: S, property: impl Fn(&S::Value) -> Result<(), String>)
 where
     S: Strategy,
@@ -31,17 +32,17 @@ where
     assert!(reported.is_none(), "{}", reported.unwrap_or_default());
 }
 
-/// The element at a place that is counted round and round.
+/// The element at `at` modulo the length.
 pub fn around<T>(all: &[T], at: u16) -> Option<&T> {
     all.get(usize::from(at).checked_rem(all.len())?)
 }
 
-/// A place in a list, counted round and round.
+/// `at` modulo the length.
 pub fn place<T>(all: &[T], at: u16) -> Option<usize> {
     usize::from(at).checked_rem(all.len())
 }
 
-/// Brings a list into another order, which a number stands for.
+/// Shuffles a list deterministically, seeded by `order`.
 pub fn shuffle<T>(all: &mut [T], order: u64) {
     fastrand::Rng::with_seed(order).shuffle(all);
 }

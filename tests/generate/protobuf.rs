@@ -1,4 +1,4 @@
-//! Protobuf files: messages and enums by number, so that they can refer to each other in any way.
+//! Generates Protobuf files. Messages and enums are indexed, which allows arbitrary references.
 
 use std::collections::HashSet;
 use std::fmt::Write;
@@ -19,15 +19,14 @@ const KEYS: [&str; 5] = ["int32", "uint64", "bool", "string", "sint64"];
 const FIELDS: [&str; 5] = ["a", "b", "c", "d", "e"];
 const ONEOFS: [&str; 3] = ["o", "p", "q"];
 const PACKAGES: [Option<&str>; 3] = [None, Some("x"), Some("x.y")];
-/// Messages, and enums, that there may be.
+/// The maximum number of messages, and of enums.
 const TYPES: usize = 4;
 
-/// A file.
 #[derive(Clone, Debug)]
 pub struct Proto {
     pub proto3: bool,
     pub package: Option<&'static str>,
-    /// The first one is always there.
+    /// The first message is never removed.
     pub messages: Vec<Message>,
     pub enums: Vec<Enum>,
 }
@@ -35,11 +34,11 @@ pub struct Proto {
 #[derive(Clone, Debug)]
 pub struct Message {
     pub name: String,
-    /// It is declared in this one.
+    /// The enclosing message.
     pub parent: Option<usize>,
     pub fields: Vec<Field>,
     pub oneofs: Vec<Oneof>,
-    /// It is not there; what it was still has its place.
+    /// Removed, but kept in the list so that indices stay stable.
     pub is_gone: bool,
 }
 
@@ -79,7 +78,7 @@ pub struct Enum {
     pub constants: Vec<(char, i32)>,
 }
 
-/// A change of a file; what it does depends on what is at the place.
+/// A mutation whose effect depends on the target element.
 #[derive(Clone, Debug)]
 pub struct Edit {
     what: u8,
@@ -88,7 +87,6 @@ pub struct Edit {
     fresh: Field,
 }
 
-/// Any file.
 pub fn schemas() -> impl Strategy<Value = Proto> {
     let parts = (any::<bool>(), select(PACKAGES.to_vec()), vec(message(), 1..TYPES), vec(constants(), 1..3));
     parts.prop_map(|(proto3, package, messages, enums)| {
@@ -108,7 +106,7 @@ pub fn schemas() -> impl Strategy<Value = Proto> {
     })
 }
 
-/// A file, and one that was made of it by some changes.
+/// A file and a mutated copy.
 pub fn changes() -> impl Strategy<Value = (Proto, Proto)> {
     (schemas(), vec(edit(), 0..4)).prop_map(|(old, edits)| {
         let new = edits.iter().fold(old.clone(), Proto::edited);
@@ -169,7 +167,6 @@ fn edit() -> impl Strategy<Value = Edit> {
 }
 
 impl Proto {
-    /// The file with a change made.
     pub fn edited(mut self, edit: &Edit) -> Proto {
         let (at, with) = (usize::from(edit.at), usize::from(edit.with));
         let message = at % self.messages.len();
@@ -190,19 +187,18 @@ impl Proto {
         self.repaired()
     }
 
-    /// The same with every definition under another name, wherever it is named.
+    /// Renames every definition consistently.
     pub fn renamed(mut self) -> Proto {
         self.messages.iter_mut().for_each(|message| message.name = format!("Renamed{}", message.name));
         self.enums.iter_mut().for_each(|one| one.name = format!("Called{}", one.name));
         self
     }
 
-    /// One text.
     pub fn text(&self) -> String {
         self.written(None)
     }
 
-    /// One text, with declarations, fields, oneofs and constants in another order.
+    /// Renders the file with declarations, fields, oneofs and constants shuffled.
     pub fn reordered_text(&self, order: u64) -> String {
         let mut other = self.clone();
         for message in &mut other.messages {
@@ -210,7 +206,7 @@ impl Proto {
             shuffle(&mut message.oneofs, order);
             message.oneofs.iter_mut().for_each(|oneof| shuffle(&mut oneof.fields, order));
         }
-        // The first constant is the one that stands for nothing.
+        // The first constant is the default, so it stays first.
         other.enums.iter_mut().for_each(|one| shuffle(&mut one.constants[1..], order));
         other.written(Some(order))
     }
@@ -274,7 +270,7 @@ impl Proto {
         }
     }
 
-    /// Makes it valid where it is not, with as little change as there can be.
+    /// Makes the file valid with minimal changes.
     fn repaired(mut self) -> Proto {
         let gone: Vec<bool> = self.messages.iter().map(|message| message.is_gone).collect();
         let enums = self.enums.len();
@@ -378,7 +374,7 @@ impl Message {
         self.merge_oneofs();
     }
 
-    /// Oneofs of one name are one oneof.
+    /// Merges oneofs with the same name.
     fn merge_oneofs(&mut self) {
         let mut merged: Vec<Oneof> = Vec::new();
         for oneof in self.oneofs.drain(..) {
@@ -411,7 +407,7 @@ impl Kind {
         }
     }
 
-    /// Often one that can be read as it.
+    /// Another type, often a wire-compatible one.
     fn neighbour(&self, with: u16) -> Kind {
         let with = usize::from(with);
         match self {

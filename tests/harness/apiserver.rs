@@ -1,6 +1,6 @@
-//! A Kubernetes control plane: etcd, kube-apiserver and kube-controller-manager, without nodes.
+//! A Kubernetes control plane without nodes: etcd, kube-apiserver and kube-controller-manager.
 //!
-//! RBAC decides, ServiceAccount tokens are real, every answered request is in the audit log.
+//! RBAC, ServiceAccount tokens and audit logging are enabled.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ use kube::{Api, Client, Config};
 
 use super::{AuditEntry, Output, Process, Scratch, audit, free_port, programs, tools, until};
 
-/// How long a server may take to start or to end. It takes a second or two on an idle machine.
+/// Startup and shutdown timeout. An idle machine needs a second or two.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 const ADMIN_TOKEN: &str = "admin-of-this-test-harness";
@@ -35,7 +35,7 @@ const CONTROLLERS: &str =
 /// A running control plane. Stopped when dropped.
 #[derive(Debug)]
 pub struct ApiServer {
-    // In this order they are dropped: what talks to another one first.
+    // Fields are in drop order: clients before their servers.
     _controller_manager: Process,
     apiserver: Mutex<Process>,
     _etcd: Process,
@@ -46,7 +46,7 @@ pub struct ApiServer {
 }
 
 impl ApiServer {
-    /// Starts a control plane and waits until it is ready. `name` is what its folder is called.
+    /// Starts a control plane and waits until it is ready. `name` names its scratch directory.
     pub async fn start(name: &str) -> Self {
         let kubernetes = programs::kubernetes();
         let scratch = Scratch::new(name);
@@ -59,7 +59,7 @@ impl ApiServer {
         let apiserver =
             Mutex::new(Process::start("kube-apiserver", apiserver_command(&scratch, port, etcd_port), &log));
         let certificate = scratch.join("certificates/apiserver.crt");
-        // The file is there before its text is, and a client that read it empty trusts no server, however long it tries.
+        // The file is created empty, and a client that loads it then never trusts the server.
         until("kube-apiserver to write its certificate", TIMEOUT, async || {
             assert_running(&apiserver);
             let text = fs::read_to_string(&certificate).map_err(|error| error.to_string())?;
@@ -78,7 +78,6 @@ impl ApiServer {
         Self { _controller_manager: controller_manager, apiserver, _etcd: etcd, admin, port, etcd_port, scratch }
     }
 
-    /// Where it listens.
     pub fn url(&self) -> String {
         format!("https://127.0.0.1:{}", self.port)
     }
@@ -88,7 +87,7 @@ impl ApiServer {
         &self.admin
     }
 
-    /// A client for the administrator. It belongs to the runtime of the caller: make one a test.
+    /// An admin client. It is bound to the caller's runtime, so create one per test.
     pub async fn client(&self) -> Client {
         client(&self.admin).await
     }
@@ -129,12 +128,12 @@ impl ApiServer {
         wait_ready(&self.apiserver, &self.admin).await;
     }
 
-    /// Every request answered so far, by the audit log.
+    /// All completed requests in the audit log.
     pub fn audit(&self) -> Vec<AuditEntry> {
         audit::read(&self.scratch.join("audit.log"))
     }
 
-    /// Every request of one user answered so far, by the audit log.
+    /// One user's completed requests in the audit log.
     pub fn audit_of(&self, user: &str) -> Vec<AuditEntry> {
         audit::read_of(&self.scratch.join("audit.log"), user)
     }
@@ -145,7 +144,7 @@ impl ApiServer {
     }
 }
 
-/// A client with the rights of a kubeconfig. It belongs to the runtime of the caller.
+/// A client for a kubeconfig, bound to the caller's runtime.
 pub async fn client(kubeconfig: &Path) -> Client {
     super::install_crypto();
     let file = Kubeconfig::read_from(kubeconfig).expect("the kubeconfig is readable");
@@ -160,7 +159,7 @@ fn etcd_command(scratch: &Scratch, port: u16) -> Command {
     command.arg(format!("--listen-client-urls={clients}")).arg(format!("--advertise-client-urls={clients}"));
     command.arg(format!("--listen-peer-urls={peers}")).arg(format!("--initial-advertise-peer-urls={peers}"));
     command.arg(format!("--initial-cluster=default={peers}"));
-    // The machine is not expected to lose power during a test, and disks that sync slowly make tests slow.
+    // Tests need no durability, and fsync is slow.
     command.arg("--unsafe-no-fsync");
     command
 }
@@ -171,7 +170,7 @@ fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     command.arg(format!("--etcd-servers=http://127.0.0.1:{etcd_port}"));
     command.args(["--bind-address=127.0.0.1", "--external-hostname=localhost", "--endpoint-reconciler-type=none"]);
     command.arg(format!("--secure-port={port}"));
-    // It signs its own certificate in this folder at the first start, and finds it there at the next.
+    // The self-signed certificate is created here and reused after a restart.
     command.arg(format!("--cert-dir={}", path("certificates")));
     command.arg(format!("--token-auth-file={}", path("tokens.csv")));
     command.args(["--authorization-mode=RBAC", "--service-cluster-ip-range=10.0.0.0/24"]);

@@ -1,4 +1,4 @@
-//! The API server's audit log: who asked for what, and what came of it.
+//! Reads the API server's audit log.
 
 use std::fs;
 use std::path::Path;
@@ -12,11 +12,11 @@ pub struct AuditEntry {
     pub verb: String,
     /// API group, empty for the core.
     pub group: String,
-    /// Plural name of the resource; empty for paths that are none, such as `/readyz`.
+    /// The plural resource name; empty for non-resource paths such as `/readyz`.
     pub resource: String,
     /// Such as `status`; mostly empty.
     pub subresource: String,
-    /// Empty for what has none.
+    /// Empty for cluster-scoped requests.
     pub namespace: String,
     /// Empty for lists and creations.
     pub name: String,
@@ -27,7 +27,7 @@ pub struct AuditEntry {
 }
 
 impl AuditEntry {
-    /// Whether it asked for a change.
+    /// Whether the verb is mutating.
     pub fn is_write(&self) -> bool {
         !matches!(self.verb.as_str(), "get" | "list" | "watch")
     }
@@ -38,7 +38,7 @@ pub fn read(log: &Path) -> Vec<AuditEntry> {
     entries(log, |_| true)
 }
 
-/// The same of one user alone. Other lines are not parsed, which in a long log is most of the work.
+/// Reads one user's requests. Skips parsing other lines, for speed.
 pub fn read_of(log: &Path, user: &str) -> Vec<AuditEntry> {
     let mut found = entries(log, |line| line.contains(user));
     found.retain(|entry| entry.user == user);
@@ -47,7 +47,7 @@ pub fn read_of(log: &Path, user: &str) -> Vec<AuditEntry> {
 
 fn entries(log: &Path, wanted: impl Fn(&str) -> bool) -> Vec<AuditEntry> {
     let text = fs::read_to_string(log).unwrap_or_else(|error| panic!("cannot read {}: {error}", log.display()));
-    // A last line without an end is still being written.
+    // An unterminated last line is still being written.
     let complete = text.rfind('\n').map_or("", |end| &text[..end]);
     // A killed server leaves a line cut off in the middle.
     let lines = complete.lines().filter(|line| wanted(line));
@@ -68,7 +68,7 @@ struct Event {
 }
 
 impl Event {
-    /// An accepted watch is logged twice, when it begins and when it ends; one that was refused, like all else, when it ends.
+    /// An accepted watch is logged at its start and end; all other requests only at the end.
     fn is_answer(&self) -> bool {
         let begun = self.verb == "watch" && self.response_status.code == 200;
         self.stage == if begun { "ResponseStarted" } else { "ResponseComplete" }

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
-/// Listens until it is dropped; what connects is kept open and never read.
+/// Keeps connections open without reading them, until dropped.
 #[derive(Debug)]
 pub struct BlackHole {
     port: u16,
@@ -15,7 +15,7 @@ pub struct BlackHole {
 }
 
 impl BlackHole {
-    /// Opens one, on a loopback port that was free.
+    /// Listens on a free loopback port.
     pub async fn open() -> Self {
         let port = super::free_port();
         let listener = TcpListener::bind(("127.0.0.1", port)).await.expect("the port is free");

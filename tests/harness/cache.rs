@@ -17,9 +17,9 @@ pub fn folder() -> PathBuf {
         .join("schema-registrar")
 }
 
-/// The folder `name` of the cache; when it is not there, `make` fills it first.
+/// Returns the cache directory `name`, calling `make` to fill it if it is missing.
 ///
-/// Half-made folders are never seen, and two processes never make the same one: the second waits for the first.
+/// Creation is atomic and locked across processes.
 pub fn ensure(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
     let Ok(folder) = try_ensure::<std::convert::Infallible>(name, |target| {
         make(target);
@@ -73,7 +73,7 @@ fn with_progress<E>(name: &str, install: impl FnOnce() -> Result<(), E>) -> Resu
     Ok(())
 }
 
-/// Tells the person who waits. Written past the test harness, which would keep it until the test has failed.
+/// Prints progress, bypassing libtest's output capture.
 pub fn say(message: &str) {
     let _ = writeln!(std::io::stderr(), "harness: {message}");
 }

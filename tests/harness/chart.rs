@@ -1,4 +1,4 @@
-//! The chart, installed with Helm, and the operator with the rights that the chart gives it.
+//! Installs the chart and runs the operator with the chart's RBAC.
 
 use std::path::Path;
 use std::time::Duration;
@@ -8,17 +8,17 @@ use super::{ApiServer, Operator, until};
 /// Release and namespace, and so the name of the ServiceAccount.
 pub const NAME: &str = "schema-registrar";
 
-/// The user that the operator is to the API server.
+/// The operator's Kubernetes user name.
 pub const USER: &str = "system:serviceaccount:schema-registrar:schema-registrar";
 
-/// Installs the chart, and waits until its definitions are served. Without nodes its pod never runs.
+/// Installs the chart and waits for its CRDs. Without nodes its pod never runs.
 pub async fn install(server: &ApiServer) {
     let chart = Path::new(env!("CARGO_MANIFEST_DIR")).join("charts/schema-registrar").display().to_string();
     server.helm(&["install", NAME, &chart, "--namespace", NAME, "--create-namespace"]).await.ok();
     definitions_are_served(server).await;
 }
 
-/// Waits until the definitions are served and discovery tells of all of them; kubectl's cache of it is as fresh then.
+/// Waits until all CRDs are served and listed in discovery, which also refreshes kubectl's cache.
 pub async fn definitions_are_served(server: &ApiServer) {
     server.kubectl(&["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"], "").await.ok();
     let list = ["api-resources", "--api-group=schemaregistrar.dev", "--cached=false", "--output=name"];
@@ -29,7 +29,7 @@ pub async fn definitions_are_served(server: &ApiServer) {
     .await;
 }
 
-/// Starts the operator beside the cluster, with a token of the chart's ServiceAccount, and waits until it is ready.
+/// Starts the operator as a local process with the chart's ServiceAccount, and waits until it is ready.
 pub async fn start_operator(server: &ApiServer) -> Operator {
     start_operator_with(server, &[], &[]).await
 }

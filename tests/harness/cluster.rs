@@ -1,4 +1,4 @@
-//! The control plane behaves like one.
+//! Smoke tests of the control plane.
 
 use std::time::Duration;
 

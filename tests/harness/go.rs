@@ -6,7 +6,6 @@ use std::process::Command;
 
 use super::cache;
 
-/// etcd.
 pub fn build_etcd() -> PathBuf {
     let module = Module::read("etcd", "go.etcd.io/etcd/server/v3");
     module.built(&["go.etcd.io/etcd/server/v3"], "").join("server")
@@ -26,7 +25,6 @@ pub fn build_kubernetes() -> PathBuf {
     module.built(&commands.each_ref().map(String::as_str), &flags.join(" "))
 }
 
-/// Helm.
 pub fn build_helm() -> PathBuf {
     Module::read("helm", "helm.sh/helm/v4").built(&["helm.sh/helm/v4/cmd/helm"], "").join("helm")
 }
@@ -55,7 +53,7 @@ pub fn mtlsproxy() -> PathBuf {
 struct Module {
     name: &'static str,
     folder: PathBuf,
-    /// Version of the dependency that the module is there for.
+    /// The version of the module's main dependency.
     version: String,
 }
 
@@ -78,7 +76,7 @@ impl Module {
         (parts.next().unwrap_or_default(), parts.next().unwrap_or_default())
     }
 
-    /// The cache folder with the packages' executables, which are built if that did not happen yet.
+    /// The cache directory with the packages' executables, built on first use.
     fn built(&self, packages: &[&str], link_flags: &str) -> PathBuf {
         let sources = ["go.mod", "go.sum", "main.go"].map(|file| fs::read(self.folder.join(file)).unwrap_or_default());
         let hash = cache::sha256(&[&sources.concat(), link_flags.as_bytes()].concat());

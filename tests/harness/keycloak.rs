@@ -26,9 +26,7 @@ const ADMIN_CLIENT: OAuthClient<'static> = OAuthClient {
 /// A client for the client credentials grant.
 #[derive(Debug, Clone, Copy)]
 pub struct OAuthClient<'a> {
-    /// The client ID.
     pub id: &'a str,
-    /// The client secret.
     pub secret: &'a str,
     /// The registry role in its tokens.
     pub role: Role,
@@ -71,7 +69,6 @@ impl Keycloak {
         format!("http://127.0.0.1:{}/realms/{REALM}", self.port)
     }
 
-    /// The token endpoint.
     pub fn token_url(&self) -> String {
         format!("{}/protocol/openid-connect/token", self.issuer_url())
     }

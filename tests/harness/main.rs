@@ -1,4 +1,4 @@
-//! Proves the harness itself: the real servers start, keep what they hold, and end.
+//! Tests the harness: servers start, persist data and stop.
 
 #[path = "mod.rs"]
 mod harness;

@@ -1,13 +1,12 @@
-//! The real servers that tests, the demo and the benchmark stand on, and the tools that ask them.
+//! Real servers and tools for the tests, the demo and the benchmarks.
 //!
-//! Everything comes from public package registries and is kept in the user's cache folder ([`cache`]), so that only the first run
-//! builds. Servers listen on loopback, on ports that were free, keep their data and logs in a folder of their own under `target/tmp`
-//! ([`scratch`]), and end when their value is dropped, or when the process that started them is gone ([`process`]).
-//! A failure panics, with the tail of the log of what failed.
+//! Everything comes from public package registries and is cached after the first run ([`cache`]). Servers listen on
+//! free loopback ports and keep data and logs under `target/tmp` ([`scratch`]). They stop when dropped or when the
+//! parent process exits ([`process`]). Failures panic with the log tail.
 //!
-//! Included by a test binary with `#[path = "../harness/mod.rs"] mod harness;`.
+//! Include it with `#[path = "../harness/mod.rs"] mod harness;`.
 
-// Each test binary uses a part of the harness, and a harness that cannot be laid fails the test.
+// Each test binary uses only part of the harness, and setup failures fail the test.
 #![allow(dead_code, unused_imports, clippy::panic)]
 
 pub mod apiserver;
@@ -44,7 +43,7 @@ pub use security::{Auth, Role, Security, User};
 pub use tools::{Output, helm, helm_offline, kstatus, kubectl};
 pub use wait::until;
 
-/// TLS for clients of this process. Only the first call counts.
+/// Installs the rustls crypto provider. Idempotent.
 pub fn install_crypto() {
     // The error says that a provider is installed already.
     let _ = rustls::crypto::ring::default_provider().install_default();

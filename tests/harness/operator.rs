@@ -14,7 +14,7 @@ pub struct Operator {
 }
 
 impl Operator {
-    /// Starts `schema-registrar run` with the rights of `kubeconfig`. Its log is appended to `log`.
+    /// Starts `schema-registrar run` with `kubeconfig`, appending its output to `log`.
     pub fn start(kubeconfig: &Path, arguments: &[&str], log: &Path) -> Self {
         Self::start_with_env(kubeconfig, arguments, &[], log)
     }
@@ -28,7 +28,7 @@ impl Operator {
         Self { process: Process::start("schema-registrar", command, log), port }
     }
 
-    /// Waits until `/readyz` says so.
+    /// Waits until `/readyz` succeeds.
     pub async fn ready(&mut self, limit: Duration) {
         let url = self.url() + "/readyz";
         let client = super::http();
@@ -39,7 +39,7 @@ impl Operator {
         .await;
     }
 
-    /// Where it is asked how it is.
+    /// The base URL of the health and metrics endpoints.
     pub fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }
@@ -50,7 +50,6 @@ impl Operator {
         answer.expect("the operator answers").text().await.expect("metrics are text")
     }
 
-    /// The process id.
     pub fn pid(&self) -> u32 {
         self.process.pid()
     }
@@ -60,7 +59,7 @@ impl Operator {
         self.process.kill();
     }
 
-    /// SIGTERM, and waits until it has ended.
+    /// Sends SIGTERM and waits for exit.
     pub async fn sigterm(&mut self, limit: Duration) -> ExitStatus {
         self.process.terminate(limit).await
     }
@@ -75,12 +74,12 @@ impl Operator {
         self.process.log_tail()
     }
 
-    /// The most memory that it had resident so far, in bytes.
+    /// Peak resident memory in bytes.
     pub fn peak_memory(&self) -> u64 {
         self.process.peak_memory()
     }
 
-    /// The processor time that it used so far.
+    /// CPU time used so far.
     pub fn cpu(&self) -> Duration {
         self.process.cpu()
     }

@@ -1,8 +1,7 @@
-//! Child processes that cannot be left behind.
+//! Child processes that never outlive the test binary.
 //!
-//! A [`Process`] is killed when it is dropped. That is not enough: a test binary keeps servers in statics, which are never dropped, and may
-//! itself be killed. So a small shell, the guard, reads from a pipe whose other end only this process holds. It is told the ids of the
-//! children, and when the pipe closes, for whatever reason, it kills those that are left.
+//! A [`Process`] is killed on drop, but statics are never dropped and the test binary may be killed. A guard shell
+//! therefore reads child PIDs from a pipe, and kills the remaining children when the pipe closes.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
@@ -14,7 +13,7 @@ use std::time::Duration;
 
 use super::until;
 
-/// What the guard runs. `+ID` is a child to end, `-ID` one that has ended.
+/// The guard script. `+ID` registers a child and `-ID` unregisters it.
 const GUARD: &str = r#"
 children=' '
 while read -r line; do
@@ -41,19 +40,17 @@ impl Process {
         let output = OpenOptions::new().create(true).append(true).open(log);
         let output = output.unwrap_or_else(|error| panic!("cannot open {}: {error}", log.display()));
         let errors = output.try_clone().expect("a file can be opened twice");
-        // A group of its own, so that an interrupt from the terminal ends the tests first and the guard then ends the child.
+        // Use a separate process group, so that Ctrl-C stops the tests first and the guard then kills the child.
         let child = command.stdin(Stdio::null()).stdout(output).stderr(errors).process_group(0).spawn();
         let child = child.unwrap_or_else(|error| panic!("cannot start {name}: {error}"));
         tell_guard('+', child.id());
         Self { name: name.to_owned(), child, log: log.to_owned(), ended: None }
     }
 
-    /// The process id.
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// Where the output goes.
     pub fn log(&self) -> &Path {
         &self.log
     }
@@ -69,7 +66,7 @@ impl Process {
         self.ended
     }
 
-    /// Panics with the tail of the log if it has ended. For use while waiting for something that it should do.
+    /// Panics with the log tail if the process has exited.
     pub fn assert_running(&mut self) {
         if let Some(status) = self.ended() {
             panic!("{} ended too early, {status}; the end of {}:\n{}", self.name, self.log.display(), self.log_tail());
@@ -85,23 +82,23 @@ impl Process {
         }
     }
 
-    /// SIGKILL, and waits until it is gone.
+    /// Sends SIGKILL and waits for exit.
     pub fn kill(&mut self) {
         if self.ended().is_none() {
-            // An error means that it has just ended by itself.
+            // An error means that it has already exited.
             let _ = self.child.kill();
             self.ended = self.child.wait().ok();
             tell_guard('-', self.pid());
         }
     }
 
-    /// SIGTERM, and waits until it has ended by itself.
+    /// Sends SIGTERM and waits for exit.
     pub async fn terminate(&mut self, limit: Duration) -> ExitStatus {
         self.signal("TERM");
         self.exit(limit).await
     }
 
-    /// Waits until it has ended.
+    /// Waits for the process to exit.
     pub async fn exit(&mut self, limit: Duration) -> ExitStatus {
         let what = format!("{} to end", self.name);
         until(&what, limit, async || {
@@ -115,7 +112,7 @@ impl Process {
         tail(&self.log)
     }
 
-    /// The most memory that it had resident so far, in bytes.
+    /// Peak resident memory in bytes.
     pub fn peak_memory(&self) -> u64 {
         let status = self.proc("status");
         let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("Linux tells the peak");
@@ -123,7 +120,7 @@ impl Process {
         kibibytes * 1024
     }
 
-    /// The processor time that it used so far.
+    /// CPU time used so far.
     pub fn cpu(&self) -> Duration {
         let stat = self.proc("stat");
         // The name, in parentheses, may hold anything; user and system time are fields 14 and 15 of the line, 12 and 13 after it.
@@ -161,7 +158,7 @@ fn tell_guard(sign: char, pid: u32) {
     writeln!(pipe, "{sign}{pid}").expect("the guard reads as long as this process lives");
 }
 
-// It outlives this process, so nobody is left to wait for it.
+// The guard outlives this process, so it is never waited for.
 #[allow(clippy::zombie_processes)]
 fn start_guard() -> ChildStdin {
     let mut guard = Command::new("sh");

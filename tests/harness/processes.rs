@@ -1,4 +1,4 @@
-//! Nothing that a test started stays behind.
+//! Tests leak no processes.
 
 use std::fs;
 use std::process::Command;
@@ -17,7 +17,7 @@ fn sleeper(scratch: &Scratch) -> Process {
     Process::start("sleep", command, &scratch.join("log"))
 }
 
-/// An orphan that has ended and that nobody waited for yet counts as gone.
+/// A zombie counts as not running.
 fn is_running(pid: &str) -> bool {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat"));
     stat.is_ok_and(|stat| !stat.contains(") Z "))

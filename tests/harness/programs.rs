@@ -11,11 +11,8 @@ use super::{cache, conda, go};
 /// The Kubernetes executables.
 #[derive(Debug, Clone)]
 pub struct Kubernetes {
-    /// kube-apiserver
     pub apiserver: PathBuf,
-    /// kube-controller-manager
     pub controller_manager: PathBuf,
-    /// kubectl
     pub kubectl: PathBuf,
 }
 
@@ -31,13 +28,11 @@ pub fn kubernetes() -> Kubernetes {
     found.clone()
 }
 
-/// etcd.
 pub fn etcd() -> PathBuf {
     static FOUND: OnceLock<PathBuf> = OnceLock::new();
     FOUND.get_or_init(|| resolve("etcd", "etcd", "3.4.16", go::build_etcd)).clone()
 }
 
-/// Helm.
 pub fn helm() -> PathBuf {
     static FOUND: OnceLock<PathBuf> = OnceLock::new();
     FOUND.get_or_init(|| resolve("helm", "kubernetes-helm", "4.2.0", go::build_helm)).clone()

@@ -1,4 +1,4 @@
-//! Both releases of the registry work, and keep what they hold.
+//! Both registry releases start and persist their data.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{self, BlackHole, Registry, Release, Request, Storage, until};
 
-/// How long the access log may be behind.
+/// Maximum lag of the access log.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 const SCHEMA: &str = r#"{"type": "record", "name": "Bed", "fields": [{"name": "legs", "type": "int"}]}"#;
@@ -40,7 +40,7 @@ async fn survives_being_killed(release: Release) {
     let registry = Registry::start("harness-registry", release, Storage::File).await;
     registry.set_global_level("FULL").await;
     register(&registry, "beds%2Fone").await;
-    // The log is a moment behind the answers, and what was not written yet dies with the server.
+    // The log lags the responses, and unflushed lines are lost when the server is killed.
     until("the access log to tell of both writes", TIMEOUT, async || {
         let reported = registry.requests().iter().filter(|request| request.is_write()).count();
         if reported == 2 { Ok(()) } else { Err(reported) }

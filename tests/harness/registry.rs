@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::security::{AdminAccess, Security};
 use super::{Process, Scratch, free_port, java, until};
 
-/// How long it may take to start or to end. It starts in 2 to 5 s on an idle machine.
+/// Startup and shutdown timeout. Startup takes 2 to 5 s on an idle machine.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Marks a line of the access log among the others.
@@ -26,12 +26,12 @@ pub enum Release {
     V3_0_9,
 }
 
-/// Where a registry keeps what it holds.
+/// The registry's storage backend.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Storage {
-    /// Gone when it stops.
+    /// Lost on shutdown.
     Memory,
-    /// What it has answered survives a restart, also after SIGKILL.
+    /// Acknowledged writes survive a restart, even after SIGKILL.
     File,
 }
 
@@ -42,7 +42,7 @@ pub struct Registry {
     release: Release,
     storage: Storage,
     port: u16,
-    /// Readiness is asked here; 3.0.9 has no port of its own for that.
+    /// The readiness port; 3.0.9 has no separate one.
     management_port: u16,
     /// Listener and authentication properties, kept for restarts.
     properties: Vec<String>,
@@ -54,16 +54,14 @@ pub struct Registry {
 /// A request that the registry has answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Request {
-    /// HTTP method.
     pub method: String,
     /// Path and query as they were sent, percent-encoding included.
     pub path: String,
-    /// HTTP status.
     pub status: u16,
 }
 
 impl Request {
-    /// Whether it asked for a change. A lookup is a POST and asks for none.
+    /// Whether the request modifies the registry. Lookups are POSTs but do not.
     pub fn is_write(&self) -> bool {
         let path = self.path.split('?').next().unwrap_or_default();
         match self.method.as_str() {
@@ -84,7 +82,7 @@ impl fmt::Display for Release {
 }
 
 impl Registry {
-    /// Starts an empty registry and waits until it is ready. Its level is NONE. `name` is what its folder is called.
+    /// Starts an empty registry with level NONE and waits until it is ready. `name` names its scratch directory.
     pub async fn start(name: &str, release: Release, storage: Storage) -> Self {
         Self::launch(name, release, storage, Security::default(), &[]).await
     }
@@ -123,7 +121,7 @@ impl Registry {
         self.admin.client()
     }
 
-    /// SIGTERM, and waits until it has ended.
+    /// Sends SIGTERM and waits for exit.
     pub async fn stop(&self) {
         let what = format!("Apicurio Registry {} to end", self.release);
         self.process().signal("TERM");
@@ -153,7 +151,7 @@ impl Registry {
         self.process().signal("CONT");
     }
 
-    /// Sets the level that holds for subjects without one of their own, such as `BACKWARD`.
+    /// Sets the default level for subjects, such as `BACKWARD`.
     pub async fn set_global_level(&self, level: &str) {
         let body = serde_json::json!({"compatibility": level}).to_string();
         let request = self.http().put(format!("{}/config", self.url())).header("content-type", "application/json");
@@ -161,8 +159,7 @@ impl Registry {
         assert!(answer.status().is_success(), "the global level could not be set to {level}: {}", answer.status());
     }
 
-    /// Every request answered so far, in the order of the answers, by the access log; the harness's own readiness checks apart.
-    /// One that was just answered may be missing for a moment.
+    /// Completed requests in access log order, excluding the harness's readiness checks. The log may lag briefly.
     pub fn requests(&self) -> Vec<Request> {
         let log = fs::read(self.scratch.join("registry.log")).expect("the log is readable");
         let log = String::from_utf8_lossy(&log);
@@ -170,8 +167,7 @@ impl Registry {
         requests.filter(|request| !request.path.starts_with("/health/") && !request.path.ends_with("?ready")).collect()
     }
 
-    /// Every request answered before this is called: the log is written late, and in order. One request of our own, which
-    /// is not among them, shows where it ends.
+    /// All requests completed before this call. Sends a marker request and waits for it to appear in the log.
     pub async fn requests_so_far(&self) -> Vec<Request> {
         static MARKS: AtomicUsize = AtomicUsize::new(0);
         let mark = format!("/subjects/log-mark-{}/versions", MARKS.fetch_add(1, Ordering::Relaxed));
@@ -230,9 +226,9 @@ fn command(
         .arg("-Dquarkus.http.access-log.enabled=true")
         .arg(format!("-Dquarkus.http.access-log.pattern={ACCESS}%m %U %s"));
     if storage == Storage::File {
-        // Without the delay: the database writes half a second late otherwise, and a killed registry would forget what it has answered.
-        // Nor does it close by itself at SIGTERM: beneath a register that is under way, that leaves half a version, which is neither
-        // read nor made again ever after. What is used in earnest is a server of its own, which does not go with the registry.
+        // Disable the database's 500 ms write delay, which would lose acknowledged writes on SIGKILL. Also disable
+        // close-on-exit: during a registration it leaves a partial version that can be neither read nor recreated.
+        // Production uses a separate database server, which outlives the registry.
         let file = scratch.join("storage");
         let options = "WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE";
         command.arg(format!("-Dapicurio.datasource.url=jdbc:h2:file:{};{options}", file.display()));

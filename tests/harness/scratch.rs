@@ -1,4 +1,4 @@
-//! Where a server of the harness lives: a folder of its own, and ports that nobody else has.
+//! Scratch directories and free ports for test servers.
 
 use std::collections::HashSet;
 use std::fs;
@@ -6,9 +6,9 @@ use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-/// A folder under `target/tmp`, named after what uses it and this process.
+/// A directory under `target/tmp`, named after its user and this process.
 ///
-/// It is left in place, because logs are read after a failure; the next run removes those of processes that are gone.
+/// It is kept for debugging. The next run removes the directories of exited processes.
 #[derive(Debug)]
 pub struct Scratch(PathBuf);
 
@@ -29,12 +29,10 @@ impl Scratch {
         }
     }
 
-    /// The folder itself.
     pub fn path(&self) -> &Path {
         &self.0
     }
 
-    /// The path of something in the folder.
     pub fn join(&self, name: &str) -> PathBuf {
         self.0.join(name)
     }
@@ -58,10 +56,10 @@ fn remove_abandoned(root: &Path) {
     }
 }
 
-/// A loopback port that nothing listens on, and that this process is not given again.
+/// A free loopback port, never returned twice in this process.
 ///
-/// Taken from below the range that the kernel gives to outgoing connections: a server that is down for a while must find its port free
-/// when it comes back, and a client that retries from a port equal to the server's would connect to itself.
+/// It is below the ephemeral range, so that it stays free while a server restarts and a retrying client cannot connect
+/// to itself.
 pub fn free_port() -> u16 {
     const RANGE: std::ops::Range<u16> = 20_000..32_000;
     static TAKEN: Mutex<Option<HashSet<u16>>> = Mutex::new(None);

@@ -42,9 +42,7 @@ pub enum Auth<'a> {
 /// An account for basic authentication.
 #[derive(Debug, Clone, Copy)]
 pub struct User<'a> {
-    /// The user name.
     pub name: &'a str,
-    /// The password.
     pub password: &'a str,
     /// The user's permissions.
     pub role: Role,

@@ -1,4 +1,4 @@
-//! Every server and tool can be had. `make servers` runs this alone, so that a log shows what is built and how long it takes.
+//! Every server and tool can be installed. `make servers` runs only this, to log build times.
 
 use std::fs;
 use std::process::Command;
@@ -30,7 +30,7 @@ fn every_server_and_tool_is_in_the_cache() {
     assert!(keycloak::distribution().is_dir());
 }
 
-/// The way to Apicurio Registry on a machine without mvn, which this one may not be.
+/// Covers the fallback for machines without mvn.
 #[tokio::test]
 async fn a_file_is_downloaded_from_a_maven_repository() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

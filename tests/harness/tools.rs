@@ -1,4 +1,4 @@
-//! The command line tools that tests and the demo ask: kubectl, Helm, and the oracle for status.
+//! Wrappers for kubectl, Helm and kstatus.
 
 use std::io::Write;
 use std::path::Path;
@@ -6,28 +6,26 @@ use std::process::{Command, Stdio};
 
 use super::{Scratch, go, programs};
 
-/// What a tool printed, and its exit code.
+/// A tool's output and exit code.
 #[derive(Debug, Clone)]
 pub struct Output {
     /// The command line, for messages.
     pub command: String,
-    /// Standard output.
     pub stdout: String,
-    /// Standard error.
     pub stderr: String,
     /// Exit code; -1 when a signal ended it.
     pub code: i32,
 }
 
 impl Output {
-    /// Standard output of a command that has to succeed; panics with what it printed otherwise.
+    /// Returns stdout, or panics if the command failed.
     pub fn ok(self) -> String {
         let Self { command, stdout, stderr, code } = self;
         assert!(code == 0, "`{command}` ended with {code}\n{stderr}{stdout}");
         stdout
     }
 
-    /// Standard error of a command that has to fail; panics with what it printed otherwise.
+    /// Returns stderr, or panics if the command succeeded.
     pub fn rejected(self) -> String {
         let Self { command, stdout, stderr, code } = self;
         assert!(code != 0, "`{command}` should have failed\n{stderr}{stdout}");
@@ -35,14 +33,14 @@ impl Output {
     }
 }
 
-/// Runs kubectl with the rights of `kubeconfig`; `stdin` is what `-f -` reads.
+/// Runs kubectl with `kubeconfig`; `stdin` feeds `-f -`.
 pub async fn kubectl(kubeconfig: &Path, arguments: &[&str], stdin: &str) -> Output {
     let mut command = Command::new(programs::kubernetes().kubectl);
     command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).env_remove("KUBECACHEDIR").args(arguments);
     run("kubectl", command, stdin).await
 }
 
-/// Runs Helm with the rights of `kubeconfig`.
+/// Runs Helm with `kubeconfig`.
 pub async fn helm(kubeconfig: &Path, arguments: &[&str]) -> Output {
     let mut command = Command::new(programs::helm());
     command.env("KUBECONFIG", kubeconfig).env("HOME", home(kubeconfig)).args(arguments);
@@ -57,7 +55,7 @@ pub async fn helm_offline(arguments: &[&str]) -> Output {
     run("helm", without_users_settings(command), "").await
 }
 
-/// What kstatus, the code behind `kubectl wait`-like tools, says of objects: `Current`, `InProgress`, `Failed`, `Terminating`, …
+/// Each object's kstatus result: `Current`, `InProgress`, `Failed`, `Terminating`, …
 pub async fn kstatus(objects: &[serde_json::Value]) -> Vec<String> {
     let lines: Vec<String> = objects.iter().map(ToString::to_string).collect();
     let answers = run("kstatus", Command::new(go::kstatus()), &lines.join("\n")).await.ok();
@@ -76,7 +74,7 @@ pub async fn run(name: &str, mut command: Command, stdin: &str) -> Output {
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn()?;
         let mut pipe = child.stdin.take().expect("standard input is a pipe");
-        // Beside the reading, or a long input and a long output would wait for each other. A tool may also end without reading all.
+        // Write on another thread to avoid a pipe deadlock. The tool may exit without reading all input.
         let writer = std::thread::spawn(move || drop(pipe.write_all(input.as_bytes())));
         let output = child.wait_with_output();
         writer.join().expect("the writer does not panic");

@@ -1,14 +1,12 @@
-//! How tests wait: for a condition, until a deadline, never for a time.
+//! Polling with a deadline.
 
 use std::fmt::Display;
 use std::time::{Duration, Instant};
 
-/// Pause between two looks. Short against what is waited for, long against the cost of a look.
+/// The polling interval.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Looks until `look` answers `Ok`, and returns that.
-///
-/// The `Err` of a look says what is still missing; after `limit` the last one is part of the panic.
+/// Polls until the closure returns `Ok`. After `limit`, panics with the last `Err`.
 pub async fn until<T, E: Display>(what: &str, limit: Duration, mut look: impl AsyncFnMut() -> Result<T, E>) -> T {
     let start = Instant::now();
     loop {

@@ -1,4 +1,3 @@
-//! Avro.
 
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;

@@ -1,4 +1,3 @@
-//! JSON Schema.
 
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
@@ -54,7 +53,7 @@ fn the_order_of_keys_and_of_lists_that_mean_sets_does_not_matter() {
     });
 }
 
-/// But for branches that the registry combines otherwise.
+/// Except where inlining changes how the registry combines branches.
 #[test]
 fn a_reference_is_as_good_as_what_it_refers_to() {
     let (inlined_count, external_count) = (std::cell::Cell::new(0), std::cell::Cell::new(0));

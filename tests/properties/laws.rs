@@ -9,10 +9,10 @@ use schema_registrar::compat::levels::Verdict;
 use schema_registrar::compat::{CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, Policy, Profile};
 use schema_registrar::schema::{Reading, Reference, Version};
 
-/// Every profile that judges all formats.
+/// The profiles that support all formats.
 pub const PROFILES: [&Profile; 3] = [&CONFLUENT_8_3, &CONFLUENT_NEXT, &CONFLUENT_7_9];
 
-/// A schema as texts.
+/// A schema's text and references.
 #[derive(Clone, Debug)]
 pub struct Texts {
     pub schema_type: SchemaType,
@@ -20,7 +20,6 @@ pub struct Texts {
     pub references: Vec<(String, String)>,
 }
 
-/// One text.
 pub fn text(schema_type: SchemaType, text: String) -> Texts {
     Texts { schema_type, text, references: Vec::new() }
 }
@@ -38,7 +37,7 @@ impl Texts {
     }
 }
 
-/// The candidate is judged against a history under a level.
+/// Checks a candidate against a history under a level.
 pub fn judge(new: &Texts, old: &[&Texts], level: Level, profile: &Profile) -> Judgement {
     let history: Vec<Past> = (1..).zip(old).map(|(number, old)| old.past(number, profile)).collect();
     judge_candidate(&new.read(Reading::New, profile), &history, level, profile, Policy::Strict)
@@ -49,8 +48,8 @@ fn under(judgement: &Judgement, level: Level) -> Answer {
     judgement.levels[at]
 }
 
-/// Every schema is compatible with itself under every level. The one exception is the library's: an alias of a field
-/// that could mean two fields makes it throw, also while it tries out a union's branches on one another.
+/// Every schema is compatible with itself under every level. The exception is an ambiguous field alias, on which the
+/// Avro library throws, even while matching union branches.
 pub fn is_compatible_with_itself(schema: &Texts) -> Result<(), String> {
     for profile in PROFILES {
         for reading in [Reading::New, Reading::Stored] {
@@ -64,13 +63,13 @@ pub fn is_compatible_with_itself(schema: &Texts) -> Result<(), String> {
     Ok(())
 }
 
-/// Whether the Avro library throws, which depends on what it comes to first.
+/// Whether the Avro library throws, which depends on traversal order.
 fn throws(judgement: &Judgement) -> bool {
     let Verdict::Incompatible(violations) = &judgement.verdict else { return false };
     violations.iter().any(|violation| violation.difference.rule.name() == "EXCEPTION")
 }
 
-/// How many of the changes pass BACKWARD, and how many are refused: laws that are checked on neither prove little.
+/// Counts accepted and rejected changes under BACKWARD, to ensure that both are covered.
 #[derive(Default)]
 pub struct Mix {
     passed: Cell<u32>,
@@ -97,8 +96,7 @@ impl Mix {
     }
 }
 
-/// BACKWARD from one to the other is FORWARD from the other to the one; FULL is both; a level that is transitive is the
-/// same against one version.
+/// BACKWARD equals FORWARD with the schemas swapped, and FULL is both. Against one version, transitivity has no effect.
 pub fn directions_mirror(old: &Texts, new: &Texts) -> Result<(), String> {
     for profile in PROFILES {
         let (there, back) = (judge(new, &[old], Level::Full, profile), judge(old, &[new], Level::Full, profile));
@@ -130,7 +128,7 @@ const TRANSITIVE: [(Level, Level); 3] = [
     (Level::Full, Level::FullTransitive),
 ];
 
-/// A transitive verdict is the conjunction over the history, newest version first; one that is not is about the latest.
+/// A transitive verdict is the conjunction over the history, newest first. Other levels check only the latest.
 pub fn transitive_is_the_conjunction(versions: &[Texts]) -> Result<(), String> {
     let (new, history) = versions.split_last().ok_or("there is no candidate")?;
     let history: Vec<&Texts> = history.iter().collect();
@@ -148,14 +146,14 @@ pub fn transitive_is_the_conjunction(versions: &[Texts]) -> Result<(), String> {
     Ok(())
 }
 
-/// What is answered of one version under FULL: registries look both ways before they answer.
+/// Combines two directions into a FULL verdict. Registries evaluate both before responding.
 fn both_ways(answers: [Answer; 2]) -> Answer {
     let worst_first = [Answer::RegistryError, Answer::Incompatible, Answer::Unknown];
     worst_first.into_iter().find(|answer| answers.contains(answer)).unwrap_or(Answer::Compatible)
 }
 
-/// What is answered where each of these was, newest first: the first that is no yes. Behind one that cannot be told, it is
-/// certain only that something breaks.
+/// Combines verdicts, newest first: the first that is not compatible wins. After an unknown one, only a failure is
+/// certain.
 fn all_of(answers: impl IntoIterator<Item = Answer>) -> Answer {
     let mut whole = Answer::Compatible;
     for answer in answers {
@@ -168,13 +166,12 @@ fn all_of(answers: impl IntoIterator<Item = Answer>) -> Answer {
     whole
 }
 
-/// What is the same schema, written in another way, is judged the same: each way of writing the old one against each of
-/// the new one.
+/// Every combination of equivalent renderings gets the same verdict.
 pub fn have_equal_verdicts(old: [&Texts; 2], new: [&Texts; 2]) -> Result<(), String> {
     are_judged_as(old, new, &[(0, 1), (1, 0), (1, 1)])
 }
 
-/// The same where both have to be written in the other way.
+/// The verdict is unchanged when both schemas are transformed together.
 pub fn are_judged_alike_together(old: [&Texts; 2], new: [&Texts; 2]) -> Result<(), String> {
     are_judged_as(old, new, &[(1, 1)])
 }

@@ -1,5 +1,4 @@
-//! What holds for the verdicts on any schemas, whatever they are: the algebra of levels, and that what a format calls
-//! the same is judged the same.
+//! Property tests: the algebra of levels, and equal verdicts for equivalent schemas.
 
 #[path = "../generate/mod.rs"]
 mod generate;

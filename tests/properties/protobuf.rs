@@ -1,4 +1,3 @@
-//! Protobuf.
 
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;

@@ -1,13 +1,12 @@
-//! Every field of every definition is described and bounded, and tools find what they look for.
+//! Every CRD field is documented and bounded, and the CRDs follow tooling conventions.
 
 use rstest::rstest;
 use schema_registrar::api::crds;
 use serde_json::{Value, json};
 
-/// kubectl shows lists of fields by their first sentences; a long one says too much at once.
+/// Keeps the summaries in kubectl's field lists short.
 const LONGEST_FIRST_SENTENCE: usize = 90;
 
-/// The definition of a kind.
 fn definition(kind: &str) -> Value {
     let crd = crds().into_iter().find(|crd| crd.spec.names.kind == kind).expect("the kind is defined");
     serde_json::to_value(crd).expect("a definition is JSON")
@@ -106,7 +105,7 @@ fn every_object_names_its_fields_or_is_a_bounded_map() {
     assert_eq!(breaking(|schema| !is(schema, "object") || bounded(schema)), [""; 0]);
 }
 
-/// The API server knows no unsigned integers.
+/// The API server has no unsigned integer formats.
 #[test]
 fn every_integer_has_a_signed_format() {
     let signed = |schema: &Value| schema["format"] == "int32" || schema["format"] == "int64";

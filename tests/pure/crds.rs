@@ -31,7 +31,7 @@ fn definitions() -> BTreeMap<String, String> {
     all.collect()
 }
 
-/// A definition that a value switches off, and that outlives its release.
+/// Wraps a CRD in a template that can be disabled and that survives uninstall.
 fn as_template(yaml: &str) -> String {
     assert!(!yaml.contains("{{"), "Helm would take a part of this for an action: {yaml}");
     let (head, tail) = yaml.split_once("\nmetadata:\n").expect("definitions have metadata");

@@ -20,7 +20,7 @@ fn page() -> String {
     fs::read_to_string(path()).expect("docs/reference.md is readable")
 }
 
-/// The first cell of each row of the table whose head begins with `head`, without its backquotes; none where there is no such table.
+/// The first column, without backticks, of the table whose header starts with `head`. Empty if there is no such table.
 fn first_cells(head: &str) -> BTreeSet<String> {
     let page = page();
     let table = page.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();

@@ -16,7 +16,7 @@ const NONE: GlobalSettings = GlobalSettings { level: Some(Level::None), mode: Mo
 /// Only invalid for a registry that checks against an earlier version: its parser does not know this draft.
 const DRAFT_2020: &str = r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object"}"#;
 
-/// A client that has learnt what there is to learn.
+/// A client that has probed the registry.
 async fn connect(registry: &Registry, timeout: Duration) -> Client {
     let client = Client::new(config(&registry.url(), timeout)).expect("a client");
     client.learn(&client.probe().await.expect("facts"));
@@ -98,7 +98,7 @@ async fn a_subject_lives(client: &Client) {
     assert_eq!(client.versions(&orders).await.expect("an answer").len(), 2);
 }
 
-/// It finds out by itself what a text is, unless it is told.
+/// Apicurio auto-detects the schema type unless it is specified.
 async fn a_text_of_another_type_is_refused(client: &Client) {
     let order = r#"{"$schema":"http://json-schema.org/draft-07/schema#","type":"object","properties":{}}"#;
     let proto = "syntax = \"proto3\"; message Order { int32 id = 1; }";
@@ -161,7 +161,7 @@ async fn levels_are_found_where_they_come_from(client: &Client, release: Release
     assert_eq!(level(&known, backward).await, inherited);
     assert_eq!(level(&unknown, backward).await, inherited);
 
-    // 3.3.3 lets a subject's NONE win over the registry's level, 3.0.9 does not, and says so.
+    // In 3.3.3 a subject's NONE overrides the global level. In 3.0.9 it does not, and the read-back shows that.
     assert_eq!(client.set_level(&known, Level::None).await, Ok(SetLevel::Stored));
     let none = LevelInForce { level: Level::None, source: LevelSource::Subject, own: Some(Level::None) };
     let breaking = client.register(&known, &avro(BARGE_STRICT), Placement::Append).await.expect("an answer");
@@ -186,7 +186,7 @@ async fn levels_set_at_the_same_moment_are_all_set(client: &Client) {
     let contested = subject("contested");
     client.register(&contested, &avro(BARGE), Placement::Append).await.expect("an answer");
     let set = futures::future::join_all((0..4).map(|_| client.set_level(&contested, Level::Full))).await;
-    // Two of four may meet twice; then it is a conflict that passes.
+    // Concurrent requests may collide twice, which gives a transient conflict.
     let stored = set.iter().filter(|answer| matches!(answer, Ok(SetLevel::Stored))).count();
     let conflicts = set.iter().filter(|answer| matches!(answer, Err(RegistryError::Conflict { .. }))).count();
     assert!(stored >= 1 && stored + conflicts == 4, "{set:?}");
@@ -229,8 +229,7 @@ async fn names_survive(client: &Client) {
     }
 }
 
-/// `version: -1` is ignored; that is why it is known as a registry that cannot.
-/// What it takes for no id. That is about the name, and says nothing of the registry.
+/// A name that Apicurio rejects as an id is an input error, not a registry failure.
 async fn names_are_refused(client: &Client) {
     for name in ["x".repeat(1024), "a\u{2028}b".to_owned()] {
         let rejected = subject(&name);

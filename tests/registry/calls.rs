@@ -1,4 +1,4 @@
-//! What each call asks and what it makes of the usual answers of Confluent.
+//! Each client call's request, and its handling of normal Confluent responses.
 
 use std::sync::Arc;
 
@@ -203,7 +203,7 @@ async fn levels_come_from_the_subject_or_from_the_registry() {
         LevelInForce { level: Level::FullTransitive, source: LevelSource::Subject, own: Some(Level::FullTransitive) };
     assert_eq!(client.level(&orders, &GLOBAL).await, Ok(own));
 
-    // Known to be Confluent: NONE is NONE, and not asked about again.
+    // On Confluent, NONE is unambiguous and needs no second request.
     client.set_level(&orders, Level::None).await.expect("an answer");
     fake.clear_log();
     let none = LevelInForce { level: Level::None, source: LevelSource::Subject, own: Some(Level::None) };

@@ -1,4 +1,4 @@
-//! What the client makes of a registry that fails, lies or stays away.
+//! Client behaviour when a registry fails, returns bad data or is unavailable.
 
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ async fn nobody_listens() {
     assert_eq!(client.ping().await, Err(rejected.clone()));
     assert_eq!(client.probe().await, Err(rejected.clone()));
     assert_eq!(rejected.to_string(), format!("connection refused at {}", host(&fake)));
-    // What was not sent was not done.
+    // An unsent request is known not to have been applied.
     assert_eq!(client.register(&orders, &avro(BARGE), Placement::Append).await, Err(rejected.clone()));
     assert_eq!(client.set_level(&orders, Level::Full).await, Err(rejected));
     fake.restart().await;
@@ -98,7 +98,7 @@ async fn a_read_is_not_tried_again_where_that_cannot_help() {
     }
 }
 
-/// The heart of "never write twice": each ending of a register, and whether it was done after all.
+/// Guards against duplicate writes: covers each way a registration can fail, applied or not.
 #[tokio::test]
 async fn a_write_whose_outcome_is_not_known_says_so_and_is_sent_once() {
     let failed = |status, code, message: &str| Unknown::Failed { status, code, message: message.to_owned() };
@@ -161,7 +161,7 @@ async fn a_write_that_was_certainly_not_done_says_that() {
         (Answer::empty(503).header("Retry-After", "3"), overloaded(503, Some(3))),
         (Answer::empty(401), RegistryError::Unauthorized { host: host(&fake) }),
         (Answer::json(403, json!({"message": "Forbidden"})), forbidden(403, "")),
-        // Karapace's way to say it to someone who may only read.
+        // Karapace's response to a read-only user.
         (rejected(404, 40401, "Subject 'orders' not found."), forbidden(404, "Subject 'orders' not found.")),
         (rejected(409, 0, "limit exceeded"), conflict.clone()),
     ];

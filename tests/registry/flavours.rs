@@ -1,4 +1,4 @@
-//! How the client gets on with registries other than Confluent's, and how it finds out which it has.
+//! Registry detection, and client behaviour on registries other than Confluent.
 
 use schema_registrar::api::{Level, Mode};
 use schema_registrar::registry::{
@@ -56,7 +56,7 @@ async fn a_registry_behind_a_gateway_that_hides_it_is_unknown_and_works() {
     assert_eq!(facts.implementation, Implementation::Unknown);
     assert_eq!((facts.version.clone(), facts.cluster_id.clone()), (None, None));
     assert_eq!(facts.global.level, Some(Level::Backward));
-    // What a person says wins.
+    // Explicit configuration overrides detection.
     let reported = facts.overridden(Implementation::Confluent, Some("7.6.4".to_owned()));
     assert!(reported.capabilities.make_latest);
 }
@@ -189,7 +189,7 @@ async fn karapace_registers_and_looks_up() {
     assert_eq!(rejection.violations, [], "its list cannot be told apart; the check gives it");
     assert!(matches!(client.lookup(&orders, &avro(BROKEN), false).await, Ok(Lookup::Invalid(_))));
 
-    // The same words as for "no such subject" mean "not allowed" there.
+    // Here "subject not found" means "forbidden".
     fake.fail("PUT /config/{}", 1, Fault::Reply(rejected(404, 40401, "")));
     let error = client.set_level(&orders, Level::Full).await.expect_err("not allowed");
     assert!(matches!(error, RegistryError::Forbidden { .. }), "{error:?}");
@@ -254,7 +254,7 @@ async fn apicurio_gives_reasons_only_when_it_refuses() {
     };
     assert_eq!(rejection.message, "Incompatible artifact: orders [AVRO], num of incompatible diffs: {1}");
     assert_eq!(rejection.violations[0].path.as_deref(), Some("/fields/1"));
-    // No schema of its own: an invalid one is one that it does not have.
+    // An invalid schema is reported as not found.
     assert_eq!(client.lookup(&orders, &avro(BROKEN), false).await, Ok(Lookup::Absent));
     let check = client.check(&subject("none"), &avro(BARGE), Level::Backward).await;
     assert_eq!(check, Ok(Check::Compatible), "404 for a subject that is not there");
@@ -293,7 +293,7 @@ async fn every_page_is_read_where_there_are_pages() {
 async fn a_list_that_never_ends_does() {
     let fake = Fake::start(Flavour::Confluent).await;
     let client = client(&fake);
-    // Always the same 500, whatever offset is asked for.
+    // Returns the same 500 versions for any offset.
     let page: Value = (1..=500).collect();
     fake.fail("GET /subjects/{}/versions", 5, Fault::Reply(Answer::ok(page)));
     assert_eq!(client.versions(&subject("orders")).await.expect("an answer").len(), 500);

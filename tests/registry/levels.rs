@@ -1,5 +1,5 @@
-//! Which changes a real registry takes under which level: the tables that Avro's users know, and some of the other
-//! formats where this registry agrees with Confluent.
+//! Changes that a real registry accepts under each level: the standard Avro tables, and cases in other formats where it
+//! agrees with Confluent.
 
 use futures::StreamExt;
 use rstest::rstest;
@@ -42,7 +42,7 @@ async fn changes_under_each_level(#[case] release: Release) {
     a_history_that_only_a_transitive_level_refuses(&client).await;
 }
 
-/// Whether the registry takes the change. Its check says the same, and a refusal says why.
+/// Whether the registry accepts the change. Asserts that its check endpoint agrees and that a rejection has a reason.
 async fn verdict(client: &Client, name: &str, level: Level, change: &Change) -> bool {
     let named = subject(name);
     let candidate = |text: &str| Candidate { schema_type: change.schema_type, ..avro(text) };
@@ -85,7 +85,7 @@ async fn a_history_that_only_a_transitive_level_refuses(client: &Client) {
     }
 }
 
-/// `Order{id: string, amount: double, status: string, currency: string = "EUR"}` and what may become of it.
+/// Changes to `Order{id: string, amount: double, status: string, currency: string = "EUR"}`.
 fn avro_changes() -> Vec<Change> {
     const ID: &str = r#"{"name":"id","type":"string"}"#;
     const STATUS: &str = r#"{"name":"status","type":"string"}"#;

@@ -1,7 +1,7 @@
-//! The fake registry answers as real servers did: their recordings, replayed request by request, full answers compared.
+//! Replays recordings of real servers against the fake and compares full responses.
 //!
-//! A slice of the recordings lies in tests/fake/recordings. `CONFORMANCE_VECTORS` can name a folder with all of them.
-//! Which scenarios are replayed is decided by [`scope`]; the rest is counted and named.
+//! tests/fake/recordings has a subset; `CONFORMANCE_VECTORS` can name a directory with the full set. [`scope`] selects
+//! the scenarios, and skipped ones are listed.
 
 pub mod format;
 mod placeholders;
@@ -18,7 +18,7 @@ use format::{Answered, Asked, Scenario, Step, load, repeated};
 use placeholders::Placeholders;
 use verdicts::Verdicts;
 
-/// So many scenarios are replayed at least: of the slice, and of all.
+/// Minimum number of replayed scenarios, for the subset and the full set.
 const CONFLUENT: (usize, usize) = (41, 156);
 const KARAPACE: (usize, usize) = (46, 57);
 
@@ -170,7 +170,7 @@ fn is_recorded(step: &Step, given: &Given, known: &mut Placeholders) -> bool {
     if scope::parsers(step).is_some() {
         return ["error_code", "is_compatible"].iter().all(|key| actual[key] == body[key]);
     }
-    // Of several versions with one id a hash table picks the one that is named.
+    // If several versions share an id, hash order decides which is returned.
     if step.request.path.starts_with("/schemas/ids/") && body["subject"].is_string() {
         actual["subject"] = body["subject"].clone();
         actual["version"] = body["version"].clone();

@@ -1,5 +1,4 @@
-//! Every refusal that was recorded from a real registry is read whole: each reason with its rule, place and version,
-//! and nothing of the old schema.
+//! Every recorded rejection parses completely into rules, paths and versions, without the old schema's text.
 
 use schema_registrar::api::Level;
 use schema_registrar::registry::{Check, Client, Placement, Refusal, Register};
@@ -9,7 +8,7 @@ use crate::fake::{Answer, Fake, Fault, Flavour};
 use crate::recordings::format::{Scenario, load};
 use crate::support::*;
 
-/// So many refusals are read at least, from the slice of Confluent's recordings.
+/// Minimum number of rejections in the bundled Confluent recordings.
 const AT_LEAST: usize = 50;
 
 #[tokio::test]
@@ -53,7 +52,7 @@ async fn what_karapace_said() {
     assert!(read >= 8, "only {read} refusals");
 }
 
-/// The bodies of refused registers and of checks that said no, but for those about schemas that do not parse.
+/// The bodies of rejected registrations and failed checks, excluding parse errors.
 fn refusals(scenarios: &[Scenario]) -> Vec<Value> {
     let answers = scenarios.iter().flat_map(|scenario| scenario.steps.iter().map(|step| step.answered()));
     let bodies = answers.filter_map(|answer| answer.body.as_ref());
@@ -66,7 +65,7 @@ fn refusals(scenarios: &[Scenario]) -> Vec<Value> {
     bodies.filter(says_no).cloned().collect()
 }
 
-/// What the client makes of it.
+/// The rejection as parsed by the client.
 async fn heard(fake: &Fake, client: &Client, body: &Value) -> Refusal {
     let (orders, candidate) = (subject("orders"), avro(BARGE));
     let status = if body["error_code"].is_null() { 200 } else { 409 };

@@ -1,4 +1,4 @@
-//! What the tests of the client have in common.
+//! Shared fixtures for the client tests.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub const BARGE_TONS: &str = r#"{"type":"record","name":"Barge","fields":[{"name
 /// A second field, without a default: breaks BACKWARD.
 pub const BARGE_STRICT: &str =
     r#"{"type":"record","name":"Barge","fields":[{"name":"hull","type":"string"},{"name":"tons","type":"int"}]}"#;
-/// No JSON.
+/// Invalid JSON.
 pub const BROKEN: &str = r#"{"type":"#;
 
 /// Long enough for a loaded machine, short enough to wait for where a timeout is what is tested.
@@ -34,12 +34,12 @@ pub fn client(fake: &Fake) -> Client {
     Client::new(config(&fake.url(), TIMEOUT)).expect("a client")
 }
 
-/// One that gives up soon.
+/// A client with a short timeout.
 pub fn hasty(fake: &Fake) -> Client {
     Client::new(config(&fake.url(), SHORT)).expect("a client")
 }
 
-/// One that has learnt what there is to learn. The log of the fake begins after that.
+/// A client that has probed the registry. Clears the fake's log afterwards.
 pub async fn learned(fake: &Fake) -> Client {
     let client = client(fake);
     client.learn(&client.probe().await.expect("a probe"));
@@ -67,7 +67,7 @@ pub fn protobuf(text: &str) -> Candidate {
     Candidate { schema_type: SchemaType::Protobuf, ..avro(text) }
 }
 
-/// Registers versions behind everybody's back, whatever the level.
+/// Registers versions directly, ignoring the level.
 pub fn history(fake: &Fake, subject: &str, texts: &[&str]) {
     fake.behind("PUT", &format!("/config/{subject}"), json!({"compatibility": "NONE"}));
     for text in texts {

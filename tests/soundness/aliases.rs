@@ -1,6 +1,7 @@
-//! Avro schemas whose names and aliases cross: an alias of what is still there, of two fields, in a chain, in another
-//! namespace; and defaults that hold renamed fields. Java's library gives the writer's types and fields the names that
-//! the reader's aliases say. That is done here to the text, and apache-avro, which knows no aliases, reads with it.
+//! Avro aliases that collide with existing names, are ambiguous, form chains or cross namespaces, and defaults that
+//! contain renamed fields.
+//!
+//! Java applies the reader's aliases to the writer schema. apache-avro does not, so these tests rewrite the text first.
 
 use std::collections::{HashMap, HashSet};
 
@@ -18,7 +19,7 @@ use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts, text};
 
 const UNREAD: Spot = Spot::new("the library reads it otherwise", &[Code::AcceptedThoughUnreadable]);
-/// So many values are written for each pair.
+/// Values generated per pair.
 const VALUES: u64 = 6;
 
 #[test]
@@ -75,7 +76,7 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<()
     Ok(())
 }
 
-/// A whole number that is not what it was under the same name.
+/// Finds an integer field whose value changed on reading.
 fn lost(written: &Value, read: &Value) -> Option<String> {
     let (Value::Record(written), Value::Record(read)) = (written, read) else { return None };
     let number = |value: &Value| match value {
@@ -90,14 +91,14 @@ fn lost(written: &Value, read: &Value) -> Option<String> {
     })
 }
 
-/// What a reader calls what has other names elsewhere: types, and fields by the names of their records.
+/// The reader's aliases for types, and for fields by record name.
 #[derive(Default)]
 struct Aliases {
     types: HashMap<String, String>,
     fields: HashMap<(String, String), String>,
 }
 
-/// A writer's text under a reader's names, which hold twice.
+/// The writer schema with the reader's aliases applied twice.
 fn seen_by(reader: &str, writer: &str) -> Json {
     let mut aliases = Aliases::default();
     aliases.add(&parsed(reader));

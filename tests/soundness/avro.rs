@@ -17,7 +17,7 @@ use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts};
 
 const PROFILE: &Profile = &CONFLUENT_8_3;
-/// So many values are written for each pair.
+/// Values generated per pair.
 const VALUES: u64 = 12;
 
 #[test]
@@ -41,7 +41,7 @@ fn what_registries_let_pass_decodes() {
     tally.report("Avro that registries judged", 300);
 }
 
-/// A schema and what it refers to, as apache-avro has them.
+/// A schema and its references, parsed by apache-avro.
 pub struct Side {
     schema: Schema,
     references: Vec<Schema>,
@@ -166,8 +166,8 @@ const SEVERAL: Spot =
 const REMEMBERED: Spot = Spot::new("the library remembers what it assumed", &[Code::AcceptedThoughUnreadable]);
 const AMBIGUOUS: Spot = Spot::new("another branch of an ambiguous union is chosen", &[Code::AmbiguousUnion]);
 
-/// What passes wrongly, or what apache-avro does not do: its name, and a rewriting of the reader that takes it away. If
-/// a value is read once that is done, it is why it was not. None of them changes a byte of what is written.
+/// Known false accepts and apache-avro limitations, each with a reader rewrite that removes it. A failure is attributed
+/// to one if its rewrite makes the value readable. No rewrite changes the encoding.
 const BLIND_SPOTS: [(Spot, Rewrite); 3] = [
     (LOGICAL_TYPE, |node, _| drop(node.remove("logicalType"))),
     (ALIAS, |node, written| {
@@ -190,17 +190,17 @@ const BLIND_SPOTS: [(Spot, Rewrite); 3] = [
     }),
 ];
 
-/// It is given the names of the writer's fields.
+/// The second argument has the writer's field names.
 type Rewrite = fn(&mut Map<String, Json>, &Written);
 
-/// The names of fields, by the names of their records: as they stand in the text, and without their namespaces.
+/// Field names by record name, both as written and without the namespace.
 type Written = HashMap<String, HashSet<String>>;
 
 fn short(name: &str) -> &str {
     name.rsplit('.').next().unwrap_or(name)
 }
 
-/// How often there is which logical type.
+/// Counts the uses of each logical type.
 fn logical_types(texts: &Texts) -> HashMap<String, usize> {
     fn count(value: &Json, counts: &mut HashMap<String, usize>) {
         match value {
@@ -304,7 +304,7 @@ struct Values<'s> {
     is_endless: bool,
 }
 
-/// Deeper than any value of a schema that can end.
+/// A depth that only non-terminating schemas reach.
 const ENDLESS: usize = 60;
 
 impl Values<'_> {

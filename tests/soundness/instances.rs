@@ -2,12 +2,12 @@
 
 use serde_json::{Map, Value, json};
 
-/// Makes instances that are likely to be valid under a schema, and to say something about another one.
+/// Generates instances that are likely to be valid under one schema and to exercise another.
 pub struct Instances {
     rng: fastrand::Rng,
-    /// The names of properties in either.
+    /// Property names from both schemas.
     names: Vec<String>,
-    /// The values that either names.
+    /// Literal values from both schemas.
     values: Vec<Value>,
 }
 
@@ -34,7 +34,7 @@ impl Instances {
         }
     }
 
-    /// One that is likely to be valid under a schema.
+    /// Generates an instance that is likely to be valid.
     pub fn any(&mut self, root: &Value) -> Value {
         self.of(root, root, 0)
     }

@@ -1,5 +1,5 @@
-//! What the advice says of data is what Java's library does: random data was written with one schema and read with the
-//! other, and what came of it is recorded. Both ways: what is not read is told, and what is read is not denied.
+//! Checks advice against recordings of Java's Avro library decoding random data. Every decode failure must be reported,
+//! and readable data must not be reported as unreadable.
 
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::advice::Code;
@@ -15,7 +15,7 @@ const RELEASES: [(&str, &Profile); 2] = [("1.11", &CONFLUENT_7_9), ("1.12", &CON
 
 #[test]
 fn what_java_does_not_read_is_told_and_nothing_else() {
-    // More of them, where somebody has recorded more.
+    // An optional file of additional recordings.
     let more = std::env::var("JAVA_DECODED").ok().map(|path| std::fs::read_to_string(path).expect("the file is there"));
     let (mut rows, mut wrong) = (0, Vec::new());
     for line in more.as_deref().unwrap_or(RECORDED).lines() {

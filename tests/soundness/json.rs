@@ -14,7 +14,7 @@ use crate::json_spots::known_to_pass_wrongly;
 use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts};
 
-/// So many instances are tried on each pair.
+/// Instances generated per pair.
 const INSTANCES: u32 = 24;
 
 #[test]
@@ -78,8 +78,8 @@ fn proves(
         }
         match known_to_pass_wrongly([&new, &old], reader, writer, &instance, policy) {
             Some(spots) => {
-                // A part that is referred to from several places is told of once. What LENIENT lets pass is most often
-                // all that such a part has.
+                // A subschema referenced from several paths is reported once. Under LENIENT that is usually its only
+                // finding.
                 let is_about = match (reader.text.contains("$ref"), policy) {
                     (true, Policy::Lenient) => |_: &str, _: &[Step]| true,
                     (true, Policy::Strict) => json_places::is_about_what_recurs,
@@ -111,7 +111,7 @@ fn proves(
     Ok(())
 }
 
-/// The registry refuses some changes that all data survives, and that is only said where it is so.
+/// A rejected change is described as harmless only if all data stays valid.
 #[test]
 fn what_is_said_to_rule_out_no_data_rules_out_none() {
     let tally = Tally::default();
@@ -142,7 +142,7 @@ fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> R
     let mut instances = Instances::new([&old, &new], seed);
     let valid = (0..INSTANCES).map(|_| instances.any(&old)).filter(|instance| old_valid.is_valid(instance));
     for instance in valid {
-        // What the registry does not look at may rule it out as well.
+        // A keyword that the registry ignores may also invalidate the instance.
         let is_ruled_out = !new_valid.is_valid(&instance)
             && known_to_pass_wrongly([&new, &old], reader, writer, &instance, Policy::Strict).is_none();
         if is_ruled_out {
@@ -153,7 +153,7 @@ fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> R
     Ok(())
 }
 
-/// Formats count, as they do for whoever validates.
+/// Builds a validator with format validation enabled.
 pub fn validator(schema: &Value, texts: &Texts) -> Option<Validator> {
     let mut registry = Registry::new();
     for (name, text) in &texts.references {

@@ -1,5 +1,6 @@
-//! Whether an advice is about the place in an instance that is not valid. The paths of advice lead through schemas, with
-//! keywords between, and pass over `$ref`s and branches; what both have is the way through the data.
+//! Matches advice paths to the location of a validation error.
+//!
+//! Advice paths are schema paths, so both are converted to paths through the data.
 
 /// One step into data.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -9,7 +10,7 @@ pub enum Step {
     Any,
 }
 
-/// The way to a part of an instance, by its JSON pointer.
+/// Converts an instance's JSON pointer.
 pub fn of_instance(pointer: &str) -> Vec<Step> {
     let step = |token: &str| match token.parse::<usize>() {
         Ok(_) => Step::Any,
@@ -18,19 +19,18 @@ pub fn of_instance(pointer: &str) -> Vec<Step> {
     pointer.split('/').skip(1).map(step).collect()
 }
 
-/// Whether a path is about that place, something around it, or something within it: what fits no branch is only known
-/// to be wrong as a whole.
+/// Whether a path names the location, an ancestor or a descendant. A value that matches no branch fails as a whole.
 pub fn is_about(path: &str, place: &[Step]) -> bool {
     let same = |(one, other): (&Step, &Step)| one == other || [one, other].contains(&&Step::Any);
     of_path(path).iter().zip(place).all(same)
 }
 
-/// The same where the schema refers to itself: what is met again further in is told where it is met first.
+/// The variant for recursive schemas, where a finding is reported only at its first occurrence.
 pub fn is_about_what_recurs(path: &str, place: &[Step]) -> bool {
     is_about(path, place) || (1..place.len()).any(|from| !of_path(path).is_empty() && is_about(path, &place[from..]))
 }
 
-/// The way through data that a path of advice leads.
+/// Converts an advice path to a data path.
 fn of_path(path: &str) -> Vec<Step> {
     let mut steps = Vec::new();
     let mut segments = path.split('/').skip(1).peekable();
@@ -46,7 +46,7 @@ fn of_path(path: &str) -> Vec<Step> {
                 steps.push(Step::Any)
             }
             "allOf" | "anyOf" | "oneOf" => drop(segments.next()),
-            // What these demand, they demand of the object itself.
+            // These keywords constrain the object itself.
             "required" | "dependencies" | "dependentRequired" | "dependentSchemas" => break,
             _ => {}
         }

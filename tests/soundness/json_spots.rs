@@ -1,4 +1,4 @@
-//! What registries do not look at in JSON Schema, and whether that is why an instance is not valid.
+//! Attributes invalid instances to known gaps in the registry's JSON Schema check.
 
 use schema_registrar::api::SchemaType;
 use schema_registrar::compat::advice::Code;
@@ -13,13 +13,13 @@ const LENIENT: Spot = Spot::new("what LENIENT lets pass", &[Code::IgnoredKeyword
 const SEVERAL: Spot =
     Spot::new("several of these", &[Code::IgnoredKeyword, Code::RequiredWithDefault, Code::BranchesOverlap]);
 
-/// Within a branch of a oneOf, what is not looked at may be what kept it apart from another one.
+/// In a oneOf, an ignored keyword may be all that kept two branches disjoint.
 const IN_A_BRANCH: &[Code] = &[Code::IgnoredKeyword, Code::BranchesOverlap];
 
-/// What registries do not look at, or look at wrongly: its name, and a rewriting of a schema that takes it away. If an
-/// instance is valid once that is done to the new schema, it is why the instance was not.
+/// Removes a construct that registries ignore or mishandle. If an instance is valid under the rewritten new schema,
+/// that construct caused the failure.
 ///
-/// Within `not` the two change places: there it is the old schema that loses it, and then allows less.
+/// Inside `not` the roles are reversed: the old schema is rewritten and becomes stricter.
 type Rewrite = fn(&mut Map<String, Value>, &Loose);
 
 const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
@@ -96,7 +96,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
             }
         }
     }),
-    // The pieces that it makes of a branch, a class each, it does not keep apart from the branches.
+    // The registry splits a branch by keyword class and treats the pieces as branches.
     (Spot::new("2020-12: pieces of a branch are branches", &[Code::AcceptedThoughUnreadable]), |node, loose| {
         for keyword in ["oneOf", "anyOf"] {
             if let Some(Value::Array(branches)) = node.get(keyword).filter(|_| loose.is_translated) {
@@ -116,7 +116,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
     }),
 ];
 
-/// What a translated branch falls into: the keywords of each class, and all others one by one.
+/// Splits a translated branch: one piece per keyword class, and one per remaining keyword.
 fn pieces(branch: &Value) -> Vec<Value> {
     let Some(node) = branch.as_object().filter(|node| !node.is_empty()) else { return vec![branch.clone()] };
     let mut left = node.clone();
@@ -141,19 +141,19 @@ fn keep_required(node: &mut Map<String, Value>, keeps: impl Fn(&str) -> bool) {
     }
 }
 
-/// What schemas leave open that registries take for closed.
+/// Constraints that registries assume but the schemas do not impose.
 struct Loose {
-    /// The types that they have keywords for without asking for the type.
+    /// Types whose keywords are used without a matching `type`.
     classes: Vec<String>,
-    /// One of them has `additionalItems: false` that is beside no list of items, and so means nothing.
+    /// A schema has `additionalItems: false` without a tuple, where it has no effect.
     is_closed_to_nothing: bool,
-    /// One of them has patterns of properties.
+    /// A schema has `patternProperties`.
     had_patterns: bool,
     /// The schemas are of a draft that the registry translates.
     is_translated: bool,
 }
 
-/// Types, and keywords that mean something for them alone.
+/// Types and their type-specific keywords.
 const CLASSES: [(&[&str], &[&str]); 4] = [
     (&["array"], &["items", "prefixItems", "additionalItems", "minItems", "maxItems", "uniqueItems", "contains"]),
     (
@@ -230,7 +230,7 @@ impl Rewritable {
 
     /// Whether an instance is valid once everything is rewritten, within `not` or outside it.
     fn accepts_after(&self, instance: &Value, rewrites: &[Rewrite], loose: &Loose, within_not: bool) -> Option<bool> {
-        // What is referred to is where it is referred to from.
+        // A definition inherits the context of its references.
         let defined_is_here = self.all().iter().any(|schema| refers(schema, !within_not));
         let rewritten = |schema: &Value| {
             let mut schema = schema.clone();
@@ -246,7 +246,7 @@ impl Rewritable {
     }
 }
 
-/// Each that explains by itself why an instance passes wrongly; else that it is several of them.
+/// The known gaps that each explain a false accept, or else their combination.
 pub fn known_to_pass_wrongly(
     [new, old]: [&Value; 2],
     reader: &Texts,
@@ -255,7 +255,7 @@ pub fn known_to_pass_wrongly(
     policy: Policy,
 ) -> Option<Vec<Spot>> {
     let (new, old) = (Rewritable::of(new, reader)?, Rewritable::of(old, writer)?);
-    // Where the two change places, the new one is what the type is taken from.
+    // Inside `not`, the type comes from the new schema.
     let (outside, inside) = (Loose::of(&old.all()), Loose::of(&new.all()));
     let explain = |rewrites: &[Rewrite]| {
         new.accepts_after(instance, rewrites, &outside, false) == Some(true)
@@ -273,7 +273,7 @@ pub fn known_to_pass_wrongly(
     explain(&all).then(|| vec![SEVERAL])
 }
 
-/// Whether a `$ref` stands where rewriting is. Definitions count for what stands outside `not`.
+/// Whether the rewritten region contains a `$ref`. Definitions count as outside `not`.
 fn refers(value: &Value, is_here: bool) -> bool {
     match value {
         Value::Object(node) => {
@@ -285,8 +285,8 @@ fn refers(value: &Value, is_here: bool) -> bool {
     }
 }
 
-/// Rewrites the objects in it that stand, or do not stand, within a `not`, and the definitions where they are meant as
-/// well. All keywords that hold schemas are gone through, and what is none has none of the keywords.
+/// Rewrites the objects inside or outside `not`, and optionally the definitions. Visiting non-schema objects is
+/// harmless, because they contain no keywords.
 fn rewrite_all(value: &mut Value, rewrite: &impl Fn(&mut Map<String, Value>), is_here: bool, defined_is_here: bool) {
     match value {
         Value::Object(node) => {

@@ -1,5 +1,5 @@
-//! Protobuf: bytes that were written with the old file decode with the new one, and every field that was set is there,
-//! or kept as one that is not known.
+//! Protobuf data written with the old file decodes with the new one, and every set field is read or kept as an unknown
+//! field.
 
 use std::path::Path;
 
@@ -19,7 +19,7 @@ use crate::generate::protobuf::{Proto, changes};
 use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts};
 
-/// So many values are written for each message of a file.
+/// Values generated per message.
 const VALUES: u64 = 6;
 const MAIN: &str = "main.proto";
 
@@ -47,8 +47,7 @@ fn what_registries_let_pass_decodes_without_loss() {
     tally.report("Protobuf that registries judged", 300);
 }
 
-/// Every message that the writer declares is read by the reader, and loses nothing: where that is the verdict, and where
-/// readers may be upgraded first.
+/// Checks that every writer message decodes without loss, if the verdict or the upgrade order says so.
 fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &Tally) -> Result<(), String> {
     let reads_by_order = verdict::reads_by_order(SchemaType::Protobuf, reader, writer, (profile, Policy::Strict));
     match verdict::reads(SchemaType::Protobuf, reader, writer, profile) {
@@ -64,7 +63,7 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &
     for before in declared(&old) {
         let named = declared(&new).into_iter().find(|after| local_name(after) == local_name(&before));
         let Some(after) = named.or_else(|| under_another_name(&new, &before, &mut rng)) else {
-            // What others hold is written within them.
+            // Embedded messages are tested through their parents.
             if reads_by_order && is_part(&old, &before) {
                 continue;
             }
@@ -119,7 +118,7 @@ fn declared(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
     all.filter(|message| message.parent_file().name() == MAIN && !message.is_map_entry()).collect()
 }
 
-/// Whether another message has a field of it, and it is not the first one.
+/// Whether the message is used as a field type and is not the file's first.
 fn is_part(pool: &DescriptorPool, message: &MessageDescriptor) -> bool {
     let held = |of: &MessageDescriptor| of.fields().any(|field| value_kind(&field).as_message() == Some(message));
     declared(pool).first() != Some(message) && pool.all_messages().any(|of| of != *message && held(&of))
@@ -132,12 +131,12 @@ const GROUP: Spot = Spot::new("groups are not compared", &[Code::NotCompared]);
 const CLOSED_ENUM: Spot = Spot::new("what a closed enum lacks", &[Code::EnumDefaultHides, Code::NumberChanged]);
 const ONEOFS: Spot = Spot::new("oneofs by name, up to 8.3.1", &[Code::AcceptedThoughUnreadable]);
 
-/// Without the package, which bytes do not name.
+/// The name without the package, which is not encoded.
 fn local_name(message: &MessageDescriptor) -> &str {
     message.full_name().trim_start_matches(message.package_name()).trim_start_matches('.')
 }
 
-/// The order of upgrades does not mind names: the message that has the same fields, and reads what is written with them.
+/// Finds a renamed message with the same fields, because the upgrade order ignores names.
 fn under_another_name(
     new: &DescriptorPool,
     before: &MessageDescriptor,
@@ -153,10 +152,10 @@ fn under_another_name(
     new.all_messages().find(reads)
 }
 
-/// What was set and is not there any more.
+/// A field value lost in decoding.
 struct Loss {
     was: FieldDescriptor,
-    /// What reads it; none if nothing does and it was not kept either.
+    /// The reader's field; None if the value was neither read nor preserved.
     is: Option<FieldDescriptor>,
     why: String,
     /// Another field of its oneof came after it.
@@ -164,7 +163,7 @@ struct Loss {
 }
 
 impl Loss {
-    /// Why it is no surprise.
+    /// The known gap that explains this loss, if any.
     fn known_to_pass_wrongly(&self, reader: &Texts, writer: &Texts) -> Option<Spot> {
         let (was, is) = (&self.was, self.is.as_ref()?);
         if let (true, true, Kind::Message(was), Kind::Message(is)) = (was.is_map(), is.is_map(), was.kind(), is.kind())
@@ -205,7 +204,7 @@ impl Loss {
     }
 }
 
-/// What matters of a field to whoever reads it.
+/// The properties of a field that affect decoding.
 struct Side {
     is_many: bool,
     kind: String,
@@ -235,7 +234,7 @@ fn side(field: &FieldDescriptor) -> Side {
     Side { is_many, kind: format!("{:?}", field.kind()), group, is_group: field.is_group() }
 }
 
-/// The first field that is not there any more once a message is read as another one.
+/// The first field lost when decoding with another descriptor.
 fn lost(message: &DynamicMessage, after: &MessageDescriptor) -> Option<Loss> {
     match DynamicMessage::decode(after.clone(), message.encode_to_vec().as_slice()) {
         Ok(read) => lost_fields(message, &read),
@@ -243,7 +242,7 @@ fn lost(message: &DynamicMessage, after: &MessageDescriptor) -> Option<Loss> {
     }
 }
 
-/// The field that makes a message undecodable is one that does so on its own.
+/// Finds a field that fails to decode on its own.
 fn undecodable(message: &DynamicMessage, after: &MessageDescriptor, why: &str) -> Loss {
     for (field, value) in message.fields() {
         let mut alone = DynamicMessage::new(message.descriptor());
@@ -265,7 +264,7 @@ fn undecodable(message: &DynamicMessage, after: &MessageDescriptor, why: &str) -
     unreachable!("{message} cannot be decoded, though each of its fields can: {why}")
 }
 
-/// The message that a field holds, also as the values of a map.
+/// A field's message type, or its map value's.
 fn message_within(field: &FieldDescriptor) -> Option<MessageDescriptor> {
     let kind = field.kind();
     let message = kind.as_message()?;
@@ -299,7 +298,7 @@ enum Difference {
     Inside(Box<Loss>),
 }
 
-/// What a field holds or, if it is a map, what its values are.
+/// A field's type, or its map value's.
 fn value_kind(field: &FieldDescriptor) -> Kind {
     match field.kind() {
         Kind::Message(entry) if field.is_map() => entry.map_entry_value_field().kind(),
@@ -307,12 +306,12 @@ fn value_kind(field: &FieldDescriptor) -> Kind {
     }
 }
 
-/// An enum of proto2. Parsers put numbers that it lacks aside, as if nothing was there; this one does not.
+/// A proto2 enum. Conforming parsers treat unknown numbers as unset; this decoder does not.
 fn closed_enum(kind: &Kind) -> Option<&EnumDescriptor> {
     kind.as_enum().filter(|one| one.parent_file().syntax() == Syntax::Proto2)
 }
 
-/// `kind` is what the reader has: of a list the items, of a map the values.
+/// `kind` is the reader's type: the item type of a list, or the value type of a map.
 fn lost_value(value: &Value, found: &Value, kind: &Kind) -> Difference {
     let of = |same: bool| if same { Difference::None } else { Difference::Here };
     match (value, found) {
@@ -351,7 +350,7 @@ fn key_value(key: &MapKey) -> Value {
     key.clone().into()
 }
 
-/// A scalar as what it stands for: numbers of all widths are one kind, and so are text and bytes.
+/// Normalises a scalar, ignoring numeric width and the difference between string and bytes.
 fn plain(value: &Value) -> Option<String> {
     Some(match value {
         Value::Bool(value) => i128::from(*value).to_string(),

@@ -1,4 +1,4 @@
-//! What becomes of the data of an Order whose fields change: nothing fails, and something is lost.
+//! Avro field changes that decode successfully but lose data.
 
 use apache_avro::Schema;
 use apache_avro::reader::datum::GenericDatumReader;
@@ -16,7 +16,7 @@ const CURRENCY: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id"
 const CURR: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"},
     {"name":"amount","type":"double"},{"name":"curr","type":"string","default":"RUB"}]}"#;
 
-/// What a reader sees of an order whose last field is given.
+/// Decodes an order whose last field has the given value.
 fn read_as(reader: &str, writer: &str, last: (&str, &str)) -> Vec<(String, Value)> {
     let texts = |text: &str| verdict::text(text.to_owned());
     let reads = verdict::reads(SchemaType::Avro, &texts(reader), &texts(writer), &CONFLUENT_8_3);
@@ -45,7 +45,7 @@ fn a_field_that_the_reader_lacks_is_dropped_and_a_new_one_takes_its_default() {
     assert_eq!(fields[2], ("currency".to_owned(), Value::String("RUB".to_owned())));
 }
 
-/// The stored value is lost, and nobody is told of it but by advice.
+/// The stored value is silently lost; only advice reports it.
 #[test]
 fn a_field_renamed_without_an_alias_takes_its_default() {
     let fields = read_as(CURR, CURRENCY, ("currency", "EUR"));

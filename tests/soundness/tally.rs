@@ -1,4 +1,4 @@
-//! What was tried, and what came of it.
+//! Coverage counters for the soundness tests.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -13,36 +13,36 @@ pub struct Tally {
 
 #[derive(Default)]
 struct Counts {
-    /// Pairs of which the new one reads the old one by verdict.
+    /// Pairs with a compatible verdict.
     readable: u32,
     /// Values that were written with the old one.
     values: u32,
-    /// What passes wrongly, by its name.
+    /// Known false accepts, by name.
     excused: BTreeMap<&'static str, u32>,
-    /// Pairs that prove nothing, and why.
+    /// Skipped pairs, by reason.
     unused: BTreeMap<&'static str, u32>,
 }
 
 impl Tally {
-    /// A pair that reads by verdict, and how many values of it were read.
+    /// Counts a compatible pair and its decoded values.
     pub fn readable(&self, values: u32) {
         let mut counts = self.counts.borrow_mut();
         counts.readable += 1;
         counts.values += values;
     }
 
-    /// A value was not read, and that is known to happen; who makes the change is told.
+    /// Counts a known false accept that advice covers.
     pub fn excused(&self, spot: Spot) {
         *self.counts.borrow_mut().excused.entry(spot.name).or_default() += 1;
     }
 
-    /// A pair that proves nothing.
+    /// Counts a skipped pair.
     pub fn skip(&self, why: &'static str) -> Result<(), String> {
         *self.counts.borrow_mut().unused.entry(why).or_default() += 1;
         Ok(())
     }
 
-    /// Prints all of it. Data that is hardly there would prove nothing.
+    /// Prints the counts and asserts minimum coverage.
     pub fn report(&self, what: &str, at_least: u32) {
         let counts = self.counts.borrow();
         let Counts { readable, values, excused, unused } = &*counts;

@@ -1,4 +1,4 @@
-//! What the engine says of a pair, and pairs that real registries judged.
+//! Engine queries and recorded pairs for the soundness tests.
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::advice::{self, Change, Code};
@@ -9,31 +9,29 @@ use schema_registrar::schema::{Reading, Reference};
 
 use crate::vectors::{self, Case};
 
-/// A schema as texts.
+/// A schema's text and references.
 #[derive(Clone, Debug)]
 pub struct Texts {
     pub text: String,
     pub references: Vec<(String, String)>,
 }
 
-/// One text.
 pub fn text(text: String) -> Texts {
     Texts { text, references: Vec::new() }
 }
 
 impl Texts {
-    /// What it refers to.
     pub fn referred(&self) -> Vec<Reference<'_>> {
         self.references.iter().map(|(name, text)| Reference { name, text }).collect()
     }
 }
 
-/// Whether the reader reads the writer, by verdict; nothing where that is not known, or the registry fails.
+/// Whether the verdict is compatible. None if it is unknown or a registry error.
 pub fn reads(schema_type: SchemaType, reader: &Texts, writer: &Texts, profile: &Profile) -> Option<bool> {
     reads_under(Policy::Strict, schema_type, reader, writer, profile)
 }
 
-/// The same under a policy.
+/// The verdict under a compatibility policy.
 pub fn reads_under(
     policy: Policy,
     schema_type: SchemaType,
@@ -46,7 +44,7 @@ pub fn reads_under(
     Some(!differences.iter().any(|difference| difference.breaks))
 }
 
-/// What breaks by verdict.
+/// The breaking differences.
 pub fn breaking(schema_type: SchemaType, reader: &Texts, writer: &Texts, profile: &Profile) -> Option<Vec<Difference>> {
     let read = |texts: &Texts| engine::read(schema_type, &texts.text, &texts.referred(), Reading::Stored, profile).ok();
     let mut differences = engine::differences(&read(reader)?, &read(writer)?, profile, Policy::Strict).ok()?;
@@ -54,7 +52,7 @@ pub fn breaking(schema_type: SchemaType, reader: &Texts, writer: &Texts, profile
     Some(differences)
 }
 
-/// Whether the order of upgrades lets readers go first, or anybody: then they read all that there is, whatever the verdict.
+/// Whether the upgrade order allows readers first, which promises that all data is readable whatever the verdict.
 pub fn reads_by_order(
     schema_type: SchemaType,
     reader: &Texts,
@@ -72,8 +70,8 @@ fn change<'a>(new: &'a Parsed, old: &'a Parsed, profile: &'a Profile, policy: Po
     Change { old, new, old_name, level, profile, policy, is_key: false }
 }
 
-/// A known way of passing wrongly: what it is called, and the advice that speaks of it; of JSON Schema also the one
-/// that says of a place that it passes wrongly, whatever is why. None speaks of what is not the registry's doing.
+/// A known false accept and the advice codes that cover it, including the generic JSON Schema code. Failures that the
+/// registry does not cause have no codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Spot {
     pub name: &'static str,
@@ -85,7 +83,7 @@ impl Spot {
         Spot { name, codes }
     }
 
-    /// Whether who makes the change is told of it, somewhere.
+    /// Whether matching advice is reported at any path.
     pub fn is_advised(
         &self,
         schema_type: SchemaType,
@@ -96,7 +94,7 @@ impl Spot {
         self.is_advised_at(schema_type, reader, writer, (profile, Policy::Strict), &[|_: &str| true])
     }
 
-    /// Whether who makes the change is told of each of these places, by an advice whose path is about it.
+    /// Whether each location has advice with a matching path.
     pub fn is_advised_at(
         &self,
         schema_type: SchemaType,
@@ -119,7 +117,7 @@ impl Spot {
     }
 }
 
-/// The pairs of a format that registries judged, each both ways: reader and writer.
+/// The recorded pairs of a format in both directions, as reader and writer.
 pub fn judged_pairs(format: &str) -> Vec<(String, Texts, Texts)> {
     let side = |text: &String, references: &[vectors::Reference]| Texts {
         text: text.clone(),

@@ -1,15 +1,11 @@
-//! What teaching texts say of compatibility, as changes with the answer that a registry gives: first the tables that are
-//! right, then the claims that are not, each with the true answer.
+//! Textbook compatibility cases with real registry verdicts: first the correct tables, then common misconceptions.
 
-/// A change of a schema.
 pub struct Row {
-    /// What changes, in words that can stand in a name.
+    /// Describes the change; usable in resource names.
     pub name: &'static str,
     /// AVRO, JSON or PROTOBUF.
     pub schema_type: &'static str,
-    /// The text before.
     pub old: String,
-    /// The text after.
     pub new: String,
     /// Whether it passes BACKWARD, FORWARD and FULL.
     pub passes: [bool; 3],
@@ -20,7 +16,6 @@ const ALL: [bool; 3] = [true; 3];
 const BACKWARD: [bool; 3] = [true, false, false];
 const FORWARD: [bool; 3] = [false, true, false];
 
-/// All of them.
 pub fn rows() -> Vec<Row> {
     let tables = [an_order(), an_order_with_a_currency(), avro_claims(), protobuf_claims(), json_schema_claims()];
     tables.into_iter().flatten().collect()
@@ -138,7 +133,7 @@ fn protobuf_claims() -> Vec<Row> {
 }
 
 fn json_schema_claims() -> Vec<Row> {
-    // A registry that finds the type out by itself needs to be told.
+    // `$schema` lets a registry auto-detect the type.
     let text = |rest: &str| format!(r#"{{"$schema":"http://json-schema.org/draft-07/schema#",{rest}}}"#);
     let row = |name, old, new, passes| Row { name, schema_type: "JSON", old: text(old), new: text(new), passes };
     let (open, closed) = (r#""type":"object""#, r#""type":"object","additionalProperties":false"#);

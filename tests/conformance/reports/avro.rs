@@ -129,7 +129,7 @@ fn stored(text: &str) -> Parsed {
     engine::read(SchemaType::Avro, text, &[], Reading::Stored, &CONFLUENT_8_3).expect("the text is Avro")
 }
 
-/// What passes and is not what the user expects is told as advice.
+/// Accepted changes with surprising effects produce advice.
 #[test]
 fn what_the_registry_lets_pass_is_advised_on() {
     for (number, old, new, code) in [
@@ -151,7 +151,7 @@ fn what_the_registry_lets_pass_is_advised_on() {
     }
 }
 
-/// Report 31 once more: it is not even a change.
+/// Case 31: both spellings are the same schema.
 #[test]
 fn a_namespace_or_a_name_with_dots_is_one_schema() {
     let [with_namespace, with_dots] = [

@@ -1,5 +1,4 @@
-//! What users reported about registries, checkers and tools: each report's change, with the number that the project's
-//! reference gives it and what the registry answers.
+//! Numbered cases from public bug reports, each with the registry's verdict.
 
 mod avro;
 mod json;

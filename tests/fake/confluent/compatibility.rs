@@ -1,4 +1,4 @@
-//! Which versions a schema is compared with, and how the differences are told.
+//! Selects the versions to compare and formats the differences.
 
 use serde_json::{Value, json};
 
@@ -9,7 +9,7 @@ use crate::fake::http::{Answer, Request};
 use crate::fake::judge::{Comparison, Difference, Judge};
 use crate::fake::store::{Entry, GLOBAL, Store};
 
-/// Longer old schemas are cut in messages.
+/// Messages truncate the old schema to this length.
 const OLD_SCHEMA: usize = 10_240;
 
 fn level_of(store: &Store, subject: &str) -> String {
@@ -33,7 +33,7 @@ pub fn targets(store: &Store, subject: &str, metadata: Option<&Value>) -> Vec<En
         .collect()
 }
 
-/// Of the first version that the schema does not go with.
+/// The messages for the first incompatible version.
 pub fn incompatibilities(store: &Store, judge: &Judge, subject: &str, sent: &Sent, targets: &[Entry]) -> Vec<String> {
     let level = level_of(store, subject);
     if level == "NONE" {

@@ -65,7 +65,7 @@ pub fn find<'a>(store: &'a Store, subject: &str, version: &str, deleted: bool) -
     }
 }
 
-/// A version as it is answered: `complete` where it was read, or found by looking through the versions.
+/// A version's response body. `complete` is set for direct reads and for matches found by scanning versions.
 pub fn stored(subject: &str, entry: &Entry, complete: bool) -> Value {
     let mut body = registered(entry, complete);
     body["subject"] = json!(subject);

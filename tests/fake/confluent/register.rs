@@ -11,7 +11,7 @@ use crate::fake::judge::Judge;
 use crate::fake::references::may_delete;
 use crate::fake::store::{Entry, Store};
 
-/// What a record of Kafka takes.
+/// Kafka's maximum record size.
 const LARGEST: usize = 1 << 20;
 
 pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) -> Answered {
@@ -27,7 +27,7 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     {
         return Ok(Answer::ok(registered(entry, false)));
     }
-    // What is the latest already needs no write, also where none is allowed.
+    // Registering the latest version again needs no write, so it succeeds in read-only mode.
     if id.is_none() && version.is_some_and(|version| version < 0) {
         let latest = store.latest(subject);
         let metadata = sent.metadata.as_ref().or_else(|| latest?.metadata.as_ref());
@@ -108,7 +108,7 @@ fn import(store: &mut Store, subject: &str, sent: Sent, id: i64, version: Option
     Ok(Answer::ok(registered(&entry, false)))
 }
 
-/// Makes a version. The same content has one id everywhere; deleted versions of the subject that had it go for good.
+/// Adds a version. Equal content shares a global id, and the subject's soft-deleted versions with that id are purged.
 fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i64) -> Entry {
     let same =
         |entry: &Entry| sent.is_kind_of(entry) && entry.text == sent.canonical.text && entry.metadata == sent.metadata;

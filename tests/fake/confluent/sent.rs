@@ -1,4 +1,4 @@
-//! A schema that a request carries, and which version it is.
+//! Parses a request's schema and matches it to a version.
 
 use serde_json::Value;
 
@@ -8,7 +8,6 @@ use crate::fake::references::{Linked, link};
 use crate::fake::store::{Entry, Store, guid};
 use crate::fake::text::{self, Canonical};
 
-/// A schema that a request carries.
 pub struct Sent {
     pub schema_type: String,
     pub raw: String,
@@ -66,14 +65,14 @@ fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {
 }
 
 impl Sent {
-    /// The version whose content is the very same. An answer about it is short.
+    /// Finds an exact content match, which gets the short response.
     pub fn by_content<'a>(&self, mut entries: impl Iterator<Item = &'a Entry>) -> Option<&'a Entry> {
         entries.find(|entry| {
             self.is_kind_of(entry) && entry.text == self.canonical.text && entry.metadata == self.metadata
         })
     }
 
-    /// The version whose schema is equal when looked at closely, and whose metadata is, but for the stamp.
+    /// Finds a semantically equal version with the same metadata, ignoring the version stamp.
     pub fn by_meaning<'a>(
         &self,
         mut entries: impl Iterator<Item = &'a Entry>,
@@ -98,7 +97,7 @@ impl Sent {
     }
 }
 
-/// Metadata without the number that `version` in a request stamps it with.
+/// Metadata without the version stamp.
 pub fn without_stamp(metadata: Option<&Value>) -> Option<Value> {
     let mut metadata = metadata?.clone();
     let properties = metadata["properties"].as_object_mut()?;

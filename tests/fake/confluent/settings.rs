@@ -9,7 +9,7 @@ use crate::fake::store::{GLOBAL, Store};
 const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 const MODES: [&str; 5] = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"];
-/// What `PUT /config` keeps; all else is dropped in silence.
+/// The keys that `PUT /config` stores; others are silently dropped.
 const SETTINGS: [&str; 9] = [
     "compatibilityPolicy",
     "defaultMetadata",
@@ -82,7 +82,7 @@ fn known_level(word: &str) -> Answered<String> {
     ))
 }
 
-/// As a GET spells it, with the level that holds where none is set.
+/// The config in GET format, with the default level if none is set.
 fn read_config(config: &Map<String, Value>) -> Value {
     let mut body = config.clone();
     let level = body.remove("compatibility").unwrap_or_else(|| json!("BACKWARD"));

@@ -4,14 +4,14 @@ use std::collections::HashMap;
 
 use super::Json;
 
-/// What a schema is printed for.
+/// The purpose of the printed text.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Form {
-    /// To be kept.
+    /// Storage.
     Text,
-    /// To be compared as Confluent does: aliases, and properties that Avro does not know, in any order.
+    /// Confluent's equality, which ignores the order of aliases and unknown properties.
     Meaning,
-    /// To be compared as Karapace does: `"order": "ascending"` is a difference too.
+    /// Karapace's equality, where an explicit `"order": "ascending"` is a difference.
     KarapaceMeaning,
 }
 

@@ -7,7 +7,7 @@ use super::nodes::node;
 use super::{PROPERTIES, TYPES, branches, each_node};
 use crate::generate::{around, place};
 
-/// A change of a schema; what it does depends on what is at the place.
+/// A mutation whose effect depends on the target subschema.
 #[derive(Clone, Debug)]
 pub struct Edit {
     what: u8,
@@ -41,7 +41,7 @@ fn change(node: &mut Value, edit: &Edit) {
         *node = edit.fresh.clone();
         return;
     }
-    // Whether keywords count beside a reference is a matter of the draft.
+    // The draft determines whether siblings of `$ref` apply.
     if node.get("$ref").is_some() && edit.what > 3 {
         return;
     }
@@ -99,7 +99,7 @@ fn toggle_in(node: &mut Value, keyword: &str, value: Value) {
     }
 }
 
-/// The limits of a type: one of them comes, goes or moves.
+/// Adds, removes or changes a bound.
 fn change_limit(node: &mut Value, number: &Value) {
     let limits: &[&str] = match node.get("type").and_then(Value::as_str) {
         Some("string") => &["minLength", "maxLength"],

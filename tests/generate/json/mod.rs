@@ -1,4 +1,4 @@
-//! JSON Schemas: as values in the words of draft 7, written in those of a later draft where that is asked for.
+//! Generates JSON Schemas in draft 7, and optionally renders them in a later draft.
 
 mod changes;
 mod nodes;
@@ -19,15 +19,15 @@ const DEFINITIONS: [&str; 3] = ["D0", "D1", "D2"];
 const PATTERNS: [&str; 4] = ["^a", "b$", "^[a-c]*$", "^x"];
 const TYPES: [&str; 7] = ["string", "integer", "number", "boolean", "null", "object", "array"];
 
-/// A schema in the words of draft 7.
+/// A schema with draft 7 keywords.
 #[derive(Clone, Debug)]
 pub struct Json {
     pub root: Value,
-    /// What `#/definitions/D0` and so on mean.
+    /// The targets of `#/definitions/D0` and so on.
     pub definitions: Vec<Value>,
 }
 
-/// In whose words a schema is written.
+/// The draft to render.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Draft {
     Unnamed,
@@ -38,12 +38,11 @@ pub enum Draft {
 /// Every draft that schemas are written in.
 pub const DRAFTS: [Draft; 3] = [Draft::Unnamed, Draft::Draft7, Draft::Draft2020];
 
-/// Any schema.
 pub fn schemas() -> impl Strategy<Value = Json> {
     (node(), vec(defined(), DEFINITIONS.len())).prop_map(|(root, definitions)| Json { root, definitions })
 }
 
-/// A schema, and one that was made of it by some changes.
+/// A schema and a mutated copy.
 pub fn changes() -> impl Strategy<Value = (Json, Json)> {
     (schemas(), vec(edit(), 0..5)).prop_map(|(old, edits)| {
         let new = edits.iter().fold(old.clone(), Json::edited);
@@ -78,7 +77,7 @@ const ONE: [&str; 4] = ["items", "additionalProperties", "additionalItems", "not
 const LISTED: [&str; 4] = ["items", "oneOf", "anyOf", "allOf"];
 const NAMED: [&str; 2] = ["properties", "patternProperties"];
 
-/// Calls something for a schema and each one inside it.
+/// Visits a schema and all its subschemas.
 pub fn each_node(node: &mut Value, visit: &mut impl FnMut(&mut Value)) {
     visit(node);
     let Value::Object(keywords) = node else { return };
@@ -98,14 +97,13 @@ pub fn each_node(node: &mut Value, visit: &mut impl FnMut(&mut Value)) {
 }
 
 impl Json {
-    /// The schema with a change made.
     pub fn edited(mut self, edit: &Edit) -> Json {
-        // What a definition means may not be used: most changes are of the root.
+        // Definitions may be unused, so most edits target the root.
         match edit.at % 4 {
             3 => change_one(&mut self.definitions[usize::from(edit.with) % DEFINITIONS.len()], edit),
             _ => change_one(&mut self.root, edit),
         }
-        // What a definition means is no reference itself.
+        // A definition must not be a bare reference.
         for definition in &mut self.definitions {
             if !definition.is_object() || definition.get("$ref").is_some() {
                 *definition = json!({ "type": "object", "properties": { "a": definition } });
@@ -114,17 +112,16 @@ impl Json {
         self
     }
 
-    /// The same with its definitions under other names.
+    /// Renders the schema with renamed definitions.
     pub fn renamed_text(&self, draft: Draft) -> String {
         self.text(draft).replace("s/D", "s/Renamed").replace("\"D", "\"Renamed")
     }
 
-    /// One text.
     pub fn text(&self, draft: Draft) -> String {
         self.whole(draft).to_string()
     }
 
-    /// One text, with keys, and all lists whose order means nothing, in another order.
+    /// Renders the schema with keys and unordered lists shuffled.
     pub fn reordered_text(&self, draft: Draft, order: u64) -> String {
         let mut whole = self.clone();
         whole.each_node(&mut |node| {
@@ -139,14 +136,13 @@ impl Json {
         out
     }
 
-    /// One text in which what a definition means stands where it is referred to. None if one refers to itself.
+    /// Renders the schema with definitions inlined. None if it is recursive.
     pub fn inlined_text(&self, draft: Draft) -> Option<String> {
         Some(self.inlined()?.text(draft))
     }
 
-    /// Whether the registry makes another combination of it once it is inlined: it takes branches that are the same for
-    /// one, and looks through no reference for that; and what later drafts say in one branch becomes several if it is
-    /// of several classes, but not behind a reference.
+    /// Whether inlining changes the registry's branch list. The registry deduplicates branches and, in later drafts,
+    /// splits them by keyword class, but does neither through a reference.
     pub fn combines_otherwise_inlined(&self, draft: Draft) -> bool {
         let mut is_found = false;
         let Some(mut inlined) = self.inlined() else { return false };
@@ -164,7 +160,7 @@ impl Json {
     }
 
     fn inlined(&self) -> Option<Json> {
-        // Of as many definitions as there are, a longer chain holds one twice.
+        // A chain longer than the number of definitions contains a cycle.
         if self.height(&self.root, DEFINITIONS.len() + 1) > DEFINITIONS.len() {
             return None;
         }
@@ -177,7 +173,7 @@ impl Json {
         Some(inlined)
     }
 
-    /// A text that refers to other texts, and those: name and text. None if one refers to itself.
+    /// Renders a text and its external references, as name and text. None if it is recursive.
     pub fn text_and_references(&self, draft: Draft) -> Option<(String, Vec<(String, String)>)> {
         self.inlined()?;
         let outside = |node: &Value| {
@@ -190,20 +186,20 @@ impl Json {
             Json { root: node, definitions: Vec::new() }.text(draft)
         };
         let reference = |(name, node)| (format!("{name}.json"), outside(node));
-        // Those that the others need come first.
+        // Dependencies come first.
         let mut order: Vec<usize> = (0..self.definitions.len()).collect();
         order.sort_by_key(|at| self.height(&self.definitions[*at], DEFINITIONS.len()));
         let references = order.into_iter().map(|at| reference((DEFINITIONS[at], &self.definitions[at])));
         Some((outside(&self.root), references.collect()))
     }
 
-    /// Calls something for every schema in it.
+    /// Visits every subschema.
     pub fn each_node(&mut self, visit: &mut impl FnMut(&mut Value)) {
         each_node(&mut self.root, visit);
         self.definitions.iter_mut().for_each(|definition| each_node(definition, visit));
     }
 
-    /// Over how many definitions it reaches.
+    /// The length of the longest reference chain.
     fn height(&self, node: &Value, most: usize) -> usize {
         let mut height = 0;
         each_node(&mut node.clone(), &mut |node| {
@@ -219,7 +215,7 @@ impl Json {
             Value::Object(keywords) => keywords.clone(),
             other => Map::from_iter([("allOf".to_owned(), json!([other]))]),
         };
-        // Beside a reference nothing counts, and in a reference nothing else is to be found.
+        // Siblings of `$ref` are ignored, so it cannot share an object with the definitions.
         if whole.contains_key("$ref") {
             whole = Map::from_iter([("allOf".to_owned(), json!([whole]))]);
         }
@@ -240,7 +236,7 @@ impl Json {
     }
 }
 
-/// Which definition it refers to.
+/// The index of the referenced definition.
 fn referred(node: &Value) -> Option<usize> {
     let name = node.get("$ref")?.as_str()?.strip_prefix("#/definitions/")?;
     DEFINITIONS.iter().position(|definition| *definition == name)
@@ -251,7 +247,7 @@ fn branches(node: &mut Value) -> Option<&mut Vec<Value>> {
     node[criterion].as_array_mut()
 }
 
-/// The registry sees no difference between saying these and not saying them.
+/// Removes keywords that the registry treats as absent.
 fn without_what_says_nothing(schema: &Value) -> Value {
     let mut schema = schema.clone();
     each_node(&mut schema, &mut |node| {

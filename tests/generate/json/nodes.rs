@@ -56,7 +56,7 @@ pub fn node() -> BoxedStrategy<Value> {
         .boxed()
 }
 
-/// What a definition means is no reference itself: there would be schemas that mean nothing.
+/// Excludes bare references, which could form an empty cycle.
 pub fn defined() -> BoxedStrategy<Value> {
     prop_oneof![2 => object(node()), 1 => array(node())].boxed()
 }

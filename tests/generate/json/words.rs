@@ -1,4 +1,4 @@
-//! How schemas are written.
+//! Renders generated schemas.
 
 use serde_json::{Map, Value};
 

@@ -1,4 +1,4 @@
-//! The files of recordings, as far as they are read here.
+//! The file format of the recordings.
 
 use std::path::PathBuf;
 
@@ -37,7 +37,7 @@ pub struct Step {
     /// The answer differs from run to run.
     #[serde(default)]
     pub unstable: bool,
-    /// Sent so often; the answer is the last one.
+    /// The repeat count. Only the last response is recorded.
     pub times: Option<usize>,
 }
 
@@ -49,7 +49,7 @@ pub struct Asked {
     pub body: Option<Value>,
     #[serde(rename = "rawBody")]
     pub raw_body: Option<String>,
-    /// In place of the usual ones.
+    /// Replaces the default headers.
     pub headers: Option<Value>,
 }
 
@@ -61,7 +61,7 @@ pub struct Answered {
     pub allow: Option<Value>,
     /// JSON.
     pub body: Option<Value>,
-    /// Anything else.
+    /// A non-JSON body.
     pub text: Option<String>,
 }
 
@@ -74,7 +74,7 @@ impl Scenario {
 }
 
 impl Step {
-    /// Whether the request asks for a change.
+    /// Whether the request modifies the registry.
     pub fn is_write(&self) -> bool {
         Request::new(&self.request.method, &self.request.path, Vec::new()).is_write()
     }
@@ -84,7 +84,7 @@ impl Step {
         answered.expect("every step has an answer")
     }
 
-    /// The same step, if the server had answered something else.
+    /// Replaces the recorded response.
     pub fn alter(&mut self, answered: Answered) {
         self.both = Some(answered);
     }
@@ -96,8 +96,8 @@ impl Step {
     }
 }
 
-/// The recordings of a flavour: all of them from the folder that `CONFORMANCE_VECTORS` names, else the slice kept here.
-/// Also answers whether they are all.
+/// Loads a flavour's recordings from `CONFORMANCE_VECTORS`, or else the bundled subset. The flag is true for the full
+/// set.
 pub fn load(flavour: Flavour) -> (Vec<Scenario>, bool) {
     let name = match flavour {
         Flavour::Karapace => "karapace-recordings.json",

@@ -1,11 +1,11 @@
-//! What `<id:1>`, `<guid:1>` and their like stand for, and whether an answer is the recorded one.
+//! Matches responses against recordings with placeholders such as `<id:1>` and `<guid:1>`.
 
 use std::collections::HashMap;
 
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-/// The values that the placeholders of one scenario stand for, as far as they were met.
+/// The placeholder values bound so far in one scenario.
 #[derive(Default)]
 pub struct Placeholders(HashMap<String, String>);
 
@@ -22,7 +22,7 @@ impl Placeholders {
         text
     }
 
-    /// Whether an answer is as recorded. Placeholders met for the first time take their value from it.
+    /// Whether a response matches the recording. Binds new placeholders.
     pub fn matches(&mut self, recorded: &Value, actual: &Value) -> bool {
         match (recorded, actual) {
             (Value::String(text), Value::Number(number)) => {
@@ -40,7 +40,7 @@ impl Placeholders {
         }
     }
 
-    /// The same for a list in any order.
+    /// Matches a list in any order.
     pub fn matches_unordered(&mut self, recorded: &Value, actual: &Value) -> bool {
         let (Value::Array(items), Value::Array(others)) = (recorded, actual) else {
             return self.matches(recorded, actual);
@@ -72,7 +72,7 @@ impl Placeholders {
         let Some(rest) = rest.strip_prefix(&value).filter(|_| !value.is_empty()) else {
             return false;
         };
-        // The counter in `<n>` is another one each time.
+        // `<n>` has a different value each time.
         if name != "<n>" {
             self.0.insert(name.to_owned(), value);
         }

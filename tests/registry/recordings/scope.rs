@@ -1,4 +1,4 @@
-//! What the fake leaves out, told by what a step asks or is answered, never by a scenario's name.
+//! Identifies unsupported steps by their request or response, never by scenario name.
 
 use serde_json::Value;
 
@@ -19,7 +19,7 @@ const QUERIES: [&str; 11] = [
     "limit",
 ];
 
-/// Why a step is beyond the fake; none if it is not.
+/// The reason that the fake does not support a step, if any.
 pub fn beyond(flavour: Flavour, step: &Step) -> Option<&'static str> {
     let rules = [routes, segments, queries, negotiation, fields, contexts, crashes, parsers, cut];
     rules.iter().find_map(|rule| rule(step)).or_else(|| schemas(flavour, step))
@@ -77,7 +77,7 @@ fn fields(step: &Step) -> Option<&'static str> {
         "references" => value.is_null() || value.as_array().is_some_and(|all| all.iter().all(is_reference)),
         "metadata" => value.is_object(),
         "schema" | "schemaType" | "compatibility" | "mode" => value.is_string() || value.is_null(),
-        // No setting, and dropped as any key that is not known.
+        // Not settings; dropped like any unknown key.
         "compatibilityLevel" | "zzz" => true,
         _ => false,
     };
@@ -109,7 +109,7 @@ pub fn parsers(step: &Step) -> Option<&'static str> {
     (rejected || first.starts_with("Invalid schema")).then_some("the parsers' words about invalid schemas")
 }
 
-/// An old schema that was cut in the recordings is not known whole, and so is the verdict on it.
+/// If the recording truncates the old schema, its verdict cannot be looked up.
 fn cut(step: &Step) -> Option<&'static str> {
     let body = step.answered().body.as_ref()?.to_string();
     (body.contains("<cut ") && body.contains("oldSchema")).then_some("answers that were not kept whole")

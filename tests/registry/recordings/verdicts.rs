@@ -1,5 +1,4 @@
-//! What real servers said about pairs of schemas. The fake has no checker of its own; it is asked here which versions
-//! it compares, in which direction, and what it makes of the differences.
+//! Recorded verdicts for the fake's checker. Replay then tests version selection, direction and message formatting.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -8,10 +7,10 @@ use serde_json::Value;
 use super::format::Scenario;
 use crate::fake::{Comparison, Difference, simple};
 
-/// The old schema as it is kept, the new one as it was sent, and whether the new one reads.
+/// The stored old schema, the submitted new one, and whether the new one is the reader.
 type Pair = (String, String, bool);
 
-/// The differences of pairs, in the registry's words. What is not in it is left to a few rules of Avro.
+/// The registry's messages by pair. Other pairs fall back to a few Avro rules.
 #[derive(Clone, Default)]
 pub struct Verdicts(HashMap<Pair, Vec<String>>);
 
@@ -32,7 +31,7 @@ impl Verdicts {
             let pair = rejection.pair(rejection.level == "BACKWARD");
             verdicts.0.insert(pair, rejection.differences.clone());
         }
-        // Under FULL the halves run into each other; only the backward one names the version.
+        // FULL concatenates both directions; only the backward one names the version.
         for rejection in refusals.iter().filter(|rejection| rejection.level == "FULL") {
             let (blamed, other) = (rejection.pair(rejection.names_version), rejection.pair(!rejection.names_version));
             if !verdicts.0.contains_key(&blamed) && !verdicts.0.contains_key(&other) {
@@ -44,7 +43,7 @@ impl Verdicts {
     }
 }
 
-/// A recorded "no".
+/// A recorded incompatible verdict.
 struct Rejection {
     old: String,
     new: String,
@@ -96,7 +95,7 @@ fn rejection(
     Some(Rejection { old, new, level, names_version: named.is_some(), differences })
 }
 
-/// The messages of a check, or those within the message of a refused register.
+/// The messages of a check or a rejected registration.
 fn items(body: &Value) -> Vec<String> {
     if let Some(messages) = body["messages"].as_array() {
         return messages.iter().filter_map(|message| message.as_str().map(str::to_owned)).collect();
