@@ -1,4 +1,4 @@
-//! The command line as a person or a script meets it: the real program, its output, its exit codes.
+//! End-to-end tests of the binary's output and exit codes.
 
 mod bad_input;
 mod command;
