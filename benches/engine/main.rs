@@ -25,10 +25,7 @@ fn main() {
     if std::env::args().any(|argument| argument == "--test") {
         return;
     }
-    println!(
-        "{:<58} {:>8} {:>10} {:>10} {:>8}",
-        "parsing and comparing both ways", "size", "ms", "ms at 2n", "growth"
-    );
+    println!("{:<58} {:>8} {:>10} {:>10} {:>8}", "parsing and comparing both ways", "size", "ms", "ms at 2n", "growth");
     for case in schemas::cases() {
         measure_pair(&case);
     }

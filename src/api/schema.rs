@@ -287,7 +287,7 @@ pub struct CompatibilityStatus {
     #[schemars(length(max = 1024))]
     pub summary: Option<String>,
 
-    /// The rollout order for the last change: ConsumersFirst, ProducersFirst, AnyOrder or Coordinated.
+    /// The rollout order for the last change. One of ConsumersFirst, ProducersFirst, AnyOrder or Coordinated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64))]
     pub upgrade_order: Option<String>,

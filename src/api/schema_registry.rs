@@ -224,7 +224,7 @@ pub struct SchemaRegistryStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub implementation: Option<ImplementationStatus>,
 
-    /// Identifies the registry across resources: spec.identity, else its cluster id, else its URL.
+    /// Identifies the registry across resources. It is spec.identity, else its cluster id, else its URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2048))]
     pub identity: Option<String>,

@@ -19,7 +19,7 @@ use super::vocabulary::Level;
     status = "SubjectConfigStatus",
     shortname = "rsubject",
     category = "registrar",
-    doc = "The configuration of one subject in a Kafka schema registry, such as its compatibility level.",
+    doc = "The configuration of one subject in a Kafka schema registry.",
     printcolumn(name = "Ready", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].status"),
     printcolumn(name = "Subject", type_ = "string", json_path = ".status.subject"),
     printcolumn(name = "Level", type_ = "string", json_path = ".spec.compatibility"),

@@ -8,7 +8,7 @@ use super::hint;
 use super::hint::model::{Candidate, Older, Terms};
 use super::model::budget::Budget;
 use super::model::direction::{Direction, UpgradeOrder};
-use super::model::impact::{Impact, Coverage};
+use super::model::impact::{Coverage, Impact};
 use super::model::levels::{Verdict, Violation, compared, directions, evaluate};
 use super::model::profile::{CONFLUENT_8_3, Profile};
 use super::verdicts::{Answer, Past, evaluate_lazily};

@@ -49,7 +49,10 @@ impl Kind for SubjectConfig {
     }
 
     fn on_relist(context: &Context) {
-        context.queues.configs.enqueue_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
+        context
+            .queues
+            .configs
+            .enqueue_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
         // They may have waited for one that is gone.
         context.queues.schemas.enqueue_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }

@@ -22,7 +22,7 @@ use crate::reconcile::ownership::Ownership;
 use crate::reconcile::references::tracks_latest;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::status::is_converged as schema_is_converged;
-use crate::reconcile::subject_config::readiness::{is_converged as config_is_converged, has_history_findings};
+use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
 use crate::registry::Priority;
 use crate::schema::{Subject, Version};
 use crate::sync::lock;

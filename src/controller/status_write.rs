@@ -107,7 +107,9 @@ where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
 {
     let patch = Patch::Merge(json!({"metadata": {"resourceVersion": observed.resource_version}, "status": null}));
-    with_timeout(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch)).await.map(drop)
+    with_timeout(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch))
+        .await
+        .map(drop)
 }
 
 /// Replaces only the conditions of an object that cannot be decoded.

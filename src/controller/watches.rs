@@ -138,7 +138,10 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
         Event::InitDone => {
             context.cluster.registries.all().iter().for_each(|object| registry_applied(context, object));
             let known: Vec<_> = lock(&context.states.registry_specs).keys().cloned().collect();
-            known.iter().filter(|key| context.cluster.registries.get(key).is_none()).for_each(|key| registry_deleted(context, key));
+            known
+                .iter()
+                .filter(|key| context.cluster.registries.get(key).is_none())
+                .for_each(|key| registry_deleted(context, key));
         }
     }
 }

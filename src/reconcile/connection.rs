@@ -16,8 +16,8 @@ use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::settings::GROUP_HEADER;
 use crate::registry::{
-    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, ServerInfo, GlobalSettings,
-    Implementation, Permits, RegistryError,
+    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Implementation,
+    Permits, RegistryError, ServerInfo,
 };
 use crate::sync::lock;
 
@@ -167,7 +167,8 @@ impl Connection {
 
     /// Switches to new credentials, or stops all requests. Returns whether that is a change.
     pub fn set_credentials(&self, credentials: Result<Credentials, RegistryFailure>) -> bool {
-        let result = credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
+        let result =
+            credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
         let mut state = self.state();
         if let Err(error) = result {
             self.client.clear_credentials();
@@ -239,7 +240,10 @@ impl Connection {
             return cause.clone();
         }
         let name = &self.registry.name;
-        RegistryFailure { message: format!("registry {name:?}: {}", self.client.describe(error)), ..RegistryFailure::of(name, error) }
+        RegistryFailure {
+            message: format!("registry {name:?}: {}", self.client.describe(error)),
+            ..RegistryFailure::of(name, error)
+        }
     }
 
     /// The server info. Waits for the monitor's first probe.
@@ -403,7 +407,10 @@ mod tests {
         assert!(!connection.set_global_failed(refused.clone().unwrap_err()), "it is not told again");
         assert_eq!((connection.failure(), connection.reported_failure()), (None, refused.err()));
         connection.record(&Ok(()));
-        assert!(connection.reported_failure().is_some(), "another call that passes does not end what a person has to end");
+        assert!(
+            connection.reported_failure().is_some(),
+            "another call that passes does not end what a person has to end"
+        );
         connection.set_global(server().global);
         assert_eq!(connection.reported_failure(), None);
     }

@@ -14,7 +14,7 @@ use super::state::Memory;
 use super::trust;
 use crate::api::{Reason, RegistryRef};
 use crate::registry::settings::Settings;
-use crate::registry::{ServerInfo, Permit, Priority};
+use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
 
 /// A registry connection and its concurrency permit, held for one reconcile.
@@ -45,7 +45,12 @@ impl Session {
     pub async fn check_writable(&self) -> Result<(), RegistryFailure> {
         if self.env.mode == RunMode::OneShot {
             let message = "a dry run cannot write to the registry".to_owned();
-            return Err(RegistryFailure { reason: Reason::RegistryReadOnly, message, passes: false, is_of_subject: false });
+            return Err(RegistryFailure {
+                reason: Reason::RegistryReadOnly,
+                message,
+                passes: false,
+                is_of_subject: false,
+            });
         }
         trust::check_ready(&self.connection).await?;
         trust::check_identity(&self.connection, &self.env, 1).await
@@ -81,7 +86,12 @@ pub async fn begin<M>(
     state.missed_since = None;
     let resource = resource.0.as_ref().map_err(|invalid| {
         let message = format!("cannot decode SchemaRegistry {:?}: {}", reference.name, without_values(&invalid.error));
-        NoSession::Unavailable(RegistryFailure { reason: Reason::InvalidResource, message, passes: false, is_of_subject: false })
+        NoSession::Unavailable(RegistryFailure {
+            reason: Reason::InvalidResource,
+            message,
+            passes: false,
+            is_of_subject: false,
+        })
     })?;
     let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
     let permit = connection.permits.acquire(priority).await;

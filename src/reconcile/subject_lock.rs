@@ -44,7 +44,10 @@ mod tests {
         let turns = Turns::default();
         let orders = Subject::parse("orders").unwrap();
         let first = turns.acquire("one", &orders).await;
-        assert!(turns.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(), "the same subject");
+        assert!(
+            turns.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(),
+            "the same subject"
+        );
         assert!(turns.acquire("two", &orders).now_or_never().is_some(), "another registry");
         assert!(turns.acquire("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(), "another subject");
         drop(first);

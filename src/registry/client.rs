@@ -10,7 +10,7 @@ use super::base_url::BaseUrl;
 use super::calls::CallCounts;
 use super::error::RegistryError;
 use super::limits::Bucket;
-use super::server_info::{Capabilities, ServerInfo, Implementation, Release};
+use super::server_info::{Capabilities, Implementation, Release, ServerInfo};
 use crate::api::{ReferenceStatus, SchemaType};
 
 /// The default response size limit, 4 MiB. Registries limit schemas to about 1 MB.

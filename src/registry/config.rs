@@ -174,7 +174,7 @@ impl Client {
     }
 }
 
-/// Apicurio 3.0.9 answers 204, or 404; others 405.
+/// Whether the response means that the registry has no mode API. Apicurio 3.0.9 returns 204 or 404, others 405.
 fn has_no_modes(reply: &Reply) -> bool {
     reply.status == 204 || reply.is_missing_route()
 }

@@ -92,9 +92,7 @@ pub enum RegistryError {
         problem: Problem,
     },
     /// The subject is an alias of another one (Confluent).
-    #[error(
-        "subject \"{asked}\" is an alias of \"{answered}\" on {host}; use that subject instead, or remove the alias"
-    )]
+    #[error("subject {asked} is an alias of {answered} on {host}; use that subject instead, or remove the alias")]
     AnotherSubject {
         /// The host and port.
         host: String,
@@ -104,7 +102,7 @@ pub enum RegistryError {
         answered: String,
     },
     /// The registry rejects this subject name.
-    #[error("{host} rejects the subject name \"{subject}\" ({why}); recreate this resource with another name")]
+    #[error("{host} rejects the subject name {subject} ({why}); recreate this resource with another name")]
     SubjectRefused {
         /// The host and port.
         host: String,
@@ -306,7 +304,9 @@ impl fmt::Display for Problem {
                 write!(f, "unexpected content (status {status}; {why})")
             }
             Problem::Redirect(status, host) => write!(f, "a redirect to {host} (status {status})"),
-            Problem::Status(status, code, message) => write!(f, "status {status}{}{}", slash(code), with_colon(message)),
+            Problem::Status(status, code, message) => {
+                write!(f, "status {status}{}{}", slash(code), with_colon(message))
+            }
         }
     }
 }

@@ -39,7 +39,7 @@ pub use config::{Comparison, GlobalSettings, LevelInForce, LevelSource, SetLevel
 pub use error::{Cause, Problem, RegistryError, Unknown};
 pub use limits::{Bucket, Permit, Permits, Priority};
 pub use register::Register;
-pub use released::*;
 pub use rejection::{Rejection, Violation};
-pub use server_info::{Capabilities, ServerInfo, Implementation};
+pub use released::*;
+pub use server_info::{Capabilities, Implementation, ServerInfo};
 pub use subjects::{Lookup, Stored, StoredReference};

@@ -7,7 +7,7 @@ use super::calls::Route;
 use super::client::Client;
 use super::error::RegistryError;
 use super::reply::Reply;
-use super::server_info::{Capabilities, ServerInfo, Implementation};
+use super::server_info::{Capabilities, Implementation, ServerInfo};
 use super::text::one_line;
 
 /// The prefix of Apicurio's Confluent-compatible API.

@@ -17,7 +17,7 @@ mod text;
 mod version;
 
 pub(crate) use canonical::protobuf::{comment_hides_definitions, needs_normalize};
-pub use canonical::{Fingerprint, CanonicalForm};
+pub use canonical::{CanonicalForm, Fingerprint};
 pub use detect::is_plainly_another_type;
 pub use reference::{Reading, Reference};
 pub use released::*;

@@ -5,13 +5,13 @@ use serde_json::{Value, json};
 
 use crate::{TAKEN, assert_answer, change, create, least, spec};
 
-const NO_SCHEME: &str = "a URL starts with http:// or https:// and a host, such as http://registry.kafka:8081";
-const USER_INFO: &str = "a URL has no user and password: everyone who may read this resource would see them";
-const NO_URL: &str = "this is not a URL; write it like http://registry.kafka:8081";
-const PORT: &str = "the port of a URL is a number from 1 to 65535";
+const NO_SCHEME: &str = "a URL must start with http:// or https:// and a host, such as http://registry.kafka:8081";
+const USER_INFO: &str = "a URL must not contain a user or password; use spec.auth";
+const NO_URL: &str = "not a valid URL; expected a form like http://registry.kafka:8081";
+const PORT: &str = "the port must be a number from 1 to 65535";
 const CONTEXT: &str = "a URL with a context is not supported yet; leave out all from /contexts/ on";
 const NAME: &str = "spec.registryRef.name in body should match";
-const QUERY: &str = "a URL has no query, no fragment and no white space; write only the base of the registry's paths";
+const QUERY: &str = "a URL must not contain a query, fragment or whitespace; use the registry's base URL";
 
 #[rstest]
 // urls

@@ -145,6 +145,6 @@ async fn explain_says_what_a_kind_is_for() {
     );
     assert_eq!(
         about(kubectl(&["explain", "rsubject"]).await).as_deref(),
-        Some("The configuration of one subject in a Kafka schema registry, such as its")
+        Some("The configuration of one subject in a Kafka schema registry.")
     );
 }

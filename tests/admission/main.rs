@@ -105,6 +105,8 @@ const TAKEN: &str = "";
 fn assert_answer(answer: Result<DynamicObject, String>, expected: &str) {
     match answer {
         Ok(object) => assert_eq!(TAKEN, expected, "it was taken: {}", object.data),
-        Err(rejection) => assert!(expected != TAKEN && rejection.contains(expected), "expected {expected:?}: {rejection}"),
+        Err(rejection) => {
+            assert!(expected != TAKEN && rejection.contains(expected), "expected {expected:?}: {rejection}")
+        }
     }
 }

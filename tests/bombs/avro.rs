@@ -1,4 +1,3 @@
-
 use super::{Bomb, alone, pair};
 
 /// Deep enough to overflow the stack of any recursive traversal.

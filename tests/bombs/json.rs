@@ -1,4 +1,3 @@
-
 use super::{Bomb, alone, pair};
 
 const DEEP: usize = 100_000;

@@ -89,7 +89,8 @@ fn measure(name: &str, expected: &str, with: &(impl Fn() -> String + Sync)) -> O
     let mebibytes = memory as f64 / f64::from(1 << 20);
     let reported = format!("{name}: {} ms, {mebibytes:.1} MiB: {answer}", time.as_millis());
     println!("{reported}");
-    (time > MAX_TIME || memory > MAX_MEMORY || answer == "panicked" || !answer.starts_with(expected)).then_some(reported)
+    (time > MAX_TIME || memory > MAX_MEMORY || answer == "panicked" || !answer.starts_with(expected))
+        .then_some(reported)
 }
 
 impl Bomb {

@@ -104,10 +104,7 @@ async fn the_operator_works_with_the_rights_of_the_chart() {
     let mut operator = Operator::start(&kubeconfig, &["--log=!!!"], &server.folder().join("operator.log"));
     operator.ready(TIMEOUT).await;
     let log = operator.log_tail();
-    assert!(
-        log.contains("WARN") && log.contains("--log is not a valid filter; using info,kube_runtime=warn"),
-        "{log}"
-    );
+    assert!(log.contains("WARN") && log.contains("--log is not a valid filter; using info,kube_runtime=warn"), "{log}");
     let version = concat!("version=\"", env!("CARGO_PKG_VERSION"), "\"");
     let started = log.lines().find(|line| line.contains("starting")).expect("the log says that it starts");
     assert!([version, "address=127.0.0.1:", "all namespaces"].iter().all(|part| started.contains(part)), "{started}");

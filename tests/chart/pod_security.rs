@@ -48,5 +48,8 @@ async fn the_pod_needs(#[case] within: &str, #[case] setting: &str) {
         context.remove(setting).expect("the setting is there");
     });
     let rejection = rejection.await.rejected();
-    assert!(rejection.contains("violates PodSecurity \"restricted:latest\"") && rejection.contains(setting), "{rejection}");
+    assert!(
+        rejection.contains("violates PodSecurity \"restricted:latest\"") && rejection.contains(setting),
+        "{rejection}"
+    );
 }

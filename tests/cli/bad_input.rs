@@ -28,13 +28,13 @@ fn a_file_that_is_no_schema(#[case] file: &str, #[case] message: &str) {
 
 #[rstest]
 #[case::not_utf8("a.avsc", b"\"ab\n\"\xff".to_vec(), "not UTF-8 at line 2, column 2; save it as UTF-8")]
-#[case::empty("a.avsc", Vec::new(), "blank; write the schema's text")]
-#[case::blank("a.proto", b" \n\t\n".to_vec(), "blank; write the schema's text")]
-#[case::too_large("a.avsc", vec![b' '; (8 << 20) + 1], "larger than 8 MiB, the most that is compared")]
+#[case::empty("a.avsc", Vec::new(), "the file is blank; add the schema text")]
+#[case::blank("a.proto", b" \n\t\n".to_vec(), "the file is blank; add the schema text")]
+#[case::too_large("a.avsc", vec![b' '; (8 << 20) + 1], "larger than the limit of 8 MiB")]
 #[case::not_json("a.avsc", b"{\n \"type\": record}".to_vec(), "the schema is not JSON: expected a value at line 2, column 10")]
 #[case::not_json_schema("a.json", b"{\n \"type\": string}".to_vec(), "the schema is not JSON: expected a value at line 2, column 10")]
 #[case::not_protobuf("a.proto", b"syntax = \"proto3\";\nmessage A {\n  1 = a;\n}".to_vec(), "expected a word at line 3, column 5")]
-#[case::unknown_name("a.avsc", br#"{"type":"record","name":"R","fields":[{"name":"a","type":"strng"}]}"#.to_vec(), "in field a, unknown type strng (at PATH:1:39); if another file defines it, add --reference NAME=FILE")]
+#[case::unknown_name("a.avsc", br#"{"type":"record","name":"R","fields":[{"name":"a","type":"strng"}]}"#.to_vec(), "in field \"a\", unknown type \"strng\" (at PATH:1:39); if another file defines it, add --reference NAME=FILE")]
 #[case::unknown_name_in_protobuf(
     "a.proto",
     b"syntax = \"proto3\";\nmessage A {\n  strng a = 1;\n}".to_vec(),
@@ -79,23 +79,23 @@ fn what_an_older_schema_may_be_is_read_more_leniently_than_a_new_one() {
 #[case::one_file("orders-1.avsc", "<NEW>")]
 #[case::unknown_level(
     "--level SIDEWAYS orders-1.avsc orders-2.avsc",
-    "there is no level SIDEWAYS; the levels are NONE, BACKWARD,"
+    "unknown level \"SIDEWAYS\"; expected one of NONE, BACKWARD,"
 )]
 #[case::unknown_type(
     "--type THRIFT orders-1.avsc orders-2.avsc",
-    "there is no type THRIFT; the types are AVRO, JSON, PROTOBUF"
+    "unknown type \"THRIFT\"; expected AVRO, JSON or PROTOBUF"
 )]
 #[case::unknown_profile(
     "--profile confluent-1 orders-1.avsc orders-2.avsc",
-    "there is no profile confluent-1; the profiles are"
+    "unknown profile \"confluent-1\"; expected one of"
 )]
 #[case::unknown_policy(
     "--policy LAX orders-1.avsc orders-2.avsc",
-    "there is no policy LAX; the policies are STRICT, LENIENT"
+    "unknown policy \"LAX\"; expected one of STRICT, LENIENT"
 )]
 #[case::a_policy_that_the_release_lacks(
     "--policy LENIENT --profile confluent-7.9 customers-1.json customers-2.json",
-    "confluent-7.9 has no policy LENIENT; leave --policy out"
+    "confluent-7.9 does not support the policy LENIENT; omit --policy"
 )]
 #[case::files_and_lines("--batch orders-1.avsc orders-2.avsc", "cannot be used with")]
 fn arguments_that_mean_nothing(#[case] arguments: &str, #[case] message: &str) {
@@ -107,6 +107,6 @@ fn arguments_that_mean_nothing(#[case] arguments: &str, #[case] message: &str) {
 #[test]
 fn a_registry_whose_rules_are_not_known_is_not_guessed_at() {
     let reported = rejected(&["--profile", "karapace-6", "customers-1.json", "customers-2.json"]);
-    let known = "the rules of confluent-8.3, confluent-7.9, confluent-next";
-    assert_eq!(reported, format!("customers-1.json: how karapace-6 judges JSON is not known here; known are {known}"));
+    let known = "they are known for confluent-8.3, confluent-7.9, confluent-next";
+    assert_eq!(reported, format!("customers-1.json: the JSON rules of karapace-6 are not known; {known}"));
 }

@@ -39,7 +39,8 @@ fn a_long_line_is_cut_around_what_is_meant() {
 fn what_is_long_is_not_underlined_to_its_end() {
     let symbols = (0..500).map(|at| format!("\"S{at}\"")).collect::<Vec<_>>().join(",");
     let kind = format!(r#"{{"type":"enum","name":"E","symbols":[{symbols}]}}"#);
-    let reported = compared(&record(r#"{"name":"a","type":"int"}"#), &record(&format!(r#"{{"name":"a","type":{kind}}}"#)));
+    let reported =
+        compared(&record(r#"{"name":"a","type":"int"}"#), &record(&format!(r#"{{"name":"a","type":{kind}}}"#)));
     let longest = reported.lines().map(|line| line.matches('^').count()).max();
     assert_eq!(longest, Some(80), "{reported}");
 }
@@ -105,7 +106,7 @@ fn hundreds_of_differences_are_counted_and_some_are_shown() {
     };
     let reported = compared(&fields("string"), &fields("int"));
     assert!(reported.starts_with(
-        "Incompatible: /new.avsc may not follow /old.avsc under BACKWARD (confluent-8.3): 500 differences break it.\n"
+        "Incompatible: /new.avsc is not BACKWARD compatible with /old.avsc (confluent-8.3): 500 violations.\n"
     ));
     assert_eq!(reported.matches("error[TYPE_MISMATCH]").count(), 50);
     assert!(reported.contains("\n… and 450 more; -o json lists them all.\n"));

@@ -26,15 +26,15 @@ fn run(folder: &str, arguments: &str) -> (i32, String) {
 #[case("input", "a.avdl b.avsc", 2, "idl2schemata")]
 #[case("old-import-not-given-2", "old.proto new.proto", 2, "--reference m.proto=FILE")]
 #[case("old-import-given-2", "old.proto new.proto --old-reference m.proto=old-m.proto", 1, "Incompatible")]
-#[case("compare-ignores-level", "1.yaml 2.yaml", 1, "under FULL")]
-#[case("compare-ignores-level", "1.yaml 2.yaml --level BACKWARD", 0, "under BACKWARD")]
+#[case("compare-ignores-level", "1.yaml 2.yaml", 1, "is not FULL compatible")]
+#[case("compare-ignores-level", "1.yaml 2.yaml --level BACKWARD", 0, "is BACKWARD compatible")]
 #[case("acknowledge", "old.avsc new.avsc", 0, "RenameWithoutAlias")]
 #[case("wrapped-type", "old.proto new.proto", 2, "white space in a type name; join the name at line 4")]
 #[case("avro-error-no-line", "old.avsc new.avsc", 2, "new.avsc:1:44")]
 #[case("ref-changed", REFERENCES, 1, "at new-m.proto:2:13")]
 #[case("advice-flood", "old.avsc new.avsc", 0, "2 more of InvalidElsewhere")]
 #[case("advice-flood", "old.avsc new.avsc", 0, "at new.avsc:1:")]
-#[case("open-model", "old.json new.json", 1, "help: set the policy LENIENT,")]
+#[case("open-model", "old.json new.json", 1, "help: set the policy to LENIENT,")]
 fn the_result_names_the_cause(#[case] folder: &str, #[case] arguments: &str, #[case] code: i32, #[case] part: &str) {
     let (found, output) = run(folder, arguments);
     assert!(found == code && output.contains(part), "{found}: {output}");

@@ -38,7 +38,7 @@ fn what_breaks_in_a_reference_is_told_where_the_text_uses_it() {
 fn a_new_version_of_a_reference_alone_is_told() {
     let referred = "--old-reference money.proto=money.proto --new-reference money.proto=";
     let reported = |file: &str| compare(&format!("{referred}{file} payments-1.proto payments-1.proto")).stdout;
-    let advice = "warning[ReferenceBump]: the text did not change, but what it refers to as money.proto did";
+    let advice = "warning[ReferenceBump]: the text is unchanged, but its reference money.proto changed";
     assert!(reported("money-2.proto").contains(advice), "{}", reported("money-2.proto"));
     assert!(!reported("money.proto").contains("ReferenceBump"));
 }

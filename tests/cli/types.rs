@@ -10,7 +10,7 @@ use crate::command::{Scratch, compare_with};
 #[case::by_the_other_file_backwards("a.avsc", "b.txt", &[], Ok("AVRO"))]
 #[case::by_argument("a", "b.proto", &["--type", "AVRO"], Ok("AVRO"))]
 #[case::by_argument_in_small_letters("a.json", "b.json", &["--type", "avro"], Ok("AVRO"))]
-#[case::not_at_all("a", "b.txt", &[], Err("a: the name does not tell the type; add --type AVRO, --type JSON or --type PROTOBUF"))]
+#[case::not_at_all("a", "b.txt", &[], Err("a: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF"))]
 fn types(#[case] old: &str, #[case] new: &str, #[case] more: &[&str], #[case] expected: Result<&str, &str>) {
     let scratch = Scratch::new();
     let text = r#"{"type": "record", "name": "R", "fields": []}"#;

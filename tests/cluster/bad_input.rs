@@ -46,7 +46,7 @@ async fn a_text_that_is_no_schema_is_told_so() {
             "unknown-type",
             "AVRO",
             unknown,
-            "in field a, unknown type strng; define it in the schema, or add it to spec.references",
+            "in field \"a\", unknown type \"strng\"; define it in the schema, or add it to spec.references",
         ),
         ("no-name", "AVRO", r#"{"type": "record", "fields": []}"#, "AVRO schema"),
         ("field-twice", "AVRO", twice, "AVRO schema: record R has two fields a"),
@@ -154,10 +154,7 @@ async fn a_subject_that_cannot_be_addressed_is_told_so() {
     let rejected = format!("{}\u{2028}b", stage.subject("refused"));
     stage.apply(&stage.resource("Schema", "refused", json!({"subject": rejected, "schema": FINE}))).await;
     let it = stage.until_schema_is("refused", "False", "InvalidSubject").await;
-    assert!(
-        it.is("Stalled") && it.message().contains(r#"bad-subjects.refused\u{2028}b" as the name of a subject"#),
-        "{it}"
-    );
+    assert!(it.is("Stalled") && it.message().contains(r#"subject name "bad-subjects.refused\u{2028}b" ("#), "{it}");
     let registries = stage.record.history("SchemaRegistry", "default");
     assert!(registries.iter().all(|it| it.observed() == -1 || it.reason() == "Connected"), "{registries:#?}");
 
@@ -244,7 +241,7 @@ async fn an_object_that_does_not_decode_is_told_so_and_the_rest_goes_on() {
     let it = stage.until_registry_is("often", "False", "InvalidResource").await;
     assert_clear(&it, "Expected i32"); // the value itself may be a secret
     let it = stage.until_schema_is("dependent", "False", "InvalidResource").await;
-    assert_clear(&it, "SchemaRegistry often");
+    assert_clear(&it, "SchemaRegistry \"often\"");
     stage.until_schema_is("after", "True", "InSync").await;
 
     // A previously valid resource keeps its recorded state.

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::fake::{Answer, Fake, Fault, Flavour};
+use super::fake::{Answer, Difference, Fake, Fault, Flavour};
 use super::snapshot::Snapshot;
 use super::stage::Stage;
 use super::world::{TIMEOUT, shared};
@@ -199,7 +199,11 @@ async fn a_registry_whose_store_takes_no_writes_is_told_and_left_alone_more_and_
     let schema = stage.until("Schema", "orders", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
     for reported in [&config, &schema] {
         assert_eq!(reported.reason(), "RegistryError", "{reported}");
-        assert!(reported.message().contains("(status 500/50001: Error in the backend data store"), "{}", reported.message());
+        assert!(
+            reported.message().contains("(status 500/50001: Error in the backend data store"),
+            "{}",
+            reported.message()
+        );
     }
     let levels = |it: &Snapshot| it.object.pointer("/status/compatibility/levels").cloned();
     let history = stage.record.history("Schema", "orders");
@@ -451,7 +455,7 @@ async fn karapace_has_no_check_against_all_versions_and_is_asked_one_by_one() {
     let planned = stage.until_schema_is("orders", "False", "Planned").await;
     assert_eq!(
         planned.text("/status/plan"),
-        format!("would register the version after 1 of subject {}", stage.subject("orders"))
+        format!("would register the version after 1 of subject {:?}", stage.subject("orders"))
     );
     stage.apply(&stage.schema("orders", C)).await;
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
@@ -477,5 +481,31 @@ async fn a_registry_that_stops_between_two_changes_is_waited_for() {
     });
     assert_eq!(back.await.latest(), Some(2));
     stage.until_registry_is("default", "True", "Connected").await;
+    stage.end().await;
+}
+
+#[rstest::rstest]
+#[case("JSON", r#"{"type":"string"}"#, r#"{"type":"integer"}"#, "TYPE_CHANGED")]
+#[case(
+    "PROTOBUF",
+    "syntax = 'proto3'; message A { string a = 1; }",
+    "syntax = 'proto3'; message A { int64 a = 1; }",
+    "FIELD_SCALAR_KIND_CHANGED"
+)]
+#[tokio::test]
+async fn a_breaking_change_is_rejected_without_a_register_call(
+    #[case] format: &str,
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] rule: &'static str,
+) {
+    let (stage, fake) = stage(&format!("rejects-{}", format.to_lowercase()), Flavour::Confluent).await;
+    fake.judge(move |_| vec![Difference::Words(format!("{{errorType:\"{rule}\", description:\"changed\"}}"))]);
+    stage.apply(&with(stage.schema("orders", old), "type", format)).await;
+    stage.until_schema_is("orders", "True", "InSync").await;
+    stage.apply(&with(stage.schema("orders", new), "type", format)).await;
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert_eq!(rejected.text("/status/compatibility/violations/0/rule"), rule, "{rejected}");
+    assert_eq!(fake.count(REGISTER), 1);
     stage.end().await;
 }

@@ -19,7 +19,8 @@ async fn a_registrys_rejection_is_explained_and_not_posted_again() {
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
     let (theirs, ours) = rejected.message().split_once("the operator finds: ").unwrap();
     assert!(
-        theirs.contains("registry \"default\" reports") && ["total", "int32", "string"].iter().all(|it| ours.contains(it))
+        theirs.contains("registry \"default\" reports")
+            && ["total", "int32", "string"].iter().all(|it| ours.contains(it))
     );
     assert_eq!(rejected.text("/status/compatibility/upgradeOrder"), "Coordinated");
 

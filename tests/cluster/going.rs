@@ -15,7 +15,7 @@ const SCHEMAS: usize = 50;
 const CONFIGS: usize = 10;
 
 /// Grace period before a missing SchemaRegistry is reported.
-const UNTOLD: Duration = Duration::from_secs(5);
+const GRACE: Duration = Duration::from_secs(5);
 
 #[tokio::test]
 async fn nothing_is_written_on_what_goes_with_its_namespace() {
@@ -51,7 +51,7 @@ async fn nothing_is_written_on_what_goes_with_its_namespace() {
     let left = stage.record.all().split_off(before);
     let changed: Vec<_> = left.iter().filter(|snapshot| !snapshot.gone).collect();
     // On a slow machine the grace period expires, and each resource reports that once.
-    let most = if went_within < UNTOLD { 0 } else { SCHEMAS + CONFIGS };
+    let most = if went_within < GRACE { 0 } else { SCHEMAS + CONFIGS };
     assert!(changed.len() <= most, "{} writes, the first {}", changed.len(), changed[0]);
     assert!(changed.iter().all(|it| it.reason() == "RegistryNotFound"), "something else was written: {}", changed[0]);
     stage.end().await;

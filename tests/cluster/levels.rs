@@ -20,7 +20,7 @@ enum Verdict {
     Accepted,
     Rejected,
 }
-use Verdict::{Rejected, Accepted};
+use Verdict::{Accepted, Rejected};
 
 struct Case {
     /// What changes; part of the subjects' names.
@@ -224,7 +224,11 @@ impl<'a> Tried<'a> {
         let judged = stage.until("Schema", &self.name(), "judged", TIMEOUT, is_judged).await;
         let verdict = if judged.is("Ready") { Accepted } else { Rejected };
         let versions = stage.registry.versions(&stage.subject(&self.name())).await;
-        assert_eq!(versions.len(), if verdict == Accepted { 2 } else { 1 }, "{versions:?} in the registry, but {judged}");
+        assert_eq!(
+            versions.len(),
+            if verdict == Accepted { 2 } else { 1 },
+            "{versions:?} in the registry, but {judged}"
+        );
         assert_eq!(judged.text("/status/compatibility/level"), self.level);
         assert_eq!(judged.state("Compatible"), if verdict == Accepted { "True" } else { "False" });
         verdict

@@ -82,14 +82,15 @@ impl<'world> Stage<'world> {
     pub async fn end_without_vetting(self) {
         self.ended.set(true);
         self.world.assert_nothing_forbidden();
-        // Clean up so that finished tests add no load. Use a new client, because the API server may be closing idle
-        // connections.
+        // Clean up so that finished tests add no load.
         let client = self.world.server.client().await;
         for kind in KINDS {
-            let deleted = api(&client, &self.namespace, kind)
-                .delete_collection(&DeleteParams::default(), &ListParams::default())
-                .await;
-            deleted.expect("the administrator may delete");
+            let api = api(&client, &self.namespace, kind);
+            let delete = async || api.delete_collection(&DeleteParams::default(), &ListParams::default()).await;
+            // The API server sometimes closes a connection just as it is reused.
+            if delete().await.is_err() {
+                delete().await.expect("the administrator may delete");
+            }
         }
     }
 

@@ -245,7 +245,7 @@ async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles
     stage.apply(&schema("number")).await;
     let stalled = |it: &Snapshot| it.reason() == "RegistryError" && it.is("Stalled");
     let orders = stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
-    assert!(orders.message().contains("registry default"), "{}", orders.message());
+    assert!(orders.message().contains(r#"registry "default""#), "{}", orders.message());
     let registry = shared_registry().await;
     let failures = || {
         let requests = registry.requests().into_iter().filter(|it| it.is_write() && it.status == 500);

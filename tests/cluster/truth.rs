@@ -101,7 +101,10 @@ fn conditions_are_sound(snapshot: &Snapshot) {
 /// Asserts that the status describes this object, not a predecessor with the same name.
 fn speaks_of_itself(snapshot: &Snapshot) {
     let (reported, asked) = (snapshot.text("/status/subject"), snapshot.text("/spec/subject"));
-    assert!(reported.is_empty() || asked.is_empty() || reported == asked, "the status speaks of another subject: {snapshot}");
+    assert!(
+        reported.is_empty() || asked.is_empty() || reported == asked,
+        "the status speaks of another subject: {snapshot}"
+    );
 }
 
 /// kstatus must report unreconciled objects as InProgress and rejected ones as Failed.

@@ -160,7 +160,8 @@ impl Listed {
         };
         let ours = if self.level == "FORWARD" { ours.forward } else { ours.backward };
         let answer = self.verdicts.get(release)?;
-        let expected: Vec<_> = answer.differences.iter().map(|answer| (&*answer.r#type, &*answer.path, answer.ok)).collect();
+        let expected: Vec<_> =
+            answer.differences.iter().map(|answer| (&*answer.r#type, &*answer.path, answer.ok)).collect();
         let listed: Vec<_> = ours.iter().map(|ours| (ours.rule.name(), &*ours.path, !ours.breaks)).collect();
         let agrees = listed == expected && compatible(&ours) == answer.compatible;
         (!agrees).then(|| format!("{listed:?}, not {expected:?}"))

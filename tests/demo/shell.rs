@@ -74,7 +74,11 @@ impl Shell {
     /// Runs a kubectl command. Its words are split at spaces.
     pub async fn quietly(&self, line: &str) -> Result<String, Failure> {
         let Output { stdout, stderr, code, .. } = self.start(line).await;
-        if code == 0 { Ok(stdout) } else { Err(Failure::new(format!("`{line}` exited with {code}: {}", stderr.trim()))) }
+        if code == 0 {
+            Ok(stdout)
+        } else {
+            Err(Failure::new(format!("`{line}` exited with {code}: {}", stderr.trim())))
+        }
     }
 
     /// An object as JSON.

@@ -96,7 +96,8 @@ async fn a_service_account_may_do_what_a_role_grants_and_no_more() {
 
     let kubeconfig = server.service_account("rights", "reader").await;
     harness::kubectl(&kubeconfig, &["-n", "rights", "get", "configmaps"], "").await.ok();
-    let rejection = harness::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.rejected();
+    let rejection =
+        harness::kubectl(&kubeconfig, &["-n", "rights", "create", "configmap", "mine"], "").await.rejected();
     assert!(rejection.contains("Forbidden") || rejection.contains("forbidden"), "{rejection}");
 
     let of_reader = |entry: &harness::AuditEntry| {

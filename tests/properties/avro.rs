@@ -1,4 +1,3 @@
-
 use proptest::prelude::*;
 use schema_registrar::api::SchemaType;
 

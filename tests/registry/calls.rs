@@ -111,7 +111,11 @@ async fn what_a_register_refuses() {
     let violation = &rejection.violations[0];
     assert_eq!(violation.rule.as_deref(), Some("READER_FIELD_MISSING_DEFAULT_VALUE"));
     assert_eq!((violation.path.as_deref(), violation.version), (Some("/fields/1"), Some(version(1))));
-    assert!(rejection.message.contains("orders-value") && !rejection.message.contains("Barge"), "{}", rejection.message);
+    assert!(
+        rejection.message.contains("orders-value") && !rejection.message.contains("Barge"),
+        "{}",
+        rejection.message
+    );
 
     let Register::Invalid { message } =
         register(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"Zed"}]}"#).await

@@ -102,7 +102,7 @@ async fn a_read_is_not_tried_again_where_that_cannot_help() {
 #[tokio::test]
 async fn a_write_whose_outcome_is_not_known_says_so_and_is_sent_once() {
     let failed = |status, code, message: &str| Unknown::Failed { status, code, message: message.to_owned() };
-    let no_registry = |media_type| format!("an answer that is no registry's ({media_type})");
+    let no_registry = |media_type| format!("not a registry response ({media_type})");
     let cases = [
         (Fault::NeverAnswer, Unknown::NoAnswer(Cause::Timeout), false),
         (Fault::DoneNeverAnswer, Unknown::NoAnswer(Cause::Timeout), true),

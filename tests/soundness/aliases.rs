@@ -54,7 +54,9 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<()
         return tally.skip("apache-avro does not read the schema");
     };
     let reported = |why: &str| format!("{why}\n{reader:#?}\n{writer:#?}\nseen as {}", seen.text);
-    let Some(under_new_names) = Side::read(&seen) else { return Err(reported("no schema is left under the new names")) };
+    let Some(under_new_names) = Side::read(&seen) else {
+        return Err(reported("no schema is left under the new names"));
+    };
     for at in 0..VALUES {
         let Some(value) = any_value(&old, seed.wrapping_add(at)) else {
             return tally.skip("no value of it ends");

@@ -73,7 +73,8 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &
             values += 1;
             let message = any_message(&before, &mut rng, 0);
             let Some(lost) = lost(&message, &after) else { continue };
-            let reported = || format!("{message} loses {}: {}\n{reader:#?}\n{writer:#?}", lost.was.full_name(), lost.why);
+            let reported =
+                || format!("{message} loses {}: {}\n{reader:#?}\n{writer:#?}", lost.was.full_name(), lost.why);
             if reads_by_order {
                 return Err(format!("though readers may be upgraded first: {}", reported()));
             }

@@ -108,7 +108,13 @@ struct Excerpt<'t> {
 
 impl SourceFile {
     /// The span with up to `width` characters of context on each side.
-    fn part(&self, span: &Range<usize>, width: usize, kind: AnnotationKind, label: &'static str) -> Option<Excerpt<'_>> {
+    fn part(
+        &self,
+        span: &Range<usize>,
+        width: usize,
+        kind: AnnotationKind,
+        label: &'static str,
+    ) -> Option<Excerpt<'_>> {
         let span = clipped(&self.text, span);
         let (before, after) = (self.text.get(..span.start)?, self.text.get(span.end..)?);
         let line_start = before.rfind('\n').map_or(0, |at| at + 1);

@@ -170,7 +170,13 @@ impl Text {
         };
         let part = read.lines.is_none().then_some(part);
         let manifest_file = read.lines.map(|lines| (text, lines));
-        Ok(Text { schema: read.schema, schema_type: Some(read.schema_type), manifest_file, part, declared: read.declared })
+        Ok(Text {
+            schema: read.schema,
+            schema_type: Some(read.schema_type),
+            manifest_file,
+            part,
+            declared: read.declared,
+        })
     }
 }
 
@@ -186,7 +192,14 @@ fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&Named
         read.push((name.clone(), source(path, schema_type, Text::read(path, true)?, &[])?));
     }
     let name = text.part.map_or_else(|| shown(file), |part| format!("{} ({part})", shown(file)));
-    Ok(Source { name, schema_type, text: text.schema, referenced: read, declared: text.declared, manifest_file: text.manifest_file })
+    Ok(Source {
+        name,
+        schema_type,
+        text: text.schema,
+        referenced: read,
+        declared: text.declared,
+        manifest_file: text.manifest_file,
+    })
 }
 
 fn extension(file: &Path) -> String {

@@ -100,8 +100,16 @@ mod tests {
         Reply::Takes,
         "here rejects this change under FULL (TYPE_MISMATCH), and there would accept it"
     )]
-    #[case::there_fails(Reply::Takes, Reply::Fails, "here accepts this change under FULL, and there would return an error")]
-    #[case::here_fails(Reply::Fails, Reply::Takes, "here returns an error for this change under FULL, and there would accept it")]
+    #[case::there_fails(
+        Reply::Takes,
+        Reply::Fails,
+        "here accepts this change under FULL, and there would return an error"
+    )]
+    #[case::here_fails(
+        Reply::Fails,
+        Reply::Takes,
+        "here returns an error for this change under FULL, and there would accept it"
+    )]
     #[case::nobody_knows_of_there(
         Reply::Takes,
         Reply::Unknown("no rules".into()),

@@ -57,7 +57,8 @@ fn example(code: Code) -> Vec<Advice> {
     let typed = |kind: &str| format!(r#"{{"name":"placed","type":{kind}}}"#);
     match code {
         Code::RenameWithoutAlias => {
-            avro(r#"{"name":"currency","type":"string"}"#, r#"{"name":"curr","type":"string","default":"EUR"}"#).collected()
+            avro(r#"{"name":"currency","type":"string"}"#, r#"{"name":"curr","type":"string","default":"EUR"}"#)
+                .collected()
         }
         Code::NeedsAlias => {
             let new = r#"{"name":"curr","type":"string","aliases":["currency"]}"#;
@@ -287,7 +288,8 @@ fn a_rename_that_is_refused_is_told_once() {
         let collected = avro(&of(old), &of(new)).at(level).collected();
         collected.iter().any(|advice| advice.code == Code::RenameWithoutAlias)
     };
-    let rejected = [Level::Backward, Level::Forward, Level::Full].map(|level| is_reported("order_id", "orderId", level));
+    let rejected =
+        [Level::Backward, Level::Forward, Level::Full].map(|level| is_reported("order_id", "orderId", level));
     assert_eq!(rejected, [false; 3]);
     assert!(is_reported("order_id", "orderId", Level::None), "nothing is refused");
     assert!(is_reported("charge", "chargeback", Level::Backward), "nobody can be sure");

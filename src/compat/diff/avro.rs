@@ -42,7 +42,8 @@ impl ElementCollector<'_> {
                     }
                 }
                 if let Some(name) = object.get("name").and_then(Value::as_str) {
-                    let name = if namespace == self.root_namespace { name.to_owned() } else { format!("{namespace}.{name}") };
+                    let name =
+                        if namespace == self.root_namespace { name.to_owned() } else { format!("{namespace}.{name}") };
                     self.definition(&name, std::mem::take(object), namespace);
                     *schema = Value::String(name);
                 }

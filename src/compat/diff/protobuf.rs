@@ -47,7 +47,10 @@ pub(crate) fn collect_elements(text: &str, content: &mut Content) -> Option<()> 
 fn add_fields(name: &str, message: &Message, text: &str, content: &mut Content) {
     let mut field = |field: &Field, oneof: &str| {
         let definition = text.get(field.span.clone()).map(normalize_text).unwrap_or_default();
-        content.add(format_args!("field \"{name}.{}\" = {}", field.name, field.number), format_args!("{oneof} {definition}"));
+        content.add(
+            format_args!("field \"{name}.{}\" = {}", field.name, field.number),
+            format_args!("{oneof} {definition}"),
+        );
     };
     message.fields.iter().for_each(|one| field(one, ""));
     for oneof in &message.oneofs {

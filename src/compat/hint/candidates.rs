@@ -18,9 +18,7 @@ pub(super) fn minimal_fixes(
     match schema_type {
         SchemaType::Avro => avro::fix::fixes(text, older.text, difference, direction),
         SchemaType::Protobuf => protobuf::fix::fixes(text, difference, direction),
-        SchemaType::Json => {
-            json::fix::fix(text, difference, direction, terms.effective_policy()).into_iter().collect()
-        }
+        SchemaType::Json => json::fix::fix(text, difference, direction, terms.effective_policy()).into_iter().collect(),
     }
 }
 

@@ -46,10 +46,16 @@ pub(crate) fn suggest(
 
 /// Selects the hint for a violation. A fix from another direction or version wins if it resolves this violation too and
 /// more in total, so that related violations share one hint.
-fn best_hint(verifier: &FixVerifier<'_, '_>, reported: &[Violation], own: &[Vec<VerifiedFix>], at: usize) -> Option<String> {
+fn best_hint(
+    verifier: &FixVerifier<'_, '_>,
+    reported: &[Violation],
+    own: &[Vec<VerifiedFix>],
+    at: usize,
+) -> Option<String> {
     let score = |change: &VerifiedFix| verifier.score(change, at);
     let first = own[at].iter().find(|change| score(change).is_some());
-    let is_elsewhere = |other: &Violation| (other.version, other.direction) != (reported[at].version, reported[at].direction);
+    let is_elsewhere =
+        |other: &Violation| (other.version, other.direction) != (reported[at].version, reported[at].direction);
     let elsewhere = reported.iter().zip(own).filter(|(other, _)| is_elsewhere(other)).flat_map(|(_, changes)| changes);
     let others = elsewhere.filter(|change| !own[at].iter().any(|own| own.has_same_text(change)));
     let all = first.into_iter().chain(others.filter(|change| score(change).is_some()));

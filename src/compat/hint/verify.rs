@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::candidates::{minimal_fixes, is_allowed_by_lenient, reverts};
+use super::candidates::{is_allowed_by_lenient, minimal_fixes, reverts};
 use super::model::{Candidate, Mended, Older, Terms};
 use super::violation_set::ViolationSet;
 use crate::compat::formats::{self, Parsed};
@@ -102,7 +102,9 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             return None;
         }
         let mut changes = reverts(self.candidate, older, &violation.difference, violation.direction).into_iter();
-        changes.find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some())).map(|it| it.hint)
+        changes
+            .find_map(|change| self.verified(change).filter(|verified| self.score(verified, at).is_some()))
+            .map(|it| it.hint)
     }
 
     /// Counts the violations that a fix resolves. Returns `None` if it leaves the one at index `at`, or adds one in
@@ -110,8 +112,13 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
     pub(super) fn score(&self, verified: &VerifiedFix, at: usize) -> Option<usize> {
         let counts =
             |direction| direction == self.reported[at].direction || directions(self.terms.level).contains(&direction);
-        let resolved_count = self.directions.iter().zip(&verified.outcome.resolved_count).filter(|(direction, _)| counts(**direction));
-        if verified.outcome.resolved[at] { resolved_count.map(|(_, resolved_count)| *resolved_count).sum() } else { None }
+        let resolved_count =
+            self.directions.iter().zip(&verified.outcome.resolved_count).filter(|(direction, _)| counts(**direction));
+        if verified.outcome.resolved[at] {
+            resolved_count.map(|(_, resolved_count)| *resolved_count).sum()
+        } else {
+            None
+        }
     }
 
     fn generate_fixes(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Mended> {
@@ -132,7 +139,9 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
             let Some(next) = found.into_iter().flatten().find(|next| is_it(next) && next.because.is_some()) else {
                 break;
             };
-            let Some(further) = self.generate_fixes(&change.text, older, &next, *direction).into_iter().next() else { break };
+            let Some(further) = self.generate_fixes(&change.text, older, &next, *direction).into_iter().next() else {
+                break;
+            };
             let and = if change.hint.contains(", ") { ";" } else { " and" };
             change = Mended { hint: format!("{}{and} {}", change.hint, further.hint), text: further.text };
         }

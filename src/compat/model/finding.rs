@@ -1,6 +1,6 @@
 //! One difference between two schemas, as a registry's checker sees it.
 
-use super::impact::{Impact, Coverage};
+use super::impact::{Coverage, Impact};
 use super::json_path::is_in_branch;
 use super::operands::Operands;
 use super::rule::{Rule, json};

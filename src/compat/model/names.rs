@@ -13,8 +13,8 @@ pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
         return one.len();
     }
     let (describe, others): (HashSet<&String>, HashSet<&String>) = (one.iter().collect(), other.iter().collect());
-    let is_the_same_thing =
-        one.last().is_some_and(|last| others.contains(last)) || other.last().is_some_and(|last| describe.contains(last));
+    let is_the_same_thing = one.last().is_some_and(|last| others.contains(last))
+        || other.last().is_some_and(|last| describe.contains(last));
     if is_the_same_thing { describe.intersection(&others).count() } else { 0 }
 }
 

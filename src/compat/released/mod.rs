@@ -10,7 +10,7 @@ pub mod protobuf;
 
 pub use super::model::direction::Direction;
 pub use super::model::finding::Failure;
-pub use super::model::impact::{Impact as Harm, Coverage as Taken};
+pub use super::model::impact::{Coverage as Taken, Impact as Harm};
 pub use super::model::profile::{
     ALL as PROFILES, APICURIO_3, AmbiguousField, AvroRules, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules,
     KARAPACE_6, Oneof, Policy, Profile, ProtobufRules, REDPANDA_25,

@@ -21,17 +21,17 @@ pub mod observed {
     pub use crate::reconcile::schema::observed::Answer;
     pub use crate::reconcile::schema::observed::Applied;
     pub use crate::reconcile::schema::observed::ConfigView as ConfigSeen;
+    pub use crate::reconcile::schema::observed::Evaluation as Judged;
     pub use crate::reconcile::schema::observed::Explained;
     pub use crate::reconcile::schema::observed::Inputs;
-    pub use crate::reconcile::schema::observed::Evaluation as Judged;
     pub use crate::reconcile::schema::observed::Latest;
     pub use crate::reconcile::schema::observed::Observed;
     pub use crate::reconcile::schema::observed::Provenance;
-    pub use crate::reconcile::schema::observed::SubjectSnapshot as Reading;
     pub use crate::reconcile::schema::observed::RegistryView as RegistrySeen;
     pub use crate::reconcile::schema::observed::Sameness;
     pub use crate::reconcile::schema::observed::SettingsState;
     pub use crate::reconcile::schema::observed::Spec;
+    pub use crate::reconcile::schema::observed::SubjectSnapshot as Reading;
     pub use crate::reconcile::schema::observed::Unread;
 }
 
@@ -39,8 +39,8 @@ pub mod observed {
 pub mod plan {
     pub use crate::reconcile::schema::plan::REVERTS_AN_HOUR;
     pub use crate::reconcile::schema::plan::plan;
-    pub use crate::reconcile::timeouts::MISSING_TIMEOUT as MISSING_PATIENCE;
     pub use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE as MISSING_UNTOLD;
+    pub use crate::reconcile::timeouts::MISSING_TIMEOUT as MISSING_PATIENCE;
     pub use crate::reconcile::timeouts::READBACK_TIMEOUT as READBACK_PATIENCE;
     pub use crate::reconcile::timeouts::until_next_report as until_more_is_said;
 }

@@ -26,8 +26,7 @@ pub async fn report(
     if next != *before {
         let api: Api<SchemaRegistry> =
             Api::namespaced(context.cluster.client.clone(), &registry.namespace().unwrap_or_default());
-        match status_write::write(&api, &registry.metadata, state.own.written.as_ref(), next, Importance::Current)
-            .await
+        match status_write::write(&api, &registry.metadata, state.own.written.as_ref(), next, Importance::Current).await
         {
             Ok(Some(written)) => {
                 context.metrics.status_written("SchemaRegistry");

@@ -46,7 +46,9 @@ pub fn status(
         Observed::Connected { server, identity } => SchemaRegistryStatus {
             observed_generation: Some(generation),
             implementation: Some(ImplementationStatus {
-                profile: Some(profile::choose(server.implementation, server.version.as_deref()).profile.name.to_owned()),
+                profile: Some(
+                    profile::choose(server.implementation, server.version.as_deref()).profile.name.to_owned(),
+                ),
                 name: server.implementation.to_string(),
                 version: server.version.as_deref().map(|version| one_line(version, MAX_VERSION)),
             }),

@@ -1,7 +1,8 @@
 //! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
 
 pub use crate::reconcile::subject_config::readiness::{
-    declared_level as demanded_level, is_converged, is_unsettled, sets_its_level, has_history_findings as tells_what_to_do, waits_for_history, waits_for_schema,
+    declared_level as demanded_level, has_history_findings as tells_what_to_do, is_converged, is_unsettled,
+    sets_its_level, waits_for_history, waits_for_schema,
 };
 pub use crate::reconcile::subject_config::state::ConfigState as ConfigMemory;
 

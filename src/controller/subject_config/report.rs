@@ -70,7 +70,12 @@ fn requeue_with_backoff(state: &mut Memory<ConfigState>) -> Action {
     Action::requeue(backoff(state.waits - 1, fastrand::f64()))
 }
 
-fn next_action(before: &SubjectConfigStatus, observed: &Observed, plan: &Plan, state: &mut Memory<ConfigState>) -> Action {
+fn next_action(
+    before: &SubjectConfigStatus,
+    observed: &Observed,
+    plan: &Plan,
+    state: &mut Memory<ConfigState>,
+) -> Action {
     match (plan, &observed.registry) {
         (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
             Action::requeue(until_next_report(*missed_for))
@@ -191,6 +196,9 @@ mod tests {
         let set = Some(Set { level: Level::Full, found: Level::None, own: true });
         let written = transition(&SubjectConfigStatus::default(), &observed(), &Plan::InSync, set).unwrap();
         assert_eq!(written.reason, "LevelPutBack");
-        assert_eq!(written.note, r#"another client changed the level of subject "orders-value" to NONE; restored FULL"#);
+        assert_eq!(
+            written.note,
+            r#"another client changed the level of subject "orders-value" to NONE; restored FULL"#
+        );
     }
 }

@@ -16,7 +16,10 @@ pub(crate) async fn version_of(
 }
 
 /// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
-pub(crate) fn readable<T>(result: Result<T, RegistryFailure>, what: impl Fn() -> String) -> Result<Result<T, String>, RegistryFailure> {
+pub(crate) fn readable<T>(
+    result: Result<T, RegistryFailure>,
+    what: impl Fn() -> String,
+) -> Result<Result<T, String>, RegistryFailure> {
     match result {
         Err(failure) if !failure.passes => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
         other => other.map(Ok),

@@ -54,7 +54,9 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
             all.extend(evaluation.advice.iter().map(advice_status));
         }
         // No new comparison ran, so the previous advice still applies.
-        (None, Some(previous)) => all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned()),
+        (None, Some(previous)) => {
+            all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned())
+        }
         (None, None) => {}
     }
     let is_new = |advice: &AdviceStatus| !observed.acknowledged.iter().any(|known| acknowledges(known, advice));
@@ -67,7 +69,9 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
     all.extend(observed.settings.advice.iter().cloned().chain(undeclared_none(observed)).filter(is_new));
     all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
     let mut previous = HashSet::new();
-    all.extend(observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN));
+    all.extend(
+        observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN),
+    );
     all
 }
 
@@ -107,7 +111,9 @@ fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
 
 fn ignored_change(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
-    messages::registry_ignored_change(observed).filter(|_| ignored).map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
+    messages::registry_ignored_change(observed)
+        .filter(|_| ignored)
+        .map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
 }
 
 /// Reports that the registry decided alone, and the engine disagrees.

@@ -12,7 +12,7 @@ use crate::api::{Level, SchemaType};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::state::Memory;
-use crate::registry::{Candidate, Check, Implementation, Placement, Rejection, Register, RegistryError, Stored};
+use crate::registry::{Candidate, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored};
 use crate::schema::{SchemaId, Version};
 
 /// The effect of a step on the registry.
@@ -73,7 +73,8 @@ async fn apply_step(step: Step, observed: &mut Observed, target: &Target, state:
             Effect::None
         }
         Step::Check(change) => {
-            let answer = if change == Change::First { Ok(read_text(target).await) } else { check(observed, target).await };
+            let answer =
+                if change == Change::First { Ok(read_text(target).await) } else { check(observed, target).await };
             match answer {
                 Ok(answer) => record_answer(observed, state, answer),
                 Err(Failure(message)) => fail(observed, state, message),
@@ -198,7 +199,12 @@ fn applied_version(change: Change, id: SchemaId, observed: &Observed) -> Option<
 }
 
 /// Records a write that was or may have been accepted. Both count towards the revert limit.
-fn record_write(change: Change, answer: Result<SchemaId, String>, observed: &mut Observed, state: &mut Memory<SchemaState>) {
+fn record_write(
+    change: Change,
+    answer: Result<SchemaId, String>,
+    observed: &mut Observed,
+    state: &mut Memory<SchemaState>,
+) {
     if matches!(change, Change::Revert(_)) {
         state.own.reverts.push(observed.now.clone());
         observed.reverts.push(observed.now.clone());
@@ -254,7 +260,9 @@ async fn check(observed: &mut Observed, target: &Target) -> Result<Answer, Failu
     Ok(match connection.track(connection.client.check_submission(&target.subject, target.submission(), level).await) {
         // Without that endpoint, the register call decides.
         Ok(Check::Compatible | Check::Unavailable) => Answer::WouldTake,
-        Ok(Check::Incompatible(rejection)) => Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await },
+        Ok(Check::Incompatible(rejection)) => {
+            Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await }
+        }
         Ok(Check::Invalid { message }) => invalid(message, target).await,
         Ok(Check::CandidateFailed { message }) => return Err(Failure(failure(message, target))),
         Err(trouble) => Answer::Away(trouble),
@@ -292,7 +300,8 @@ fn is_unrecognised(target: &Target) -> bool {
 async fn incompatible(mut rejection: Rejection, observed: &Observed, target: &Target) -> Answer {
     let client = &target.session.connection.client;
     let level = observed.reading().map(|reading| reading.level.level);
-    if let (true, true, Some(level)) = (rejection.violations.is_empty(), client.capabilities().check_gives_reasons, level)
+    if let (true, true, Some(level)) =
+        (rejection.violations.is_empty(), client.capabilities().check_gives_reasons, level)
         && let Ok(Check::Incompatible(explained)) =
             client.check_submission(&target.subject, target.submission(), level).await
         && !explained.violations.is_empty()

@@ -44,12 +44,7 @@ async fn evaluate_in_sync(
 
 /// False if the Schema was edited, deleted or paused during this reconcile.
 fn is_current(schema: &Schema, env: &Arc<Env>, target: &target::Target) -> bool {
-    env.is_current(
-        env.resources.schema(&key_of(schema)),
-        schema,
-        &schema.spec.registry_ref,
-        &target.session.connection,
-    )
+    env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &target.session.connection)
 }
 
 /// The result of one reconcile, ready to be reported.

@@ -1,6 +1,6 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
-use super::observed::{EngineAnswer, Explained, Evaluation, Observed};
+use super::observed::{EngineAnswer, Evaluation, Explained, Observed};
 use super::state::{Question, SchemaState};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
@@ -27,7 +27,11 @@ const MAX_HINTS: usize = 20;
 const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
 /// Evaluates the candidate against the live versions.
-pub async fn evaluate(observed: &Observed, target: &Target, state: &mut Memory<SchemaState>) -> Result<Evaluation, RegistryFailure> {
+pub async fn evaluate(
+    observed: &Observed,
+    target: &Target,
+    state: &mut Memory<SchemaState>,
+) -> Result<Evaluation, RegistryFailure> {
     let history = history::read(&target.session, &target.subject, &mut state.own.texts).await?;
     let cache_key = Question {
         candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
@@ -73,7 +77,12 @@ pub async fn evaluate_latest(
     compare(observed, target, history, Reading::Stored).await
 }
 
-async fn compare(observed: &Observed, target: &Target, history: History, reading: Reading) -> Result<Evaluation, RegistryFailure> {
+async fn compare(
+    observed: &Observed,
+    target: &Target,
+    history: History,
+    reading: Reading,
+) -> Result<Evaluation, RegistryFailure> {
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
     let has_same_text = observed.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
@@ -368,7 +377,8 @@ mod tests {
         let text = r#", {"name": "b", "type": "string", "default": "x"}"#;
         let history = [record(r#", {"name": "b", "type": "int"}"#), record(""), record(text)];
         let new = record(&format!(r#"{text}, {{"name": "c", "type": "int", "default": 0}}"#));
-        let evaluation = Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.evaluate();
+        let evaluation =
+            Work { level, ..work(SchemaType::Avro, &history.each_ref().map(String::as_str), &new) }.evaluate();
         assert_eq!(evaluation.order, Some(order));
         assert_eq!(evaluation.violations.first().and_then(|first| first.hint.as_deref()), hint);
     }

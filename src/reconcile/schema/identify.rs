@@ -68,7 +68,7 @@ pub async fn recover_applied(
     Ok(())
 }
 
-/// Recomputes fingerprints of another algorithm from the version that they describe.
+/// Migrates `status.lastApplied` to the current fingerprint algorithm by fetching and hashing the version that it names.
 pub async fn migrate_applied(observed: &mut Observed, target: &Target) -> Result<(), RegistryFailure> {
     let Some(applied) = &mut observed.last_applied else { return Ok(()) };
     let recorded = applied.stored.as_ref().unwrap_or(&applied.fingerprint);

@@ -24,7 +24,9 @@ pub async fn observe(
     state: &mut SchemaState,
 ) -> Result<(), RegistryFailure> {
     let (env, key) = (&target.session.env, key_of(schema));
-    let (RegistryView::Read(reading), settings) = (&mut observed.registry, &mut observed.settings) else { return Ok(()) };
+    let (RegistryView::Read(reading), settings) = (&mut observed.registry, &mut observed.settings) else {
+        return Ok(());
+    };
     let sets_level = |config: &_| env.with_config(config, |config| config.spec.compatibility.is_some()) == Some(true);
     let owner = env.config_of(&key);
     settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);

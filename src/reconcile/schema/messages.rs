@@ -48,7 +48,9 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
             format!("no known violation of {level}, which would be set first; nothing was written")
         }
         Plan::Planned(_)
-            if has_versions(observed) && !is_known_to_pass(observed) && observed.reading().is_some_and(|it| !it.can_check) =>
+            if has_versions(observed)
+                && !is_known_to_pass(observed)
+                && observed.reading().is_some_and(|it| !it.can_check) =>
         {
             "not checked: the registry checks this schema only when it is registered".to_owned()
         }
@@ -102,8 +104,7 @@ fn waiting(observed: &Observed, wait: &Wait) -> String {
             format!("the registry does not return the last applied version of subject {subject}; retrying")
         }
         Wait::Readback if observed.unread_write.is_none() => format!(
-            "registry {:?} has this schema as a newer version of subject {subject} than it reports as the latest; \
-             retrying",
+            "registry {:?} returned a stale latest version of subject {subject}; retrying",
             observed.registry_name
         ),
         Wait::Readback => match observed.unread_write.as_ref().and_then(|unread| unread.said.as_ref()) {
@@ -132,7 +133,9 @@ fn waiting(observed: &Observed, wait: &Wait) -> String {
 
 fn refused(observed: &Observed, refused: &Refused) -> String {
     match refused {
-        Refused::Incompatible { refusal: rejection, compared } => format!("rejected: {}", incompatible(observed, rejection, compared)),
+        Refused::Incompatible { refusal: rejection, compared } => {
+            format!("rejected: {}", incompatible(observed, rejection, compared))
+        }
         Refused::ByEngine if observed.settings.required_by.is_some() => {
             format!("rejected: {}; {} requires {}", by_engine(observed), declarer(observed), judged_level(observed))
         }
@@ -159,7 +162,10 @@ fn refused(observed: &Observed, refused: &Refused) -> String {
         Refused::Subject(why) | Refused::Text(why) => why.clone(),
         Refused::Undefined(why) => undefined(observed, why),
         Refused::Invalid(message) => {
-            format!("registry {:?} cannot parse this {} schema: {message}", observed.registry_name, observed.spec.schema_type)
+            format!(
+                "registry {:?} cannot parse this {} schema: {message}",
+                observed.registry_name, observed.spec.schema_type
+            )
         }
         Refused::NotTaken(message) if is_compared(observed) && message.contains("compatibility rule") => format!(
             "registry {:?} cannot compare this schema with version {} ({message}); if the text is correct, set \
@@ -197,7 +203,10 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
 
 /// Whether the operator has findings, but by rules that may not be this registry's.
 fn has_estimate(observed: &Observed) -> bool {
-    observed.judged.as_ref().is_some_and(|evaluation| evaluation.answer == EngineAnswer::Unknown && !evaluation.violations.is_empty())
+    observed
+        .judged
+        .as_ref()
+        .is_some_and(|evaluation| evaluation.answer == EngineAnswer::Unknown && !evaluation.violations.is_empty())
 }
 
 /// The operator's violations if it knows the registry's rules. Otherwise the registry's, with the operator's after the first.
@@ -380,7 +389,9 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
 
 /// How the spec differs from the latest version.
 fn from_latest(observed: &Observed) -> String {
-    let Some(changes) = observed.reading().and_then(|reading| reading.from_latest.as_ref()) else { return String::new() };
+    let Some(changes) = observed.reading().and_then(|reading| reading.from_latest.as_ref()) else {
+        return String::new();
+    };
     let part = |verb: &str, parts: &[String]| (!parts.is_empty()).then(|| format!("{verb} {}", listed(parts)));
     let parts = [part("adds", &changes.added), part("removes", &changes.removed), part("changes", &changes.changed)];
     let phrases: Vec<String> = parts.into_iter().flatten().collect();

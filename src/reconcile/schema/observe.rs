@@ -7,7 +7,9 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::canonical::{form_of, with_references};
-use super::observed::{ConfigView, Inputs, Observed, Provenance, SubjectSnapshot, RegistryView, Sameness, SettingsState, Spec};
+use super::observed::{
+    ConfigView, Inputs, Observed, Provenance, RegistryView, Sameness, SettingsState, Spec, SubjectSnapshot,
+};
 use super::read_subject::{level, reading};
 use super::resolve::{self, Unresolved};
 use super::state::{ReadForm, SchemaState};
@@ -104,7 +106,8 @@ pub async fn observe(
     match referents::declared(schema, &subject, env) {
         Ok(declared) => observed.inputs.declared = declared,
         Err(error) => {
-            observed.spec.fingerprint = Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
+            observed.spec.fingerprint =
+                Ok(with_references((*form).clone(), &subject, &before.references).fingerprint());
             observed.inputs.error = Some(error);
             return Observation { observed, target: None };
         }
@@ -128,12 +131,7 @@ pub async fn observe(
     state.own.rejection.take_if(|_| state.is_asked_anew);
     let guard = env.turns.acquire(&session.connection.identity(), &subject).await;
     // The resource may have changed while waiting for the permit and the lock.
-    if !env.is_current(
-        env.resources.schema(&key_of(schema)),
-        schema,
-        &schema.spec.registry_ref,
-        &session.connection,
-    ) {
+    if !env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &session.connection) {
         return Observation { observed, target: None };
     }
     // Ownership may have changed too: the first probe can reveal the registry's identity.
@@ -295,7 +293,11 @@ pub async fn read(observed: &mut Observed, target: &Target, state: &mut Memory<S
 }
 
 /// Finds undefined names. Some registries accept them, but no client could use such a version.
-async fn undefined(observed: &Observed, reading: &SubjectSnapshot, target: &Target) -> Result<Option<String>, RegistryFailure> {
+async fn undefined(
+    observed: &Observed,
+    reading: &SubjectSnapshot,
+    target: &Target,
+) -> Result<Option<String>, RegistryFailure> {
     let latest = reading.latest.as_ref();
     let is_known = reading.spec_at.is_some() || latest.is_some_and(|latest| latest.sameness != Sameness::Other);
     if !observed.is_pending() || is_known {

@@ -4,7 +4,9 @@
 //! when a change is pending.
 
 use super::decision::{Blocked, Change, InSync, Plan, Refused, RevertHindrance, Step, Wait};
-use super::observed::{Answer, ConfigView, EngineAnswer, Latest, Observed, SubjectSnapshot, RegistryView, Sameness, Unread};
+use super::observed::{
+    Answer, ConfigView, EngineAnswer, Latest, Observed, RegistryView, Sameness, SubjectSnapshot, Unread,
+};
 use crate::api::{Adoption, DriftPolicy, Level, LevelVerdicts, Management};
 use crate::compat::diff::Changes;
 use crate::reconcile::error::RegistryFailure;

@@ -15,7 +15,7 @@ use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec
 use crate::reconcile::schema::status::status;
 use crate::reconcile::timeouts::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
-use crate::schema::{Fingerprint, CanonicalForm, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
+use crate::schema::{CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
 use Text::{A, B, C};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -728,7 +728,11 @@ fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
     let (frozen, ready) = (&previous.conditions, find_condition(&previous.conditions, condition::READY).unwrap());
     assert_eq!((ready.status.as_str(), ready.reason.as_str()), ("Unknown", "Paused"));
     assert!(frozen.iter().all(|condition| condition.observed_generation == Some(1)), "{frozen:?}");
-    assert_eq!(SchemaStatus { conditions: before.conditions.clone(), ..previous.clone() }, before, "all else is as it was");
+    assert_eq!(
+        SchemaStatus { conditions: before.conditions.clone(), ..previous.clone() },
+        before,
+        "all else is as it was"
+    );
     assert_eq!(paused(3)(&previous), previous, "an edit changes nothing, so nothing is written");
 }
 

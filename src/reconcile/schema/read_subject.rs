@@ -2,7 +2,7 @@
 
 use super::canonical::{form_in, references_of, with_references};
 use super::identify;
-use super::observed::{Applied, Latest, Observed, SubjectSnapshot, Sameness};
+use super::observed::{Applied, Latest, Observed, Sameness, SubjectSnapshot};
 use super::state::SchemaState;
 use super::target::Target;
 use crate::api::{Adoption, Level, Mode};
@@ -11,13 +11,17 @@ use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::profile::choose;
 use crate::reconcile::{identity, trust};
 use crate::registry::{Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored};
-use crate::schema::{Fingerprint, CanonicalForm, Version};
+use crate::schema::{CanonicalForm, Fingerprint, Version};
 
 /// The placeholder for a level that may not be read.
 const UNKNOWN_LEVEL: LevelInForce =
     LevelInForce { level: Level::Backward, source: LevelSource::RegistryDefault, own: None };
 
-pub async fn reading(observed: &mut Observed, target: &Target, state: &mut SchemaState) -> Result<SubjectSnapshot, RegistryFailure> {
+pub async fn reading(
+    observed: &mut Observed,
+    target: &Target,
+    state: &mut SchemaState,
+) -> Result<SubjectSnapshot, RegistryFailure> {
     let Target { session, subject, .. } = target;
     let connection = &session.connection;
     let stored = connection.track(connection.client.latest(subject).await)?;
@@ -36,8 +40,11 @@ pub async fn reading(observed: &mut Observed, target: &Target, state: &mut Schem
         let is_spec = form.as_ref() == Some(&*target.form);
 
         let stored_as = form.as_ref().filter(|_| !is_spec).map(CanonicalForm::fingerprint);
-        let found =
-            if is_spec { (Sameness::Same, None) } else { sameness(observed, target, stored, stored_as.as_ref()).await? };
+        let found = if is_spec {
+            (Sameness::Same, None)
+        } else {
+            sameness(observed, target, stored, stored_as.as_ref()).await?
+        };
         spec_at = found.1;
         // Normalization qualifies imported type names, which the canonical form can only guess.
         let is_qualified = found.0 == Sameness::SameToRegistry
@@ -232,7 +239,9 @@ async fn applied_is_there(
     let Some(latest) = latest else { return Ok(false) };
     if latest.version <= applied.version {
         // With an unchanged spec, this version is already known to differ.
-        return Ok(latest.version == applied.version && observed.is_pending() && is_applied(applied, target, latest).await);
+        return Ok(latest.version == applied.version
+            && observed.is_pending()
+            && is_applied(applied, target, latest).await);
     }
     if spec_at == Some(applied.version) && !observed.is_pending() {
         return Ok(true);

@@ -37,7 +37,12 @@ impl From<RegistryFailure> for Unresolved {
 }
 
 /// Sets a provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
-pub fn estimate_fingerprint(observed: &mut Observed, subject: &Subject, form: &CanonicalForm, applied: &[ReferenceStatus]) {
+pub fn estimate_fingerprint(
+    observed: &mut Observed,
+    subject: &Subject,
+    form: &CanonicalForm,
+    applied: &[ReferenceStatus],
+) {
     let declared = &observed.inputs.declared;
     let form = if satisfies(subject, declared, applied) {
         with_references(form.clone(), subject, applied)
@@ -141,7 +146,10 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
         Some(number) => connection.client.version(&subject, Version::new(number).ok_or_else(missing)?).await,
         None => connection.client.latest(&subject).await,
     };
-    let named = |error: RegistryFailure| RegistryFailure { message: format!("reference {reference:?}: {}", error.message), ..error };
+    let named = |error: RegistryFailure| RegistryFailure {
+        message: format!("reference {reference:?}: {}", error.message),
+        ..error
+    };
     let stored = connection.track(result).map_err(named)?.ok_or_else(missing)?;
     let (found, expected) = (stored.schema_type, target.candidate.schema_type);
     if found != expected {

@@ -8,7 +8,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
 use super::decision::Change;
-use super::observed::{Applied, Evaluation, Observed, SubjectSnapshot, Sameness, Unread};
+use super::observed::{Applied, Evaluation, Observed, Sameness, SubjectSnapshot, Unread};
 use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::history::Texts;
@@ -17,7 +17,7 @@ use crate::reconcile::retry::{Failed, Failures};
 use crate::reconcile::timeouts::READBACK_TIMEOUT;
 use crate::reconcile::written::Written;
 use crate::registry::{Placement, Stored};
-use crate::schema::{Fingerprint, CanonicalForm, SchemaId, Subject, TextError, Version};
+use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
 /// The canonical form and fingerprint of a spec, or its parse error.
 pub type ReadForm = Result<(Arc<CanonicalForm>, Fingerprint), TextError>;

@@ -66,7 +66,9 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             all.iter().take(MAX_VIOLATIONS).cloned().collect(),
             i64::try_from(all.len()).ok().filter(|count| *count > 0),
         ),
-        None => previous.map(|previous| (previous.broken_dependents.clone(), previous.broken_dependent_count)).unwrap_or_default(),
+        None => previous
+            .map(|previous| (previous.broken_dependents.clone(), previous.broken_dependent_count))
+            .unwrap_or_default(),
     };
     SchemaStatus {
         observed_generation: Some(observed.generation),
@@ -109,8 +111,10 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
 /// The latest version if it is the spec, and otherwise the previous record.
 fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
     let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
-    let latest =
-        observed.reading().and_then(|it| it.latest.as_ref()).filter(|it| is_confirmed && it.sameness != Sameness::Other);
+    let latest = observed
+        .reading()
+        .and_then(|it| it.latest.as_ref())
+        .filter(|it| is_confirmed && it.sameness != Sameness::Other);
     match (latest, &observed.spec.fingerprint) {
         (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
         _ => observed.last_applied.clone(),
@@ -160,7 +164,8 @@ fn compatibility(
     let declared = observed.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
     let level = match declared {
         Some(declared) => {
-            let source = if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+            let source =
+                if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
             CompatibilityStatus { level: Some(declared), level_source: Some(source.to_owned()), ..level }
         }
         None => level,

@@ -48,7 +48,8 @@ pub(crate) async fn apply(
             observed.inheritance = read_back.ok().or(observed.inheritance.take());
         }
         observed.registry = read(session, subject, None).await.unwrap_or_else(RegistryView::Away);
-        observed.unread = observed.level().copied().and_then(|read| state.unread_for(observed.wanted, read.level, Instant::now()));
+        observed.unread =
+            observed.level().copied().and_then(|read| state.unread_for(observed.wanted, read.level, Instant::now()));
     }
     observed.answer = Some(answer);
 }

@@ -30,8 +30,9 @@ pub async fn audit(
     if live.is_empty() {
         return None;
     }
-    let is_reported =
-        |previous: &HistoryStatus| previous.level == level && previous.compared_versions.as_ref() == Some(&versions(&live));
+    let is_reported = |previous: &HistoryStatus| {
+        previous.level == level && previous.compared_versions.as_ref() == Some(&versions(&live))
+    };
     if let Some(previous) = before.history.as_ref().filter(|previous| is_reported(previous))
         && before.observed_generation == Some(observed.generation)
     {

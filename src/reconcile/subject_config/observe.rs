@@ -111,7 +111,11 @@ fn put_backs(
 }
 
 /// Reads the level, and also the mode if a write is needed.
-pub async fn read(session: &Session, subject: &Subject, desired: Option<Level>) -> Result<RegistryView, RegistryFailure> {
+pub async fn read(
+    session: &Session,
+    subject: &Subject,
+    desired: Option<Level>,
+) -> Result<RegistryView, RegistryFailure> {
     let connection = &session.connection;
     let level = connection.track(connection.client.level(subject, &session.server.global).await)?;
     let mode = if desired.is_none() || desired == level.own {

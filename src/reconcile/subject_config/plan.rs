@@ -299,7 +299,8 @@ fn observed_only(observed: &Observed) -> Option<Plan> {
 fn contested(observed: &Observed) -> Option<Plan> {
     let (level, _, _) = read(observed)?;
     // An unconfirmed write of ours is not an external change.
-    let too_often = observed.put_backs.len() >= PUT_BACKS_AN_HOUR && observed.unread.is_none() && level.own != observed.wanted;
+    let too_often =
+        observed.put_backs.len() >= PUT_BACKS_AN_HOUR && observed.unread.is_none() && level.own != observed.wanted;
     too_often.then_some(Plan::Blocked(Blocked::FoughtOver { in_force: level.level }))
 }
 

@@ -49,7 +49,7 @@ fn in_brackets(message: &str) -> Option<&str> {
     java.or_else(|| message.strip_prefix("{'").and_then(|_| message[1..].strip_suffix('}')))
 }
 
-/// `…/fields/1`
+/// Whether the JSON pointer ends at a record field, such as `/fields/1`.
 fn is_field(path: &str) -> bool {
     let mut segments = path.rsplit('/');
     let number = segments.next().is_some_and(|last| !last.is_empty() && last.bytes().all(|byte| byte.is_ascii_digit()));

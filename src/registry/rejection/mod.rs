@@ -94,7 +94,10 @@ mod tests {
              {oldSchemaVersion: 2}, {oldSchema: '{\"doc\":\"{errorType:'X'}, {errorType:'Y'}\"}'}, \
              {validateFields: 'false', compatibility: 'BACKWARD'}]",
         );
-        assert_eq!(rejection.message, "Schema being registered is incompatible with an earlier schema for subject \"a\"");
+        assert_eq!(
+            rejection.message,
+            "Schema being registered is incompatible with an earlier schema for subject \"a\""
+        );
         assert_eq!(
             rejection.violations,
             [
@@ -180,12 +183,7 @@ mod tests {
     )]
     #[case::karapace_symbols(
         "{'C', 'B'}",
-        violation(
-            Some("MISSING_ENUM_SYMBOLS"),
-            None,
-            None,
-            "the reader's enum lacks the symbols 'C', 'B'"
-        )
+        violation(Some("MISSING_ENUM_SYMBOLS"), None, None, "the reader's enum lacks the symbols 'C', 'B'")
     )]
     #[case::karapace_type(
         "reader type: int not compatible with writer type: string",

@@ -267,7 +267,10 @@ fn references_are_read_first_by_the_same_parser() {
     let outer = r#"{"type":"record","name":"k.Out","fields":[{"name":"i","type":"In"}]}"#;
     let references = [Reference { name: "k.In", text: inner }];
     let error = parse(outer, &references, Reading::New, &new_rules()).unwrap_err();
-    assert_eq!(error.to_string(), r#"in the referenced schema "k.In": the default "oops" of field "x" is not a valid int"#);
+    assert_eq!(
+        error.to_string(),
+        r#"in the referenced schema "k.In": the default "oops" of field "x" is not a valid int"#
+    );
     assert!(error.is_refusal());
     parse(outer, &references, Reading::Stored, &new_rules()).unwrap();
     assert!(parse(outer, &[], Reading::Stored, &new_rules()).is_err());
@@ -335,10 +338,7 @@ fn a_mistake_is_told_with_its_place() {
     r#""type":["null",{"type":"array","items":{"type":"date"}}]"#,
     r#"in field "a", "date" is not a type name; write {"type": "int", "logicalType": "date"} instead"#
 )]
-#[case::in_capitals(
-    r#""type":"String""#,
-    r#"in field "a", "String" is not a type name; write "string" instead"#
-)]
+#[case::in_capitals(r#""type":"String""#, r#"in field "a", "String" is not a type name; write "string" instead"#)]
 #[case::of_another_language(
     r#""type":"integer""#,
     r#"in field "a", "integer" is not a type name; write "int" instead"#

@@ -4,7 +4,7 @@
 use super::error::{ParseError, wrong};
 use super::keys::rest;
 use super::keywords::{
-    boolean, const_node, enum_node, integer, is_connect_bytes, is_note, annotations, number_node, string_node, strings,
+    annotations, boolean, const_node, enum_node, integer, is_connect_bytes, is_note, number_node, string_node, strings,
     sub_object,
 };
 use super::lookup::{Documents, Place};

@@ -3,7 +3,7 @@
 use super::error::{ParseError, wrong};
 use super::everit::Draft;
 use super::keys::key;
-use super::model::{ConstNode, Default_, EnumNode, Annotations, NumberNode, StringNode, Text};
+use super::model::{Annotations, ConstNode, Default_, EnumNode, NumberNode, StringNode, Text};
 use super::number::Number;
 use super::pattern;
 use super::value::{Object, Value};

@@ -32,12 +32,12 @@ pub use error::ParseError;
 pub(crate) use keys::{by_value, key as canonical, shown};
 pub use model::Schema;
 pub(crate) use model::{
-    ArrayNode, CombinedNode, ConstNode, Criterion, EnumNode, Kind, Node, NodeId, Annotations, NumberNode, ObjectNode,
+    Annotations, ArrayNode, CombinedNode, ConstNode, Criterion, EnumNode, Kind, Node, NodeId, NumberNode, ObjectNode,
     Property, StringNode, Text,
 };
 pub(crate) use number::Number;
 pub(crate) use pattern::Patterns;
-pub(crate) use raw::{Dialect, Subschema, RawSchema};
+pub(crate) use raw::{Dialect, RawSchema, Subschema};
 pub(crate) use value::{Object, Value};
 
 /// The depth that is loaded on the caller's stack.

@@ -121,9 +121,10 @@ impl<'v> RawSchema<'v> {
             return *found;
         }
         let found = match (&mut self.finder, part.place) {
-            (Finder::Documents(documents), Place::Document(place)) => {
-                documents.locate(place, name).ok().map(|(place, value)| Subschema { value, place: Place::Document(place) })
-            }
+            (Finder::Documents(documents), Place::Document(place)) => documents
+                .locate(place, name)
+                .ok()
+                .map(|(place, value)| Subschema { value, place: Place::Document(place) }),
             (Finder::Resources(resources), Place::Resource(place)) => {
                 let found = resources.look_up(place, name).ok();
                 found.map(|(_, place, value)| Subschema { value, place: Place::Resource(place) })

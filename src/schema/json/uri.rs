@@ -171,7 +171,7 @@ const PATH: &str = "-_.!~*'():@&=+$,;/";
 const URIC: &str = "-_.!~*'();/?:@&=+$,[]";
 const AUTHORITY: &str = "-_.!~*'();:@&=+$,[]%";
 
-/// Letters and digits, the given marks, `%` with two digits, and what is not ASCII except spaces and controls.
+/// Whether a URI component has only letters, digits, percent escapes, visible non-ASCII characters and `marks`.
 fn is_made_of(text: &str, marks: &str) -> bool {
     let bytes = text.as_bytes();
     text.char_indices().all(|(at, c)| match c {

@@ -80,8 +80,19 @@ pub(super) fn risks(new: &Schema, old: &Schema) -> Vec<Risk> {
     let renamed = old.seen_by(new, true).ok().flatten();
     let (old_as_read, names, old_names) = (renamed.as_ref().unwrap_or(old), new.full_names(), old.full_names());
     let (branch_pairs, budget, steps_left) = (0, Budget::default(), MAX_STEPS);
-    let mut detector =
-        RiskDetector { new, old, old_as_read, names, old_names, paths, seen, branch_pairs, budget, steps_left, collector };
+    let mut detector = RiskDetector {
+        new,
+        old,
+        old_as_read,
+        names,
+        old_names,
+        paths,
+        seen,
+        branch_pairs,
+        budget,
+        steps_left,
+        collector,
+    };
     let mut next = vec![(new.root(), old.root(), Path::START, Breaks::BOTH)];
     while let Some((new, old, place, readers)) = next.pop() {
         if detector.seen.len() == MAX_PAIRS || detector.collector.is_full() {
@@ -180,7 +191,12 @@ impl<'s> RiskDetector<'s> {
                     self.compare_defaults(field, old_field, new, here, at);
                     let (is_read, is_renamed) = (self.is_read(field, old_id, found), field.name != old_field.name);
                     if is_renamed && is_read {
-                        self.report_field(Code::NeedsAlias, here, at, self.operands(field, new, &field.name, &old_field.name));
+                        self.report_field(
+                            Code::NeedsAlias,
+                            here,
+                            at,
+                            self.operands(field, new, &field.name, &old_field.name),
+                        );
                     }
                     if is_renamed {
                         self.check_unknown_name((new, at), (old, found), here);
@@ -251,12 +267,22 @@ impl<'s> RiskDetector<'s> {
         if let (Some(default), false) = (old_field.default.as_deref(), is_found) {
             let operands = self.operands(field, new, default, &old_field.name);
             let path = self.path_of_field(here, at);
-            self.collector.push(Risk { code: Code::RenameWithoutAlias, path, operands, detail: RiskDetail::NameUnknown });
+            self.collector.push(Risk {
+                code: Code::RenameWithoutAlias,
+                path,
+                operands,
+                detail: RiskDetail::NameUnknown,
+            });
         }
     }
 
     /// Detects a default that the registry accepts but readers cannot use.
-    fn check_invalid_default(&mut self, to: Direction, (schema, record, field): (&Schema, &Record, &Field), here: PathId) {
+    fn check_invalid_default(
+        &mut self,
+        to: Direction,
+        (schema, record, field): (&Schema, &Record, &Field),
+        here: PathId,
+    ) {
         let fit = schema.default_fit(field, &mut self.steps_left);
         if let Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) = fit {
             let (subject, default) = (element::of_field(schema, field, record), field.default.as_deref());
@@ -273,7 +299,9 @@ impl<'s> RiskDetector<'s> {
             (Some(new), Some(old)) if !equal_value(new, old) => {
                 self.report_field(Code::DefaultChanged, here, at, self.operands(field, record, new, old));
             }
-            (None, Some(old)) => self.report_field(Code::DefaultRemoved, here, at, self.operands(field, record, "", old)),
+            (None, Some(old)) => {
+                self.report_field(Code::DefaultRemoved, here, at, self.operands(field, record, "", old))
+            }
             _ => {}
         }
     }
@@ -405,7 +433,8 @@ impl<'s> RiskDetector<'s> {
     fn maps_by_name(&mut self, new: TypeId, old: TypeId) -> bool {
         let (kind, was) = (self.new.kind(new), self.old.kind(old));
         kind.is_same_branch(was)
-            || kind.names().is_none_or(|(name, _)| has_short_name(was, name)) && self.reads((self.new, new), (self.old, old))
+            || kind.names().is_none_or(|(name, _)| has_short_name(was, name))
+                && self.reads((self.new, new), (self.old, old))
     }
 
     fn reads(&mut self, reader: (&Schema, TypeId), writer: (&Schema, TypeId)) -> bool {

@@ -43,13 +43,17 @@ impl LogicalEffect {
 }
 
 /// Compares the logical types of a new type and its old counterpart.
-pub(super) fn logical_type_change((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeId)) -> Option<LogicalTypeChange> {
+pub(super) fn logical_type_change(
+    (new, one): (&Schema, TypeId),
+    (old, other): (&Schema, TypeId),
+) -> Option<LogicalTypeChange> {
     let (now, before) = (new.property(one, "logicalType"), old.property(other, "logicalType"));
     if now.is_none() && before.is_none() {
         return None;
     }
     let (kind, old_kind) = (new.kind(one), old.kind(other));
-    let rejected = Breaks { backward: !reads_underlying_type(kind, old_kind), forward: !reads_underlying_type(old_kind, kind) };
+    let rejected =
+        Breaks { backward: !reads_underlying_type(kind, old_kind), forward: !reads_underlying_type(old_kind, kind) };
     let effect = match (now, before) {
         _ if rejected == Breaks::BOTH => return None,
         (Some(now), Some(before)) if same_value(now, before) => compare_decimals((new, one), (old, other))?,

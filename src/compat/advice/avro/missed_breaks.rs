@@ -4,7 +4,7 @@
 
 use std::collections::HashSet;
 
-use super::resolution::{ReadProblem, Resolution, ReadProblemKind, resolve};
+use super::resolution::{ReadProblem, ReadProblemKind, Resolution, resolve};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};

@@ -15,7 +15,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::schema::avro::Schema;
-use detect::{RiskDetail, Risk, risks};
+use detect::{Risk, RiskDetail, risks};
 use lint::lint;
 use logical::LogicalEffect;
 
@@ -62,7 +62,9 @@ fn broken_directions(risk: &Risk) -> Breaks {
         (_, RiskDetail::LogicalType(type_change)) => type_change.effect.breaks(),
         (Code::EnumDefaultHides, _) => Direction::Backward.into(),
         (Code::EnumGrew, _) | (_, RiskDetail::NameUnknown) => Direction::Forward.into(),
-        (Code::ValuesMayNotFit, RiskDetail::Loss(direction)) | (_, RiskDetail::InvalidDefault(direction)) => direction.into(),
+        (Code::ValuesMayNotFit, RiskDetail::Loss(direction)) | (_, RiskDetail::InvalidDefault(direction)) => {
+            direction.into()
+        }
         // Merged records break backward; a new record that old readers mistake for another breaks forward.
         (Code::AmbiguousUnion, _) if risk.operands.writer.is_none() => Direction::Backward.into(),
         (Code::AmbiguousUnion, _) if !risk.operands.reader.is_none() => Direction::Forward.into(),
@@ -211,7 +213,11 @@ fn rename_message(by_name: bool, is_readable: bool, operands: &Operands, change:
 }
 
 /// Describes `Code::FullNameChanged` for several types that changed namespace together.
-fn namespace_move_message(Operands { subject, reader, writer }: &Operands, others: usize, old: &str) -> (String, String) {
+fn namespace_move_message(
+    Operands { subject, reader, writer }: &Operands,
+    others: usize,
+    old: &str,
+) -> (String, String) {
     let others = if others == 1 { "1 more type".to_owned() } else { format!("{others} more types") };
     (
         format!(

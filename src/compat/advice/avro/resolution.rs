@@ -52,7 +52,8 @@ pub(crate) fn resolve(reader: &Schema, writer: &Schema, any_branch: bool) -> Res
     let aliased_writer = writer.seen_by(reader, any_branch)?;
     let aliased_writer = aliased_writer.as_ref().unwrap_or(writer);
     let (equal, known, actions) = (HashSet::new(), HashMap::new(), Vec::new());
-    let mut resolver = Resolver { reader, writer, aliased_writer, equal, record_memo: known, actions, depth: 0, steps: 0 };
+    let mut resolver =
+        Resolver { reader, writer, aliased_writer, equal, record_memo: known, actions, depth: 0, steps: 0 };
     let root = resolver.resolve(reader.root(), writer.root());
     Ok(root.ok().map(|root| resolver.problems(root)))
 }
@@ -131,14 +132,23 @@ impl<'s> Resolver<'s> {
             }
             (Kind::Enum(_), Kind::Enum(_)) | (Kind::Fixed(_), Kind::Fixed(_)) => {
                 let name_matches = rules::names_match(self.reader.kind(pair.0), self.writer.kind(pair.1));
-                let problem = if name_matches { self.type_captured(pair) } else { Some(ReadProblemKind::Violation(Breach::Name)) };
+                let problem = if name_matches {
+                    self.type_captured(pair)
+                } else {
+                    Some(ReadProblemKind::Violation(Breach::Name))
+                };
                 Ok(self.add_with(pair, problem, true))
             }
             _ => Ok(self.add_with(pair, Some(ReadProblemKind::Violation(Breach::Type)), true)),
         }
     }
 
-    fn resolve_child(&mut self, whole: TypePair, step: Step, (reader, writer): TypePair) -> Result<ActionId, LimitExceeded> {
+    fn resolve_child(
+        &mut self,
+        whole: TypePair,
+        step: Step,
+        (reader, writer): TypePair,
+    ) -> Result<ActionId, LimitExceeded> {
         let children = vec![(step, self.resolve(reader, writer)?)];
         Ok(self.add(whole, children))
     }
@@ -150,7 +160,9 @@ impl<'s> Resolver<'s> {
         }
         let action = self.add(pair, Vec::new());
         self.record_memo.insert(pair, action);
-        let (Kind::Record(record), Kind::Record(aliased_writer)) = (self.reader.kind(pair.0), self.aliased_writer.kind(pair.1)) else {
+        let (Kind::Record(record), Kind::Record(aliased_writer)) =
+            (self.reader.kind(pair.0), self.aliased_writer.kind(pair.1))
+        else {
             return Ok(action);
         };
         self.spend(record.fields.len() + aliased_writer.fields.len())?;
@@ -174,8 +186,15 @@ impl<'s> Resolver<'s> {
     }
 
     /// Detects a reader field that does not receive the writer field that the checker matched it with.
-    fn misrouted_field(&self, pair: TypePair, (record, at): (&Record, usize), found: Option<usize>) -> Option<ReadProblemKind> {
-        let (Kind::Record(written), Kind::Record(aliased_writer)) = (self.writer.kind(pair.1), self.aliased_writer.kind(pair.1)) else {
+    fn misrouted_field(
+        &self,
+        pair: TypePair,
+        (record, at): (&Record, usize),
+        found: Option<usize>,
+    ) -> Option<ReadProblemKind> {
+        let (Kind::Record(written), Kind::Record(aliased_writer)) =
+            (self.writer.kind(pair.1), self.aliased_writer.kind(pair.1))
+        else {
             return None;
         };
         let field = &record.fields[at];

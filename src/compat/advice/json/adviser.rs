@@ -10,7 +10,7 @@ use crate::compat::advice::messages::advice;
 use crate::compat::advice::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
-use crate::schema::json::{Dialect, Subschema, Patterns, Value, RawSchema};
+use crate::schema::json::{Dialect, Patterns, RawSchema, Subschema, Value};
 
 /// The code and the data path of an advice.
 pub(crate) fn covered(advice: &Advice) -> (Code, String) {
@@ -202,7 +202,8 @@ impl<'v> Adviser<'_, 'v> {
         if !self.rejected.is_empty() {
             let place = place_in_data(&self.path(pair.place, ""));
             let is_refused = |direction| self.rejected.contains(&(direction, place.clone()));
-            let reported = Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
+            let reported =
+                Breaks { backward: is_refused(Direction::Backward), forward: is_refused(Direction::Forward) };
             breaks = breaks.without(reported);
         }
         self.promised(breaks)

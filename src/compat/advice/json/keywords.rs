@@ -4,7 +4,7 @@ use super::access::list;
 use super::adviser::{Adviser, BESIDE_REFERENCE, MAX_COMBINED, Pair, Side};
 use super::drafts;
 use super::equivalence::{is_anything, key};
-use super::types::{families_in, family, type_of, describe_types, types_in};
+use super::types::{describe_types, families_in, family, type_of, types_in};
 use super::vocabulary::constrains;
 use crate::compat::advice::breaks::Breaks;
 use crate::compat::explain::json::types::ALL;
@@ -110,10 +110,9 @@ impl<'v> Adviser<'_, 'v> {
     /// A keyword whose subschema the registry does not compare.
     fn schema_keyword(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, keyword: &str) {
         let (breaks, what) = match (new.get(keyword), old.get(keyword)) {
-            (Some(after), Some(before)) if !self.same_children(pair, after, before) => (
-                self.narrowing(pair, after, before, new.has("maxContains") || old.has("maxContains")),
-                "changed since",
-            ),
+            (Some(after), Some(before)) if !self.same_children(pair, after, before) => {
+                (self.narrowing(pair, after, before, new.has("maxContains") || old.has("maxContains")), "changed since")
+            }
             (Some(_), None) => (Breaks::ADDED, "was added since"),
             (None, Some(_)) => (Breaks::REMOVED, "was removed since"),
             _ => return,
@@ -185,7 +184,7 @@ impl<'v> Adviser<'_, 'v> {
             }
             _ => format!("{subject} may be {}, but had to be {} in {version}", describe_types(is), describe_types(was)),
         };
-        self.ignored(pair, "type", "a type beside keywords of that type", breaks, &what);
+        self.ignored(pair, "type", "the type keyword when other keywords imply that type", breaks, &what);
     }
 
     /// Whether a subschema requires a type that the other only has keywords for.

@@ -34,9 +34,9 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Object, Patterns, Schema, Value, RawSchema};
+use crate::schema::json::{Object, Patterns, RawSchema, Schema, Value};
 use access::{in_both, list, members};
-use adviser::{Adviser, PathNode, MAX_STEPS, Pair, Segment, Side, place_in_data, covered};
+use adviser::{Adviser, MAX_STEPS, Pair, PathNode, Segment, Side, covered, place_in_data};
 
 pub(super) fn of_change(
     change: &Change<'_>,

@@ -6,7 +6,7 @@ use super::access::members;
 use super::adviser::{Adviser, Pair, Segment, Side};
 use crate::compat::advice::code::Code;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::names::{likeness, describe};
+use crate::compat::model::names::{describe, likeness};
 use crate::schema::json::{Object, Value};
 
 /// If more properties were added and removed, only similar names count as renames.
@@ -29,7 +29,9 @@ impl<'v> Adviser<'_, 'v> {
             removed.iter().map(|removed| (describe(removed.0).concat(), *removed)).collect();
         for one in &added {
             let is_alone = added.len().max(removed.len()) <= MAX_LEFT;
-            let guessed = || removed.iter().copied().find(|removed| is_alone && likeness(&describe(one.0), &describe(removed.0)) > 0);
+            let guessed = || {
+                removed.iter().copied().find(|removed| is_alone && likeness(&describe(one.0), &describe(removed.0)) > 0)
+            };
             let was = spelled.remove(&describe(one.0).concat()).or_else(guessed);
             if let Some(was) = was.filter(|was| self.may_be_one(pair, *one, *was)) {
                 self.rename(pair, one.0, was.0);

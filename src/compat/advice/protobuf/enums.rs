@@ -55,7 +55,13 @@ impl Adviser<'_> {
 
     /// Reports numbers whose names all changed, unless a name moved to another number. The code is `Code::Renamed` if
     /// the names differ only in style or prefix, and `Code::NumberReused` otherwise.
-    fn report_renamed_values(&mut self, of: &ParentType<'_>, new: &Enum, old: &Enum, (after, before): (&NumberTable<'_>, &NumberTable<'_>)) {
+    fn report_renamed_values(
+        &mut self,
+        of: &ParentType<'_>,
+        new: &Enum,
+        old: &Enum,
+        (after, before): (&NumberTable<'_>, &NumberTable<'_>),
+    ) {
         let now = by_number(new);
         for (number, was) in by_number(old) {
             let Some(is) = now.get(&number) else { continue };

@@ -39,7 +39,8 @@ impl<'a> Adviser<'a> {
                     let element = format!("field \"{message}.{}\"", field.name);
                     let (new_oneof, old_oneof) = (*oneof, *old_oneof);
                     let is_reused = false;
-                    let mut pair = FieldPair { path, element, new: field, old: before, new_oneof, old_oneof, is_reused };
+                    let mut pair =
+                        FieldPair { path, element, new: field, old: before, new_oneof, old_oneof, is_reused };
                     // A name that both schemas have is either unchanged or renumbered, which is reported separately.
                     if !names.contains(&*before.name) && !old_names.contains(&*field.name) {
                         pair.is_reused = !self.report_name_change(message, &pair);
@@ -53,7 +54,8 @@ impl<'a> Adviser<'a> {
     }
 
     fn compare_field(&mut self, pair: &FieldPair<'_>) {
-        let (is, was) = (ResolvedType::of(&pair.new.field_type, self.new), ResolvedType::of(&pair.old.field_type, self.old));
+        let (is, was) =
+            (ResolvedType::of(&pair.new.field_type, self.new), ResolvedType::of(&pair.old.field_type, self.old));
         // Cardinality, presence and defaults matter only between wire-compatible types.
         if is.is_wire_compatible(&was) {
             self.cardinality(pair);

@@ -175,7 +175,8 @@ impl<'a> Adviser<'a> {
         let schemas = (self.new, self.old);
         let is_read = |number: i32, was: i32| match (&after[&number], &before[&was]) {
             (Slot::Field { field, .. }, Slot::Field { field: before, .. }) => {
-                ResolvedType::of(&field.field_type, schemas.0).is_readable_as(&ResolvedType::of(&before.field_type, schemas.1))
+                ResolvedType::of(&field.field_type, schemas.0)
+                    .is_readable_as(&ResolvedType::of(&before.field_type, schemas.1))
             }
             (after, before) => matches!((after, before), (Slot::Group(_), Slot::Group(_))),
         };

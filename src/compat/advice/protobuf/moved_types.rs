@@ -103,7 +103,8 @@ impl<'a> Adviser<'a> {
                 both.extend(before.get(&field.number).map(|before| (field, *before)));
             }
             both.sort_by_key(|(field, _)| field.number);
-            if let Some((is, was)) = both.iter().find(|(is, was)| normalize_name(&is.name) != normalize_name(&was.name)) {
+            if let Some((is, was)) = both.iter().find(|(is, was)| normalize_name(&is.name) != normalize_name(&was.name))
+            {
                 return Some(format!("number {} changed from \"{}\" to \"{}\"", is.number, was.name, is.name));
             }
             if both.is_empty() && !before.is_empty() && is.size() > 0 {

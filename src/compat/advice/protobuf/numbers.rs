@@ -75,7 +75,13 @@ impl ParentType<'_> {
 type CanRead<'a> = &'a dyn Fn(i32, i32) -> bool;
 
 impl Adviser<'_> {
-    pub(super) fn compare_numbers(&mut self, of: &ParentType<'_>, new: &NumberTable<'_>, old: &NumberTable<'_>, is_read: CanRead<'_>) {
+    pub(super) fn compare_numbers(
+        &mut self,
+        of: &ParentType<'_>,
+        new: &NumberTable<'_>,
+        old: &NumberTable<'_>,
+        is_read: CanRead<'_>,
+    ) {
         let mut changed = Vec::new();
         let new_one = new.sole_addition(old);
         for &(number, name) in &old.all {
@@ -127,7 +133,8 @@ impl Adviser<'_> {
             None => format!("are lost"),
         };
         let removed = old.by_number.get(&is).filter(|removed| new.number(removed).is_none() && is_read(is, is));
-        let taken = removed.map(|removed| format!(", and values of \"{removed}\" are read as \"{name}\"")).unwrap_or_default();
+        let taken =
+            removed.map(|removed| format!(", and values of \"{removed}\" are read as \"{name}\"")).unwrap_or_default();
         let message =
             format!("{subject} changed from number {was} to {is}; its values written with {version} {found}{taken}");
         let remedy = match successor.filter(|other| old.number(other).is_none()) {
@@ -163,8 +170,11 @@ impl Adviser<'_> {
             self.version
         );
         let renamed = new_one.map(|(_, new)| format!(", or keep number {number} for \"{new}\" if this is a rename"));
-        let remedy =
-            format!("add reserved {number}; and reserved \"{name}\"; to {}{}", of.describe(), renamed.unwrap_or_default());
+        let remedy = format!(
+            "add reserved {number}; and reserved \"{name}\"; to {}{}",
+            of.describe(),
+            renamed.unwrap_or_default()
+        );
         self.report(Code::NumberNotReserved, of.member_path(number), message, remedy);
     }
 
@@ -192,7 +202,8 @@ impl Adviser<'_> {
     /// Reports numbers and names that are no longer reserved but still unused.
     fn reservation_dropped(&mut self, of: &ParentType<'_>, new: &NumberTable<'_>, old: &NumberTable<'_>) {
         let free = old.reserved.0.iter().flat_map(|range| new.reserved.subtract_from(*range));
-        let mut dropped: Vec<String> = free.filter(|free| !is_single_used_number(*free, new)).map(describe_range).collect();
+        let mut dropped: Vec<String> =
+            free.filter(|free| !is_single_used_number(*free, new)).map(describe_range).collect();
         let is_free = |name: &&&str| !new.reserved_names.contains(**name) && new.number(name).is_none();
         let mut names: Vec<&str> = old.reserved_names.iter().filter(is_free).copied().collect();
         names.sort_unstable();
@@ -246,7 +257,9 @@ impl Ranges {
     fn subtract_from(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
         let mut left = Vec::new();
         let mut start = Some(first);
-        for (taken_first, taken_last) in self.starting_at(first).iter().take_while(|(taken_first, _)| *taken_first <= last) {
+        for (taken_first, taken_last) in
+            self.starting_at(first).iter().take_while(|(taken_first, _)| *taken_first <= last)
+        {
             left.extend(start.filter(|start| start < taken_first).map(|start| (start, taken_first - 1)));
             start = taken_last.checked_add(1);
         }

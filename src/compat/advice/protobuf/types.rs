@@ -59,7 +59,8 @@ impl<'a> ResolvedType<'a> {
 
     /// Whether one type can be read as the other. Messages and maps must also have the same name.
     pub(super) fn is_readable_as(&self, other: &ResolvedType<'_>) -> bool {
-        self.is_same(other) || self.is_wire_compatible(other) && !matches!(self, ResolvedType::Message(_) | ResolvedType::Map(..))
+        self.is_same(other)
+            || self.is_wire_compatible(other) && !matches!(self, ResolvedType::Message(_) | ResolvedType::Map(..))
     }
 
     fn kind(&self) -> Option<ScalarKind> {

@@ -66,15 +66,23 @@ impl Adviser<'_> {
     /// Compares extension fields with the same number and extended message.
     pub(super) fn compare_extensions(&mut self) {
         let (new, old) = (self.new.main(), self.old.main());
-        let before: HashMap<(&str, i32), &Field> =
-            old.extensions.iter().map(|one| ((strip_leading_dot(&one.extended), one.field.number), &one.field)).collect();
+        let before: HashMap<(&str, i32), &Field> = old
+            .extensions
+            .iter()
+            .map(|one| ((strip_leading_dot(&one.extended), one.field.number), &one.field))
+            .collect();
         for one in &new.extensions {
             let Some(before) = before.get(&(strip_leading_dot(&one.extended), one.field.number)) else { continue };
             if self.charge_name(&one.extended, &one.extended) {
                 return;
             }
             let subject = format!("extension \"{}\" of \"{}\"", one.field.name, one.extended);
-            self.compare_unchecked_field(format!("#/{}/{}", strip_leading_dot(&one.extended), one.field.number), &subject, &one.field, before);
+            self.compare_unchecked_field(
+                format!("#/{}/{}", strip_leading_dot(&one.extended), one.field.number),
+                &subject,
+                &one.field,
+                before,
+            );
         }
     }
 
@@ -96,7 +104,8 @@ impl Adviser<'_> {
             format!("{}{}", if is_repeated(field) { "repeated " } else { "" }, resolved.describe())
         };
         // Differently named messages may still have the same fields.
-        let verb = if matches!((&is, &was), (ResolvedType::Message(_), ResolvedType::Message(_))) { "may be" } else { "is" };
+        let verb =
+            if matches!((&is, &was), (ResolvedType::Message(_), ResolvedType::Message(_))) { "may be" } else { "is" };
         let message = format!(
             "{subject} changed from {} to {}, which the registry does not check; data written with {} {verb} \
              misread",
@@ -104,7 +113,8 @@ impl Adviser<'_> {
             describe(new, &is),
             self.version
         );
-        let remedy = format!("keep type {} and add a field with an unused number for the new type", describe(old, &was));
+        let remedy =
+            format!("keep type {} and add a field with an unused number for the new type", describe(old, &was));
         self.report(Code::NotCompared, path, message, remedy);
     }
 }

@@ -8,8 +8,8 @@ use super::node::{At, Side, class};
 use crate::compat::model::finding::Failure;
 use crate::schema::java_hash_order;
 use crate::schema::json::{
-    ArrayNode, Criterion, EnumNode, Kind, Node, NodeId, Annotations, Number, NumberNode, ObjectNode, Schema, StringNode,
-    shown,
+    Annotations, ArrayNode, Criterion, EnumNode, Kind, Node, NodeId, Number, NumberNode, ObjectNode, Schema,
+    StringNode, shown,
 };
 
 /// Interns nodes, so that equal serializations get equal numbers.

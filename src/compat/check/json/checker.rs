@@ -2,14 +2,14 @@
 
 use super::branch_dedup::{Interner, unwritable};
 use super::budget::{self, Limits};
-use super::findings::{RawFinding, Mark, Findings, PathId, Segment};
+use super::findings::{Findings, Mark, PathId, RawFinding, Segment};
 use super::fixpoint::Memo;
 use super::node::{At, Side, Stop, class};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{JsonRules, Policy};
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Criterion, Kind, Node, NodeId, Annotations, Patterns, Schema};
+use crate::schema::json::{Annotations, Criterion, Kind, Node, NodeId, Patterns, Schema};
 use crate::schema::stack::on_large_stack;
 
 /// The state of one comparison.

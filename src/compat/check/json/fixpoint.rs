@@ -53,8 +53,10 @@ impl Checker<'_> {
             memo.before = std::mem::take(&mut memo.now);
             memo.assumed.clear();
             if self.is_frugal {
-                let broken =
-                    memo.before.iter().filter(|(_, known)| known.is_some_and(|known| self.findings.breaks(known.found)));
+                let broken = memo
+                    .before
+                    .iter()
+                    .filter(|(_, known)| known.is_some_and(|known| self.findings.breaks(known.found)));
                 memo.now = broken.map(|(pair, known)| (*pair, *known)).collect();
             }
         }

@@ -213,7 +213,9 @@ impl<'s> Checker<'s> {
                 Some(true) => return Ok(Model::Covered(*schema)),
                 Some(false) => {}
                 None => {
-                    return Err(Failure::Unsupported(format!("the pattern {pattern} is not supported by the operator")));
+                    return Err(Failure::Unsupported(format!(
+                        "the pattern {pattern} is not supported by the operator"
+                    )));
                 }
             }
             if self.budget.work == 0 {

@@ -11,7 +11,8 @@ const FORMATS: [&str; 4] = ["%", "n", "1$s", "2$s"];
 
 /// Fails as the registry does.
 pub fn check(all: &[RawFinding], policy: Policy) -> Result<(), Failure> {
-    let fails = |found: &&RawFinding| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
+    let fails =
+        |found: &&RawFinding| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
     let Some(found) = all.iter().find(fails) else { return Ok(()) };
     let subject = subject(&format!("#/{}", found.path));
     let why = format!("it rejects the change to {subject}, but cannot format a name with % in its response");

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use crate::compat::check::avro::fast_path;
 use crate::compat::check::avro::rules::{self, Source};
 use crate::compat::model::budget::Budget;
-use crate::compat::model::names::{likeness, describe};
+use crate::compat::model::names::{describe, likeness};
 use crate::schema::avro::{Record, Schema, TypeId};
 
 /// An unmatched reader field, and one candidate for its old name.

@@ -5,7 +5,7 @@ use super::types::STRING;
 use crate::compat::check::json::findings::RawFinding;
 use crate::compat::model::json_path::name;
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Dialect, Subschema, Value, RawSchema};
+use crate::schema::json::{Dialect, RawSchema, Subschema, Value};
 
 /// How many `$ref`s are followed to one part.
 const MAX_REFERENCES: usize = 100;
@@ -21,7 +21,8 @@ pub fn may_reject(
     (reader, writer): (&mut RawSchema<'_>, &mut RawSchema<'_>),
     subsumption: &mut Subsumption<'_>,
 ) -> bool {
-    let may_be_text = |subsumption: &mut Subsumption<'_>| found.old.is_some_and(|old| subsumption.types(old) & STRING != 0);
+    let may_be_text =
+        |subsumption: &mut Subsumption<'_>| found.old.is_some_and(|old| subsumption.types(old) & STRING != 0);
     let format = format_at(reader, &found.path);
     format.is_some() && format != format_at(writer, &found.path) && may_be_text(subsumption)
 }

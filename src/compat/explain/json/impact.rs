@@ -151,7 +151,13 @@ fn impact_on_tuple(all: At, old: &ArrayNode, subsumption: &mut Subsumption<'_>) 
     }
 }
 
-fn harm_of_whole(new: Option<At>, old: Option<At>, subsumption: &mut Subsumption<'_>, reader: &Schema, writer: &Schema) -> Impact {
+fn harm_of_whole(
+    new: Option<At>,
+    old: Option<At>,
+    subsumption: &mut Subsumption<'_>,
+    reader: &Schema,
+    writer: &Schema,
+) -> Impact {
     let Some(new) = new else { return Impact::Certain };
     // The old schema allowed any value here.
     let Some(old) = old else {

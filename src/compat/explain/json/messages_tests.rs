@@ -577,7 +577,13 @@ fn every_bound_is_told() {
             if keyword.starts_with("max") { ("DECREASED", "INCREASED") } else { ("INCREASED", "DECREASED") };
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
         let added = format!("property \"a\" has {keyword} {tight} in this schema but none in version 3, {REFUSED}");
-        check(&format!("{rule}_ADDED"), &without, &with(tight), &added, &format!("remove {keyword} from property \"a\""));
+        check(
+            &format!("{rule}_ADDED"),
+            &without,
+            &with(tight),
+            &added,
+            &format!("remove {keyword} from property \"a\""),
+        );
         let removed = format!("property \"a\" has {keyword} {tight} in version 3 but none in this schema");
         check(&format!("{rule}_REMOVED"), &with(tight), &without, &removed, "");
         let tightened =
@@ -594,7 +600,8 @@ fn what_is_said_of_the_rest_is_told() {
     for [keyword, rule, beside, rest] in RESTS {
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
         let (nothing, texts) = (with("false"), with(r#"{"type":"string"}"#));
-        let (others, hint) = (format!("other {rest} of property \"a\""), format!("remove {keyword} from property \"a\""));
+        let (others, hint) =
+            (format!("other {rest} of property \"a\""), format!("remove {keyword} from property \"a\""));
         let removed = format!("{others} are allowed in version 3 but forbidden in this schema, {REFUSED}");
         check(&format!("{rule}_REMOVED"), &without, &nothing, &removed, &hint);
         let added = format!("{others} are forbidden in version 3 but allowed in this schema");
@@ -680,8 +687,7 @@ fn a_hint_leads_into_no_advice() {
         let (Ok(old), Ok(parsed)) = (read(&old), read(&new)) else { continue };
         let all = differences(&parsed, &old, &CONFLUENT_8_3, Policy::Strict).unwrap();
         let Some(difference) = all.iter().find(|one| one.rule.name() == *rule) else { continue };
-        let Some(fixed) =
-            crate::compat::hint::json::fix::fix(&new, difference, Direction::Backward, Policy::Strict)
+        let Some(fixed) = crate::compat::hint::json::fix::fix(&new, difference, Direction::Backward, Policy::Strict)
         else {
             continue;
         };

@@ -26,7 +26,7 @@ use crate::compat::model::impact::Impact;
 use crate::compat::model::json_path;
 use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{JsonRules, Policy};
-use crate::schema::json::{Schema, RawSchema};
+use crate::schema::json::{RawSchema, Schema};
 use root_cause::{Explainer, Reason};
 use subsumption::Subsumption;
 
@@ -58,7 +58,8 @@ pub fn compare(
     let checker::Outcome { found, is_nondeterministic, is_slow, took_shortcut } =
         checker::compare_roots(reader, writer, rules, policy, budget)?;
     percent_quirk::check(&found, policy)?;
-    let (mut subsumption, mut explainer) = (Subsumption::new(reader, writer), Explainer::new(reader, writer, rules, policy));
+    let (mut subsumption, mut explainer) =
+        (Subsumption::new(reader, writer), Explainer::new(reader, writer, rules, policy));
     let mut differences: Vec<Finding> = Vec::with_capacity(found.len());
     let (mut text, mut breaks, mut is_whole) = (0, false, true);
     // Few comparisons need the texts once more.
@@ -122,7 +123,13 @@ pub fn without_shortcuts(
     compare(&reader, &writer, &plain, policy, &mut Budget::default()).map(|compared| compared.differences)
 }
 
-fn difference(found: &RawFinding, reader: &Schema, writer: &Schema, policy: Policy, subsumption: &mut Subsumption<'_>) -> Finding {
+fn difference(
+    found: &RawFinding,
+    reader: &Schema,
+    writer: &Schema,
+    policy: Policy,
+    subsumption: &mut Subsumption<'_>,
+) -> Finding {
     let facts = operands::operands(found, reader, writer);
     let breaks = found.rule.breaks(policy);
     let harm = if breaks { impact::impact(found, reader, writer, subsumption) } else { Impact::default() };

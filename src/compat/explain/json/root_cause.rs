@@ -155,7 +155,8 @@ impl<'s> Explainer<'s> {
             writer_path: joined(writer_path, sides.old, old_branch, &like.breach.path),
             branch: branch.filter(|_| is_one_of_many),
             is_lost: false,
-            is_uncertain: one_is_enough && others.iter().any(|other| !subsumption.are_disjoint(old_branch.at, other.at))
+            is_uncertain: one_is_enough
+                && others.iter().any(|other| !subsumption.are_disjoint(old_branch.at, other.at))
                 || is_of_part && beside.any(|other| self.has_limits(other.at)),
             found: RawFinding { path: joined(&found.path, sides.new, new_branch, &like.breach.path), ..like.breach },
         })
@@ -227,7 +228,13 @@ impl<'s> Explainer<'s> {
     }
 
     /// The nearest difference that affects data.
-    fn harmful_breach(&mut self, old: At, new: At, nearest: &RawFinding, subsumption: &mut Subsumption<'s>) -> Option<RawFinding> {
+    fn harmful_breach(
+        &mut self,
+        old: At,
+        new: At,
+        nearest: &RawFinding,
+        subsumption: &mut Subsumption<'s>,
+    ) -> Option<RawFinding> {
         let (reader, writer, policy) = (self.reader, self.writer, self.policy);
         let mut does_harm = |found: &RawFinding| impact::impact(found, reader, writer, subsumption) != Impact::None;
         if does_harm(nearest) {

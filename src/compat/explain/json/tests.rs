@@ -3,7 +3,7 @@
 use super::compare;
 use super::messages::render;
 use crate::compat::explain::sides::Sides;
-use crate::compat::hint::json::fix::{is_accepted_by_lenient, fix};
+use crate::compat::hint::json::fix::{fix, is_accepted_by_lenient};
 use crate::compat::hint::model::Mended;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
@@ -499,7 +499,10 @@ fn what_is_reached_on_many_ways_is_compared_once_and_told_in_part() {
             let found = compare(&new, &old, &rules(&profile), Policy::Strict, &mut budget).unwrap().differences;
             assert!(!budget.is_spent(), "{count} objects by {}", profile.name);
             let bytes: usize = found.iter().map(Finding::bytes).sum();
-            assert!(found.iter().any(|difference| difference.breaks) && bytes < 2 * MAX_REPORTED, "{count}: {bytes} bytes");
+            assert!(
+                found.iter().any(|difference| difference.breaks) && bytes < 2 * MAX_REPORTED,
+                "{count}: {bytes} bytes"
+            );
         }
     }
 }

@@ -108,7 +108,9 @@ fn field_changed(rule: Rule, finding: &Finding, sides: Sides<'_>) -> String {
         (Rule::FieldNamedTypeChanged, impact) if reader != writer => match impact {
             Impact::None => format!("{change}; the data is the same, but {BY_NAME}"),
             Impact::Possible => format!("{change}; {BY_NAME}, and only fields that match can be read"),
-            Impact::Certain => format!("{change}; the messages differ, so data written with {} is misread", sides.writer),
+            Impact::Certain => {
+                format!("{change}; the messages differ, so data written with {} is misread", sides.writer)
+            }
         },
         (_, Impact::None) => format!("{change}; {STILL_READABLE}"),
         (Rule::FieldNamedTypeChanged, _) => format!("{change}, {}", sides.unreadable()),

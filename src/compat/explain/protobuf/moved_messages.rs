@@ -56,7 +56,9 @@ impl OneSided {
 /// Whether an imported message has the removed one's full name.
 fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, removed: &MessageNode<'_>) -> bool {
     let (is, removed) = (is.node.definition, removed.node.definition);
-    !reader.declares(is) && is.local_name == removed.local_name && reader.file(is).package == writer.file(removed).package
+    !reader.declares(is)
+        && is.local_name == removed.local_name
+        && reader.file(is).package == writer.file(removed).package
 }
 
 /// A message's name in the schema; that of an imported one is absolute, with a dot in front.

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use super::messages::{hint, rename_hint, nullable_hint};
+use super::messages::{hint, nullable_hint, rename_hint};
 use crate::compat::explain::avro::locate::{Outline, parts};
 use crate::compat::explain::avro::messages::{former_name, lacks_field};
 use crate::compat::hint::model::Mended;
@@ -274,7 +274,8 @@ impl SchemaEditor<'_, '_> {
     /// Removes the matching items from a list. Returns `None` if all or none match.
     pub(crate) fn without_items(&self, list: &Json, should_remove: impl Fn(&Json) -> bool) -> Option<String> {
         let items = list.as_list()?;
-        let kept: Vec<&str> = items.iter().filter(|item| !should_remove(item)).map(|item| &self.text[item.span()]).collect();
+        let kept: Vec<&str> =
+            items.iter().filter(|item| !should_remove(item)).map(|item| &self.text[item.span()]).collect();
         if kept.is_empty() || kept.len() == items.len() {
             return None;
         }

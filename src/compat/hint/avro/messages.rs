@@ -24,7 +24,9 @@ pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String>
         (Rule::NameMismatch, Direction::Backward) => {
             format!("add alias \"{writer}\" to {subject}{}", different_type_caveat(operands))
         }
-        (Rule::NameMismatch, Direction::Forward) => format!("keep the name \"{reader}\"{}", different_type_caveat(operands)),
+        (Rule::NameMismatch, Direction::Forward) => {
+            format!("keep the name \"{reader}\"{}", different_type_caveat(operands))
+        }
         (Rule::SizeMismatch, Direction::Backward) => format!("keep size {writer} for {subject}"),
         (Rule::SizeMismatch, Direction::Forward) => format!("keep size {reader} for {subject}"),
         (Rule::MissingSymbols, Direction::Backward) => format!("keep {writer} in {subject}"),

@@ -224,7 +224,9 @@ fn merge_constraints(object: &mut Map<String, Value>, other: &Map<String, Value>
     for (keyword, value) in other {
         match (object.get_mut(keyword), value) {
             (None, _) => drop(object.insert(keyword.clone(), value.clone())),
-            (Some(Value::Object(listed)), Value::Object(others)) if keyword == "properties" => merge_constraints(listed, others)?,
+            (Some(Value::Object(listed)), Value::Object(others)) if keyword == "properties" => {
+                merge_constraints(listed, others)?
+            }
             (Some(Value::Array(names)), Value::Array(others)) if keyword == "required" => names.extend(others.clone()),
             (Some(known), _) if known == value || matches!(&**keyword, "title" | "description") => {}
             _ => return None,
@@ -279,7 +281,9 @@ const CONTAINS: &[&str] = &["contains", "minContains", "maxContains"];
 /// that are fixed in another way.
 fn keywords(rule: Rule) -> Option<(&'static [&'static str], &'static [&'static str])> {
     match rule {
-        Rule::Rest(Rest::AdditionalProperties | Rest::UnevaluatedProperties, _) => Some((ADDITIONAL_KEYWORDS, ADDITIONAL_KEYWORDS)),
+        Rule::Rest(Rest::AdditionalProperties | Rest::UnevaluatedProperties, _) => {
+            Some((ADDITIONAL_KEYWORDS, ADDITIONAL_KEYWORDS))
+        }
         Rule::Rest(Rest::AdditionalItems | Rest::UnevaluatedItems, _) | Rule::Listed(Part::Item, _) => {
             Some((ITEMS, &["items", "prefixItems", "additionalItems", "unevaluatedItems"]))
         }

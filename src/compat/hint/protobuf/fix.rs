@@ -52,7 +52,9 @@ fn edits(schema: &Schema, location: &Place<'_>, difference: &Finding, direction:
             return restore_declaration(location, location.end(schema), old);
         }
         (Rule::OneofFieldRemoved, Backward) if !reader.is_none() => return move_into_oneof(schema, location, subject),
-        (Rule::OneofFieldRemoved, Backward) => return restore_declaration(location, before_brace(&location.oneof()?.span), old),
+        (Rule::OneofFieldRemoved, Backward) => {
+            return restore_declaration(location, before_brace(&location.oneof()?.span), old);
+        }
         // Move only scalars. Messages in a oneof are usually mutually exclusive events.
         (Rule::OneofFieldRemoved, Forward) => {
             let member = location.field().filter(|field| matches!(field.field_type, FieldType::Scalar(_)))?;

@@ -22,7 +22,8 @@ impl<'a> AffectedFields<'a> {
         let is_affected = |field: &Field| match location.number() {
             Some(number) => field.number == number,
             None => {
-                reported.contains(&Segment::Field((*field.name).into())) || reported.contains(&Segment::Number(field.number))
+                reported.contains(&Segment::Field((*field.name).into()))
+                    || reported.contains(&Segment::Number(field.number))
             }
         };
         let before: HashMap<i32, FieldInOneof<'_>> = old.placed_fields().map(|entry| (entry.0.number, entry)).collect();

@@ -14,7 +14,10 @@ pub(crate) fn resolves_as_before(old: &str, new: &str, without: &str, left_out: 
     // Deduplicate by id first: many fields share few types, and names may be long.
     let mut type_pairs = HashSet::new();
     for (name, message) in messages(&now) {
-        let users: Vec<i32> = field_types(message).filter(|(_, field_types)| *field_types == left_out).map(|(number, _)| number).collect();
+        let users: Vec<i32> = field_types(message)
+            .filter(|(_, field_types)| *field_types == left_out)
+            .map(|(number, _)| number)
+            .collect();
         if !users.is_empty() {
             let by_number = |messages: &HashMap<&str, &Message>| -> HashMap<i32, TypeId> {
                 messages.get(name).into_iter().flat_map(|message| field_types(message)).collect()

@@ -4,7 +4,7 @@ pub mod facts;
 
 use super::direction::Direction;
 use super::finding::{Finding, Unlisted};
-use super::impact::{Impact, Coverage};
+use super::impact::{Coverage, Impact};
 use super::levels;
 use super::rule::Rule;
 use crate::schema::Version;

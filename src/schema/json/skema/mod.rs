@@ -18,7 +18,7 @@ use super::pattern;
 use super::pieces::{Pieces, array, number, object_piece, string, untyped_array, untyped_object};
 use super::value::{Object, Value};
 use crate::schema::java_hash_order;
-use values::{any_number, boolean, dependent_required, int, list, map, names, annotations, of_type, text};
+use values::{annotations, any_number, boolean, dependent_required, int, list, map, names, of_type, text};
 
 /// Whether a `$schema` is read by this loader.
 pub fn reads(url: &str) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::schema::json::error::{ParseError, wrong};
 use crate::schema::json::keys::key;
-use crate::schema::json::model::{ArrayNode, Default_, Kind, Annotations, NumberNode, ObjectNode, StringNode, Text};
+use crate::schema::json::model::{Annotations, ArrayNode, Default_, Kind, NumberNode, ObjectNode, StringNode, Text};
 use crate::schema::json::number::Number;
 use crate::schema::json::pieces::{array, number, object_piece, string, untyped_object};
 use crate::schema::json::value::{Object, Value};

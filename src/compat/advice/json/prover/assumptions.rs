@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use super::{SideSchema, Prover};
+use super::{Prover, SideSchema};
 use crate::compat::advice::json::access::{list, members};
 use crate::compat::advice::json::drafts;
 use crate::compat::advice::json::equivalence::is_anything;

@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
-use super::assumptions::{Items, Assumptions};
+use super::assumptions::{Assumptions, Items};
 use super::range::{is_below, lower, number, upper};
 use super::values::are_all;
-use super::{Constraint, SideSchema, Prover};
+use super::{Constraint, Prover, SideSchema};
 use crate::compat::advice::json::access::{list, members};
 use crate::compat::advice::json::branches::limits;
 use crate::compat::advice::json::drafts;
@@ -98,7 +98,13 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// Properties whose names a pattern matches.
-    fn matching_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, pattern: &'v str, value: &'v Value<'v>) -> bool {
+    fn matching_fit(
+        &mut self,
+        known: &Assumptions<'v>,
+        constraint: Constraint<'v>,
+        pattern: &'v str,
+        value: &'v Value<'v>,
+    ) -> bool {
         let alike = self.children(known, |object| members(object, "patternProperties")?.get(pattern));
         if !alike.is_empty() && self.known(alike).is_none_or(|known| self.fits_value(&known, constraint, value)) {
             return true;
@@ -109,7 +115,8 @@ impl<'v> Prover<'_, '_, 'v> {
 
     /// Properties that the reader neither lists nor matches.
     fn others_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
-        let (listed, patterns) = (members(constraint.object, "properties"), members(constraint.object, "patternProperties"));
+        let (listed, patterns) =
+            (members(constraint.object, "properties"), members(constraint.object, "patternProperties"));
         let is_spoken_of = |prover: &mut Self, name: &str| {
             let mut patterns = patterns.into_iter().flat_map(Object::iter);
             let is_listed = listed.is_some_and(|listed| listed.has(name));
@@ -142,7 +149,13 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// A dependency that applies if a property is present.
-    fn depends(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>, name: &str, value: &'v Value<'v>) -> bool {
+    fn depends(
+        &mut self,
+        known: &Assumptions<'v>,
+        constraint: Constraint<'v>,
+        name: &str,
+        value: &'v Value<'v>,
+    ) -> bool {
         if self.property(known, name).is_none() {
             return true;
         }
@@ -185,8 +198,9 @@ impl<'v> Prover<'_, '_, 'v> {
         let Some(reader) = self.known(vec![(constraint.side, constraint.part)]) else { return false };
         let first = reader.listed_items();
         reader.objects().any(|object| object.has("items"))
-            || (first..=known.listed_items().max(first))
-                .all(|at| self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, constraint, constraint.value)))
+            || (first..=known.listed_items().max(first)).all(|at| {
+                self.item(known, Some(at)).is_none_or(|known| self.fits_value(&known, constraint, constraint.value))
+            })
     }
 
     /// Exactly one branch accepts the data.
@@ -227,7 +241,8 @@ impl<'v> Prover<'_, '_, 'v> {
         };
         least == 0.0 && most == f64::INFINITY
             || known.parts.iter().any(|of| is_within(of) && self.is_alike(*of, constraint, "contains"))
-            || most == f64::INFINITY && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, constraint))
+            || most == f64::INFINITY
+                && known.parts.iter().any(|of| is_within(of) && self.contains_such(*of, constraint))
     }
 
     /// Whether the items that match an assumed `contains` also match the reader's.

@@ -2,7 +2,7 @@
 
 use super::assumptions::Assumptions;
 use super::unevaluated::Left;
-use super::{Constraint, SideSchema, Prover, demands_of, question};
+use super::{Constraint, Prover, SideSchema, demands_of, question};
 use crate::compat::advice::code::Code;
 use crate::compat::advice::json::adviser::{Segment, place_in_data};
 use crate::compat::model::direction::Direction;

@@ -1,7 +1,7 @@
 //! Proves `unevaluatedProperties`, which applies to properties that no subschema declares.
 
 use super::assumptions::Assumptions;
-use super::{Constraint, SideSchema, Prover};
+use super::{Constraint, Prover, SideSchema};
 use crate::compat::advice::json::access::{list, members};
 use crate::schema::json::Object;
 
@@ -43,7 +43,13 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 
     /// Whether a subschema, or a branch that the data matches, certainly evaluates a property.
-    fn evaluates(&mut self, known: &Assumptions<'v>, (side, part): SideSchema<'v>, left: Left<'v>, is_around: bool) -> bool {
+    fn evaluates(
+        &mut self,
+        known: &Assumptions<'v>,
+        (side, part): SideSchema<'v>,
+        left: Left<'v>,
+        is_around: bool,
+    ) -> bool {
         let part = self.adviser.followed(side, part);
         let Some(object) = part.value.as_object() else { return false };
         if self.is_over() || self.adviser.spent(1) {

@@ -19,7 +19,11 @@ impl<'v> Prover<'_, '_, 'v> {
         })
     }
 
-    fn value_meets(&mut self, value: &Value<'v>, Constraint { object, keyword, value: limit, .. }: Constraint<'v>) -> bool {
+    fn value_meets(
+        &mut self,
+        value: &Value<'v>,
+        Constraint { object, keyword, value: limit, .. }: Constraint<'v>,
+    ) -> bool {
         let length = |text: &str| text.chars().count() as f64;
         match (keyword, value, limit) {
             ("minimum" | "exclusiveMinimum", Value::Number(text), _) => {
