@@ -49,9 +49,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: >-
-          The configuration of one subject in a Kafka schema registry, such as its
-          compatibility level.
+        description: The configuration of one subject in a Kafka schema registry.
         properties:
           spec:
             description: The configuration of one subject.

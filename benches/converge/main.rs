@@ -25,9 +25,9 @@ use serde_json::json;
 const SCHEMAS: usize = 1000;
 const RUNS: usize = 5;
 const OPERATOR: &str = "system:serviceaccount:registrar:schema-registrar";
-const PATIENCE: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_secs(180);
 
-pub struct Servers {
+struct Servers {
     api: ApiServer,
     registry: Registry,
     client: Client,
@@ -138,7 +138,7 @@ async fn create(api: &Api<Schema>, namespace: &str, number: usize) {
     api.create(&PostParams::default(), &schema).await.expect("a Schema is created");
 }
 
-pub fn subject(namespace: &str, number: usize) -> String {
+fn subject(namespace: &str, number: usize) -> String {
     format!("{namespace}-s{number}-value")
 }
 
@@ -163,8 +163,8 @@ async fn until_ready(servers: &Servers, namespace: &str, started: Instant) -> f6
             }
         }
     };
-    let in_time = tokio::time::timeout(PATIENCE, all).await.is_ok();
-    assert!(in_time, "waited {PATIENCE:?} for all Schemas to be Ready: {} are", ready.len());
+    let in_time = tokio::time::timeout(TIMEOUT, all).await.is_ok();
+    assert!(in_time, "waited {TIMEOUT:?} for all Schemas to be Ready: {} are", ready.len());
     started.elapsed().as_secs_f64()
 }
 

@@ -15,7 +15,7 @@ use super::{SCHEMAS, Servers, fill, harness, subject, text};
 const AT_ONCE: usize = 16;
 
 /// One run of the bare loop.
-pub async fn run(servers: &Servers, run: usize) -> Cost {
+pub(crate) async fn run(servers: &Servers, run: usize) -> Cost {
     let namespace = fill(servers, &format!("yardstick-{run}")).await;
     let calls = servers.registry.requests().len();
     let api: Api<Schema> = Api::namespaced(servers.client.clone(), &namespace);

@@ -406,7 +406,7 @@ mod tests {
     )]
     #[case::name_refused(
         subject_refused(),
-        r#"registry.kafka:8081 rejects the subject name ""a b"" (Artifact ID 'a b' is invalid.); recreate this resource with another name"#
+        r#"registry.kafka:8081 rejects the subject name "a b" (Artifact ID 'a b' is invalid.); recreate this resource with another name"#
     )]
     fn messages_name_the_host_and_what_is_wrong(#[case] error: RegistryError, #[case] message: &str) {
         assert_eq!(error.to_string(), message);

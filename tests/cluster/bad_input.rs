@@ -49,11 +49,11 @@ async fn a_text_that_is_no_schema_is_told_so() {
             "in field \"a\", unknown type \"strng\"; define it in the schema, or add it to spec.references",
         ),
         ("no-name", "AVRO", r#"{"type": "record", "fields": []}"#, "AVRO schema"),
-        ("field-twice", "AVRO", twice, "AVRO schema: record R has two fields a"),
+        ("field-twice", "AVRO", twice, "AVRO schema: record \"R\" has two fields named \"a\""),
         ("number", "AVRO", "7", "AVRO schema"),
         ("open-comment", "PROTOBUF", "syntax = \"proto3\"; /* never", "comment"),
         ("unrecognised", "JSON", r#"{"type": "object"}"#, "$schema"),
-        ("no-definition", "JSON", r##"{"properties": {"a": {"$ref": "#/definitions/a"}}}"##, "leads to nothing"),
+        ("no-definition", "JSON", r##"{"properties": {"a": {"$ref": "#/definitions/a"}}}"##, "does not resolve"),
         ("json-schema", "AVRO", JSON_SCHEMA, "this looks like JSON Schema; set schemaType to JSON"),
         (
             "protobuf",

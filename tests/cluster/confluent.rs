@@ -501,9 +501,9 @@ async fn a_breaking_change_is_rejected_without_a_register_call(
 ) {
     let (stage, fake) = stage(&format!("rejects-{}", format.to_lowercase()), Flavour::Confluent).await;
     fake.judge(move |_| vec![Difference::Words(format!("{{errorType:\"{rule}\", description:\"changed\"}}"))]);
-    stage.apply(&with(stage.schema("orders", old), "type", format)).await;
+    stage.apply(&with(stage.schema("orders", old), "schemaType", format)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
-    stage.apply(&with(stage.schema("orders", new), "type", format)).await;
+    stage.apply(&with(stage.schema("orders", new), "schemaType", format)).await;
     let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
     assert_eq!(rejected.text("/status/compatibility/violations/0/rule"), rule, "{rejected}");
     assert_eq!(fake.count(REGISTER), 1);

@@ -464,7 +464,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               identity:
-                description: "Identifies the registry across resources: spec.identity, else its cluster id, else its URL."
+                description: >-
+                  Identifies the registry across resources. It is spec.identity, else its cluster
+                  id, else its URL.
                 maxLength: 2048
                 type: string
               implementation:

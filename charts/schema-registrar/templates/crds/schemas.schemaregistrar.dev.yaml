@@ -416,7 +416,9 @@ spec:
                     maxLength: 1024
                     type: string
                   upgradeOrder:
-                    description: "The rollout order for the last change: ConsumersFirst, ProducersFirst, AnyOrder or Coordinated."
+                    description: >-
+                      The rollout order for the last change. One of ConsumersFirst, ProducersFirst,
+                      AnyOrder or Coordinated.
                     maxLength: 64
                     type: string
                   violations:

@@ -130,7 +130,7 @@ impl Adviser<'_> {
         let misread = successor.filter(|_| is_read(was, was));
         let found = match misread {
             Some(other) => format!("are read as \"{other}\""),
-            None => format!("are lost"),
+            None => "are lost".to_owned(),
         };
         let removed = old.by_number.get(&is).filter(|removed| new.number(removed).is_none() && is_read(is, is));
         let taken =

@@ -194,10 +194,10 @@ fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case]
 
 /// The registry compares with the remaining branch, but the message says that one was removed.
 #[rstest]
-#[case::all_of_it(kind("Payment"), "the schema", "is")]
-#[case::a_field(order(&["p: Payment"]), "field \"p\"", "is")]
-#[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field \"p\"", "are")]
-fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &str, #[case] is: &str) {
+#[case::all_of_it(kind("Payment"), "the schema")]
+#[case::a_field(order(&["p: Payment"]), "field \"p\"")]
+#[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field \"p\"")]
+fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &str) {
     let (card, cash) = (record("Card", &["pan: string"]), record("Cash", &["amount: double"]));
     let of = |payment: &str| schema.replace("\"Payment\"", payment);
     let (both, one) = (of(&union(&[&card, &cash])), of(&card));
