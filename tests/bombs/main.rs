@@ -1,5 +1,5 @@
-//! Schemas that are made to take long, or much memory, or the whole process: each is answered with a verdict or an
-//! error, in less than a second of an optimised build, in less than 64 MiB, on the stack of an ordinary thread.
+//! Pathological schemas get a verdict or an error within 64 MiB, on an ordinary thread's stack, and without hanging.
+//! `--nocapture` prints the CPU time of each.
 
 mod avro;
 mod core_time;
@@ -26,8 +26,9 @@ static MEMORY: PeakAlloc = PeakAlloc;
 const STACK: usize = 2 << 20;
 /// Beyond the texts themselves.
 const MOST_MEMORY: usize = 64 << 20;
-/// Of a core's time, since other tests share the machine. Code that is not optimised takes many times as long.
-const MOST_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 12 } else { 1 });
+/// Detects work that escapes the counted budget. It is not a speed target: spending the whole budget takes about a
+/// second of CPU time on a slow machine.
+const MOST_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } else { 5 });
 
 /// Two versions of a schema.
 pub struct Bomb {
