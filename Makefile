@@ -30,6 +30,7 @@ test-release:
 ## test-random: the generated tests with a new seed, which is printed; CI keeps its seed fixed
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=1200 cargo test --locked --test cluster random_histories -- --nocapture
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 

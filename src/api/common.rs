@@ -52,7 +52,7 @@ pub struct KeyRef {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct RegistryRef {
-    /// The kind of the registry resource. Default: SchemaRegistry.
+    /// SchemaRegistry (default) or ClusterSchemaRegistry.
     #[serde(default)]
     pub kind: RegistryKind,
     /// The name of the registry resource. Default: default.
@@ -67,6 +67,8 @@ pub enum RegistryKind {
     /// A registry of the same namespace.
     #[default]
     SchemaRegistry,
+    /// A registry that is shared between namespaces.
+    ClusterSchemaRegistry,
 }
 
 impl Default for RegistryRef {

@@ -2,9 +2,13 @@
 
 #![allow(clippy::duplicated_attributes, reason = "each printer column repeats its type")]
 
+mod access;
+mod cluster_registry;
 mod common;
+mod contract;
 mod crds;
 mod credentials;
+mod lifecycle;
 mod reason;
 mod references;
 mod schema;
@@ -12,13 +16,21 @@ mod schema_registry;
 mod subject_config;
 mod vocabulary;
 
+pub use access::{
+    AccessRule, Allow, AnyDeletionPolicy, LabelOperator, LabelRequirement, ManagedKind, NamespaceSelector,
+};
+pub(crate) use cluster_registry::ClusterSchemaRegistry;
 pub(crate) use common::{ACCEPT_IDENTITY_ANNOTATION, CREDENTIALS_LABEL};
 pub use common::{
     GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
     find_condition,
 };
+pub use contract::{ContractRule, Metadata, RuleSet};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, DataKind, Header, OAuth2, Tls};
+pub use lifecycle::{
+    ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
+};
 pub use reason::Reason;
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
 pub use schema::{
@@ -26,8 +38,8 @@ pub use schema::{
     LevelVerdicts, Schema, SchemaSpec, SchemaStatus, ViolationStatus,
 };
 pub use schema_registry::{
-    ImplementationChoice, ImplementationStatus, Limits, Management, SchemaRegistry, SchemaRegistrySpec,
-    SchemaRegistryStatus, VerdictChoice,
+    GlobalConfig, ImplementationChoice, ImplementationStatus, Limits, Management, Role, SchemaRegistry,
+    SchemaRegistrySpec, SchemaRegistryStatus, VerdictChoice,
 };
 pub use subject_config::{
     HistoryStatus, HistoryViolation, LevelStatus, SubjectConfig, SubjectConfigSpec, SubjectConfigStatus,

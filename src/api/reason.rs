@@ -73,6 +73,12 @@ pub enum Reason {
     ReferenceCycle,
     /// The registry has lost recorded versions: it was wiped, restored or replaced.
     RegistryIdentityChanged,
+    /// The registry's access rules do not permit the subject or a declared value.
+    AccessDenied,
+    /// A replica does not have the version or setting yet.
+    AwaitingReplication,
+    /// The deletion policy cannot be carried out yet.
+    DeletionBlocked,
 }
 
 impl Reason {
@@ -106,6 +112,9 @@ impl Reason {
             Reason::NotHeld => "NotHeld",
             Reason::Progressing => "Progressing",
             Reason::Paused => "Paused",
+            Reason::AccessDenied => "AccessDenied",
+            Reason::AwaitingReplication => "AwaitingReplication",
+            Reason::DeletionBlocked => "DeletionBlocked",
             Reason::RegistryIdentityChanged => "RegistryIdentityChanged",
             Reason::InvalidCredentials => "InvalidCredentials",
             Reason::InsecureSkipVerify => "InsecureSkipVerify",

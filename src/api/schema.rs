@@ -6,6 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
+use super::contract::{Metadata, RuleSet};
+use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::vocabulary::{Level, SchemaType};
 
@@ -47,6 +49,11 @@ use super::vocabulary::{Level, SchemaType};
         "has(self.subject) == has(oldSelf.subject) && (!has(self.subject) || self.subject == oldSelf.subject)",
         "subject is immutable; create another Schema for another subject"
     ),
+    validation = ("!has(self.subject) || !has(self.subjectNaming)", "set at most one of subject and subjectNaming"),
+    validation = (
+        "has(self.subjectNaming) == has(oldSelf.subjectNaming) && (!has(self.subjectNaming) || self.subjectNaming == oldSelf.subjectNaming)",
+        "subjectNaming is immutable; create another Schema for another subject"
+    ),
     validation = ("has(self.schema) != has(self.schemaFrom)", "set exactly one of schema and schemaFrom")
 )]
 #[serde(rename_all = "camelCase")]
@@ -55,7 +62,7 @@ pub struct SchemaSpec {
     #[serde(default)]
     pub registry_ref: RegistryRef,
 
-    /// The subject, such as orders-value. Immutable. Unset: the name of this resource.
+    /// The subject, such as orders-value. Immutable. Unset: from subjectNaming, or else the name of this resource.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 1024))]
     pub subject: Option<String>,
@@ -95,7 +102,7 @@ pub struct SchemaSpec {
 
     /// What to do when another client registers a newer version. Report (default): report it and write nothing. Revert:
     /// make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4
-    /// or newer). Ignore: accept the newer version.
+    /// or newer). Ignore: accept the newer version. Revert also registers a deleted version again.
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
@@ -103,6 +110,24 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub acknowledge: Vec<Acknowledgement>,
+    /// Derives the subject from a topic or the record name. Immutable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subject_naming: Option<SubjectNaming>,
+    /// Data contract metadata (Confluent). Unset parts are inherited from the latest version; {} clears all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metadata: Option<Metadata>,
+    /// Data contract rules (Confluent Enterprise and Cloud). Unset parts are inherited from the latest version; {}
+    /// clears all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule_set: Option<RuleSet>,
+    /// The effect of deleting this resource. Retain (default) keeps the subject. SoftDelete deletes it, but existing
+    /// records can still be decoded. HardDelete deletes it permanently.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deletion_policy: Option<DeletionPolicy>,
+    #[serde(rename = "override")]
+    /// Permits one incompatible change. The Compatible condition of a rejected Schema has the block to paste.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub breaking_change: Option<Override>,
 }
 
 /// Advice to silence.
@@ -223,6 +248,10 @@ pub struct SchemaStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(schema_with = "times_schema")]
     pub reverts: Vec<Time>,
+    #[serde(rename = "override")]
+    /// The override that is in progress or was last used.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_override: Option<OverrideStatus>,
 
     /// Warnings about the schema or its last change. They block nothing. A long list is truncated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

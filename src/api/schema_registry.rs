@@ -5,6 +5,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
+use super::access::AccessRule;
 use super::common::conditions_schema;
 use super::credentials::{Auth, Header, Tls};
 use super::vocabulary::{Level, Mode};
@@ -36,6 +37,10 @@ use super::vocabulary::{Level, Mode};
         priority = 1
     )
 )]
+#[x_kube(validation = (
+    "has(self.context) == has(oldSelf.context) && (!has(self.context) || self.context == oldSelf.context)",
+    "context is immutable, because changing it would move every subject; create another registry resource"
+))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistrySpec {
     /// 1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one fails, the next is used. A path
@@ -87,6 +92,50 @@ pub struct SchemaRegistrySpec {
     #[serde(default = "default_drift_check_seconds")]
     #[schemars(range(min = 5, max = 86400))]
     pub drift_check_seconds: i32,
+    /// Primary (default) or Replica. A replica is fed by another system and never written to; a Schema is Ready once
+    /// its version has arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub role: Option<Role>,
+    /// The schema context of every subject of this connection, such as staging. Immutable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 200), regex(pattern = r"^\.?[A-Za-z0-9_][-.A-Za-z0-9_]*$"))]
+    pub context: Option<String>,
+    /// Settings of the whole registry, or of spec.context if that is set. Unset fields are not managed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub global: Option<GlobalConfig>,
+    /// The namespaces that may use this registry, and their permissions. One rule must permit everything that a
+    /// resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256))]
+    pub access: Option<Vec<AccessRule>>,
+}
+
+/// Whether a registry is a copy of another one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
+pub enum Role {
+    /// The registry accepts writes.
+    #[default]
+    Primary,
+    /// Another system replicates into it.
+    Replica,
+}
+
+/// The settings that subjects inherit.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct GlobalConfig {
+    /// The level of subjects that have none of their own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compatibility: Option<Level>,
+    /// The mode of subjects that have none of their own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<Mode>,
+    /// Whether schemas are normalized on registration and lookup (Confluent).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub normalize: Option<bool>,
 }
 
 /// Uses CEL rules, because the error for a pattern would echo a password in the URL.
@@ -123,7 +172,7 @@ fn urls_schema(_: &mut SchemaGenerator) -> Schema {
                 },
                 {
                     "rule": r"!self.matches(r'(?i)/contexts/([.:]|%2e|%3a)')",
-                    "message": "a URL with a context is not supported yet; leave out all from /contexts/ on, and name the context in the subject, like :.context:orders",
+                    "message": "a URL must not contain a context; remove everything from /contexts/ on, and set spec.context",
                 },
             ],
         },

@@ -6,8 +6,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
+use super::contract::{Metadata, RuleSet};
+use super::lifecycle::ConfigDeletionPolicy;
 use super::schema::AdviceStatus;
-use super::vocabulary::Level;
+use super::vocabulary::{Level, Mode};
 
 /// The configuration of one subject.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -58,6 +60,46 @@ pub struct SubjectConfigSpec {
     /// FULL_TRANSITIVE: the same against every version. NONE: no check. Unset: not managed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
+    /// READWRITE, READONLY, READONLY_OVERRIDE or IMPORT. Like all settings, it is not managed if unset.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mode: Option<Mode>,
+    /// Whether schemas are normalized on registration and lookup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub normalize: Option<bool>,
+    /// Makes this subject another name for the given one. An empty string removes the alias.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 1024))]
+    pub alias: Option<String>,
+    /// A metadata property; only versions with the same value are compared. An empty string removes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 256))]
+    pub compatibility_group: Option<String>,
+    /// STRICT, or LENIENT to accept new optional properties in an open JSON Schema.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("enum" = ["STRICT", "LENIENT"]))]
+    pub compatibility_policy: Option<String>,
+    /// Whether the registry rejects the use of reserved fields.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub validate_fields: Option<bool>,
+    /// Whether the registry validates data contract rules.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub validate_rules: Option<bool>,
+    /// Metadata that a new version gets unless it sets its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_metadata: Option<Metadata>,
+    /// Metadata that takes precedence over a new version's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub override_metadata: Option<Metadata>,
+    /// Rules that a new version gets unless it sets its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub default_rule_set: Option<RuleSet>,
+    /// Rules that take precedence over a new version's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub override_rule_set: Option<RuleSet>,
+    /// The effect of deleting this resource. Retain (default) keeps the settings. Reset restores the inherited value of
+    /// each setting that still has the declared one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deletion_policy: Option<ConfigDeletionPolicy>,
 }
 
 /// The observed configuration of the subject.

@@ -41,7 +41,7 @@ pub enum Level {
 }
 
 /// Otherwise the type's description replaces that of an optional field.
-fn leave_the_description_to_the_field(schema: &mut Schema) {
+pub(super) fn leave_the_description_to_the_field(schema: &mut Schema) {
     schema.remove("description");
 }
 

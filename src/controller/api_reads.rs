@@ -17,6 +17,11 @@ pub enum ReadError {
     Unavailable,
 }
 
+/// The namespace that the operator runs in.
+pub fn own_namespace(client: &Client) -> String {
+    std::env::var("POD_NAMESPACE").unwrap_or_else(|_| client.default_namespace().to_owned())
+}
+
 /// Gets one object, if it exists.
 pub async fn get<K>(client: &Client, namespace: &str, name: &str) -> Result<Option<K>, ReadError>
 where

@@ -10,11 +10,16 @@ use super::stores::Stores;
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::object::ObjectKey;
-use crate::reconcile::resources::{Guarded, Resources, SchemaText};
+use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText};
+use crate::sync::lock;
 
 pub struct Cluster {
     pub client: Client,
+    /// Both kinds of registry resource.
     pub registries: Stores<SchemaRegistry>,
+    pub cluster_registries: Stores<SchemaRegistry>,
+    pub namespaces: std::sync::Mutex<std::collections::HashMap<String, Arc<NamespaceInfo>>>,
+    pub namespaces_synced: tokio::sync::watch::Sender<bool>,
     pub configs: Stores<SubjectConfig>,
     pub schemas: Stores<Schema>,
     pub config_maps: ConfigMaps,
@@ -23,6 +28,14 @@ pub struct Cluster {
 impl Resources for Cluster {
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
         self.registries.get(key)
+    }
+
+    fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        self.cluster_registries.all()
+    }
+
+    fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>> {
+        lock(&self.namespaces).get(name).cloned()
     }
 
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {

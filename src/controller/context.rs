@@ -5,13 +5,14 @@ use std::sync::{Arc, Mutex};
 
 use super::cluster::Cluster;
 use super::events::Events;
-use super::registry_state::RegistryMemory;
-use super::triggers::Wakes;
+use super::registry_state::RegistryState;
+use super::triggers::Queue;
+use crate::api::{Reason, condition, find_condition};
 use crate::reconcile::env::Env;
 use crate::reconcile::object::ObjectKey;
 use crate::reconcile::ownership::Ownership;
 use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::state::Memories;
+use crate::reconcile::state::StateStore;
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -38,17 +39,17 @@ pub struct Context {
 
 /// The reconcile queue of each kind.
 pub struct Queues {
-    pub registries: Wakes,
-    pub configs: Wakes,
-    pub schemas: Wakes,
+    pub registries: Queue,
+    pub configs: Queue,
+    pub schemas: Queue,
 }
 
 /// The in-memory state of each object. None of it is needed after a restart.
 #[derive(Default)]
 pub struct States {
-    pub registries: Memories<RegistryMemory>,
-    pub configs: Memories<ConfigState>,
-    pub schemas: Memories<SchemaState>,
+    pub registries: StateStore<RegistryState>,
+    pub configs: StateStore<ConfigState>,
+    pub schemas: StateStore<SchemaState>,
     /// The last observed spec of each SchemaRegistry, and whether it was paused.
     pub registry_specs: Mutex<HashMap<ObjectKey, (Stamp, bool)>>,
     /// The objects that were reported as undecodable, by kind and key.
@@ -69,6 +70,23 @@ impl Context {
         // Levels first: Schemas wait for them.
         self.queues.configs.enqueue_all(of(&self.env.config_claims));
         self.queues.schemas.enqueue_all(of(&self.env.schema_claims));
+    }
+
+    /// Enqueues the resources that a ClusterSchemaRegistry governs or has denied, after a change to it.
+    pub fn enqueue_governed(&self) {
+        let is_denied = |all: &[_]| {
+            find_condition(all, condition::READY).is_some_and(|it| it.reason == Reason::AccessDenied.as_str())
+        };
+        let governed = self.cluster.registries.keys_where(|it| !self.env.governing(it).is_empty());
+        governed.iter().for_each(|registry| self.enqueue_dependents(registry));
+        self.queues.registries.enqueue_all(self.cluster.registries.keys_where(|it| it.spec.global.is_some()));
+        self.queues.configs.enqueue_all(
+            self.cluster.configs.keys_where(|it| it.status.as_ref().is_some_and(|it| is_denied(&it.conditions))),
+        );
+        self.queues.schemas.enqueue_all(
+            self.cluster.schemas.keys_where(|it| it.status.as_ref().is_some_and(|it| is_denied(&it.conditions))),
+        );
+        self.enqueue_contested();
     }
 
     /// Enqueues every resource whose subject name is claimed more than once, after a change that can move ownership.

@@ -9,7 +9,7 @@ use kube::runtime::controller::Action;
 use super::context::Context;
 use super::kind::Kind;
 use super::status_write;
-use crate::api::Reason;
+use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, one_line};
 use crate::reconcile::messages::without_values;
 use crate::reconcile::object::ObjectKey;
@@ -38,8 +38,16 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         drifted: false,
     };
     let all = conditions(&verdict, &[], generation, &context.env.now());
-    let api: Api<K> = Api::namespaced(context.cluster.client.clone(), &key.namespace);
-    match status_write::write_conditions(&api, meta, generation, &all).await {
+    let client = context.cluster.client.clone();
+    let written = match key.is_cluster_scoped() {
+        true => {
+            status_write::write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &all).await
+        }
+        false => {
+            status_write::write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &all).await
+        }
+    };
+    match written {
         Ok(()) => context.metrics.status_written(&kind),
         Err(error) => {
             tracing::warn!(%error, "failed to write the status; retrying");

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
-use kube::ResourceExt;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::context::Context;
@@ -78,8 +77,8 @@ async fn monitor(connection: Arc<Connection>, context: Arc<Context>) {
             probed = Instant::now();
         }
         tokio::select! {
-            () = connection.opened.notified() => context.queues.registries.enqueue(connection.registry.clone()),
-            () = connection.doubted.notified() => {
+            () = connection.status_changed.notified() => context.queues.registries.enqueue(connection.registry.clone()),
+            () = connection.global_stale.notified() => {
                 sweep.check_global().await;
                 checked = Instant::now();
             }
@@ -114,6 +113,9 @@ async fn first_probe(connection: &Connection, context: &Context) {
         context.queues.registries.enqueue(connection.registry.clone());
         if found.is_ok() {
             if before != context.env.identity(&connection.registry) {
+                if connection.registry.is_cluster_scoped() {
+                    context.enqueue_governed();
+                }
                 context.enqueue_contested();
             }
             // Reconciles that started during the first attempt waited for it.
@@ -156,7 +158,7 @@ async fn recover(connection: &Connection, context: &Context) {
             tokio::select! {
                 () = sleep_until(Instant::from_std(trial)) => {}
                 // The breaker closed and reopened, so the status may be stale.
-                () = connection.opened.notified() => {
+                () = connection.status_changed.notified() => {
                     context.queues.registries.enqueue(connection.registry.clone());
                     continue;
                 }
@@ -222,6 +224,9 @@ impl Sweep {
             return;
         }
         self.ticks += 1;
+        if self.connection.resource.spec.global.is_some() {
+            self.context.queues.registries.enqueue(self.connection.registry.clone());
+        }
         self.check_global().await;
         let lanes = self.connection.drift_lanes();
         let configs = self.claims(&self.context.env.config_claims);
@@ -277,7 +282,7 @@ impl Sweep {
         if self.connection.failure().is_some() {
             return None;
         }
-        let subject = subject_of(schema.spec.subject.as_deref(), &schema.name_any())?;
+        let subject = crate::reconcile::dependencies::subject_of(schema)?;
         let versions = match self.connection.track(self.connection.client.versions(&subject).await) {
             Ok(versions) => versions,
             Err(failure) => {
@@ -299,15 +304,17 @@ impl Sweep {
         let Some(object) = self.context.cluster.configs.get(&key) else { return };
         let Ok(config) = &object.0 else { return };
         // A user who follows the advice in status should see the result at the next tick.
-        let has_settings =
-            config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
+        let has_settings = !crate::reconcile::subject_config::other_settings::declared(config).is_empty()
+            || config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
         if !config_is_converged(config) || has_settings || has_history_findings(config) || self.is_due_in_full(&key) {
             self.context.queues.configs.enqueue(key);
             return;
         }
         let _permit = self.connection.permits.acquire(Priority::Drift).await;
         let (None, Some(server)) = (self.connection.failure(), self.connection.cached_server()) else { return };
-        let Some(subject) = subject_of(config.spec.subject.as_deref(), &config.name_any()) else { return };
+        let Some(subject) = config.status.as_ref().and_then(|it| Subject::parse(it.subject.as_ref()?).ok()) else {
+            return;
+        };
         let has_changed = match self.connection.track(self.connection.client.level(&subject, &server.global).await) {
             Ok(level) => {
                 let now = LevelStatus { level: level.level, level_source: level.source.to_string() };
@@ -330,10 +337,6 @@ impl Sweep {
 /// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
 fn has_drifted(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
     before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != reported
-}
-
-fn subject_of(named: Option<&str>, name: &str) -> Option<Subject> {
-    Subject::parse(named.unwrap_or(name)).ok()
 }
 
 fn latest_of(schema: &Schema) -> Option<i64> {

@@ -23,8 +23,8 @@ use super::config_maps::ConfigMaps;
 use super::context::{Context, Options, Queues, States};
 use super::events::Events;
 use super::kind::Kind;
-use super::stores::{Scope, Stores, watch_kind};
-use super::triggers::{Wakes, as_triggers};
+use super::stores::{self, Scope, Stores, watch_kind};
+use super::triggers::{Queue, as_triggers};
 use super::{config_map_watch, invalid_object, monitor};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::Connection;
@@ -32,7 +32,6 @@ use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::pool::Connections;
 use crate::reconcile::resources::Guarded;
-use crate::registry::CallCount;
 use crate::telemetry::{Metrics, RegistryFigures};
 
 /// The retry delay after a reconcile panicked.
@@ -77,14 +76,20 @@ pub(crate) async fn run_with(
     stop: watch::Receiver<bool>,
 ) {
     let scopes = &settings.scopes;
-    let (registries, registry_ends) = inputs::<SchemaRegistry>(scopes);
-    let (configs, config_ends) = inputs::<SubjectConfig>(scopes);
-    let (schemas, schema_ends) = inputs::<Schema>(scopes);
+    // The empty namespace stands for the cluster-scoped kind.
+    let shared = (Scope::Namespace(String::new()), stores::cluster_registry_events(&client));
+    let (registries, registry_ends) =
+        inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes)).collect());
+    let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes));
+    let (schemas, schema_ends) = inputs::<Schema>(sources(&client, scopes));
     let events = Events::new(client.clone());
     let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
     let cluster = Arc::new(Cluster {
         client,
         registries: registries.0,
+        cluster_registries: Stores::new(vec![registry_ends[0].store.clone()], Vec::new()),
+        namespaces: Default::default(),
+        namespaces_synced: watch::Sender::new(false),
         configs: configs.0,
         schemas: schemas.0,
         config_maps: ConfigMaps::default(),
@@ -105,7 +110,11 @@ pub(crate) async fn run_with(
     let mut all = controllers(&context, registry_ends, &stop);
     all.extend(controllers(&context, config_ends, &stop));
     all.extend(controllers(&context, schema_ends, &stop));
-    let watching = futures::future::select(join_all(all), config_map_watch::watch(&context, scopes).boxed());
+    let others = futures::future::join(
+        config_map_watch::watch(&context, scopes),
+        crate::controller::namespaces::watch(&context),
+    );
+    let watching = futures::future::select(join_all(all), others.boxed());
     tokio::pin!(watching);
     tokio::select! {
         _ = &mut watching => return,
@@ -124,13 +133,9 @@ fn figures(context: &Context) -> Vec<RegistryFigures> {
         namespace: connection.registry.namespace.clone(),
         name: connection.registry.name.clone(),
         is_up: connection.failure().is_none(),
-        calls: connection.client.counts().snapshot().into_iter().map(call_figures).collect(),
+        calls: connection.client.labelled_counts(),
     };
     context.env.connections.all().iter().map(figures).collect()
-}
-
-fn call_figures(call: CallCount) -> (&'static str, &'static str, &'static str, u64) {
-    (call.route.method(), call.route.template(), call.outcome.as_str(), call.count)
 }
 
 /// Waits for all initial lists, which ownership depends on. Returns false on shutdown.
@@ -138,26 +143,34 @@ async fn synced(context: &Context) -> bool {
     context.cluster.registries.synced().await
         && context.cluster.configs.synced().await
         && context.cluster.schemas.synced().await
+        && context.cluster.namespaces_synced.subscribe().wait_for(|synced| *synced).await.is_ok()
 }
 
 /// The inputs of the controller for one kind and scope.
 struct Inputs<K: Kind> {
-    scope: Scope,
+    events: stores::Events<Guarded<K>>,
     store: Store<Guarded<K>>,
     writer: Writer<Guarded<K>>,
     synced: watch::Sender<bool>,
     queue: UnboundedReceiver<ObjectKey>,
 }
 
-fn inputs<K: Kind>(scopes: &[Scope]) -> ((Stores<K>, Wakes), Vec<Inputs<K>>) {
-    let (queue, receivers) = Wakes::new(scopes);
+type Source<K> = (Scope, stores::Events<Guarded<K>>);
+
+fn sources<K: Kind>(client: &Client, scopes: &[Scope]) -> Vec<Source<K>> {
+    scopes.iter().map(|scope| (scope.clone(), stores::events(scope.api(client)))).collect()
+}
+
+fn inputs<K: Kind>(sources: Vec<Source<K>>) -> ((Stores<K>, Queue), Vec<Inputs<K>>) {
+    let (scopes, streams): (Vec<_>, Vec<_>) = sources.into_iter().unzip();
+    let (queue, receivers) = Queue::new(&scopes);
     let (mut stores, mut all_synced, mut inputs) = (Vec::new(), Vec::new(), Vec::new());
-    for (scope, receiver) in scopes.iter().zip(receivers) {
+    for (events, receiver) in streams.into_iter().zip(receivers) {
         let (store, writer) = reflector::store();
         let (synced, is_synced) = watch::channel(false);
         stores.push(store.clone());
         all_synced.push(is_synced);
-        inputs.push(Inputs { scope: scope.clone(), store, writer, synced, queue: receiver });
+        inputs.push(Inputs { events, store, writer, synced, queue: receiver });
     }
     ((Stores::new(stores, all_synced), queue), inputs)
 }
@@ -173,7 +186,7 @@ fn controllers<K: Kind>(
 async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: watch::Receiver<bool>) {
     let shared = context.clone();
     let synced = input.synced;
-    let stream = watch_kind(&context.cluster.client, &input.scope, input.writer, move |event| {
+    let stream = watch_kind(input.events, input.writer, move |event| {
         K::on_event(&shared, event);
         let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
         if was_synced {

@@ -68,7 +68,14 @@ impl<'a> CredentialLoader<'a> {
             Err(error) => {
                 // Another controller may be about to create the Secret.
                 let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
-                self.fail(&error.to_string(), is_missing && self.started.elapsed() < MISSING_TIMEOUT)
+                let note = match is_missing && self.connection.registry.is_cluster_scoped() {
+                    true => format!(
+                        " (a ClusterSchemaRegistry uses the operator's namespace, {:?})",
+                        api_reads::own_namespace(self.client)
+                    ),
+                    false => String::new(),
+                };
+                self.fail(&format!("{error}{note}"), is_missing && self.started.elapsed() < MISSING_TIMEOUT)
             }
         }
     }
@@ -84,7 +91,12 @@ impl<'a> CredentialLoader<'a> {
     }
 
     async fn read(&self, kind: DataKind, name: &str) -> Result<Option<Object>, ReadError> {
-        let namespace = &self.connection.registry.namespace;
+        let registry = &self.connection.registry;
+        let namespace = &if registry.is_cluster_scoped() {
+            api_reads::own_namespace(self.client)
+        } else {
+            registry.namespace.clone()
+        };
         Ok(match kind {
             DataKind::Secret => api_reads::get(self.client, namespace, name).await?.map(|secret: Secret| Object {
                 is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),

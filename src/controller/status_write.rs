@@ -112,7 +112,7 @@ where
         .map(drop)
 }
 
-/// Replaces only the conditions of an object that cannot be decoded.
+/// Replaces only the conditions, even of an object that cannot be decoded.
 ///
 /// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
 pub async fn write_conditions<K>(
@@ -179,7 +179,7 @@ where
     api.clone().into_client().request(request).await
 }
 
-async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
+pub async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
     // The timeout excludes the wait for a permit.
     let _permit = PERMITS.acquire().await;
     Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)

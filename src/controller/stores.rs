@@ -13,6 +13,7 @@ use kube::{Api, Client, Resource, ResourceExt};
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
+use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::backoff::Backoff;
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
@@ -73,7 +74,7 @@ where
     }
 
     pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
-        let object = ObjectRef::new(&key.name).within(&key.namespace);
+        let object = object_ref(key);
         self.stores.iter().find_map(|store| store.get(&object))
     }
 
@@ -108,11 +109,56 @@ where
     }
 }
 
-/// Watches one kind in one scope. Calls `on_event` after the cache is updated. Logs and retries errors with its own
+pub fn object_ref<K: Resource<DynamicType = ()>>(key: &ObjectKey) -> ObjectRef<K> {
+    if key.is_cluster_scoped() { ObjectRef::new(&key.name) } else { ObjectRef::new(&key.name).within(&key.namespace) }
+}
+
+pub type Events<K> = BoxStream<'static, Result<watcher::Event<K>, watcher::Error>>;
+
+pub fn events<K: Resource + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static>(api: Api<K>) -> Events<K> {
+    watcher(api, watcher::Config::default()).backoff(WatchBackoff::default()).boxed()
+}
+
+/// Like [`events`], but a kind that is not installed or permitted at start-up counts as empty until it is.
+/// Installations with the CRDs or RBAC of release 0.1.0 depend on that.
+pub fn optional_events<K>(api: Api<K>) -> Events<K>
+where
+    K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static,
+{
+    let (mut was_listed, mut was_skipped) = (false, false);
+    let filter = move |event| {
+        match event {
+Err(watcher::Error::InitialListFailed(kube::Error::Api(status))) if !was_listed && matches!(status.code, 403 | 404) => {
+(!std::mem::replace(&mut was_skipped, true)).then(|| {
+tracing::warn!(kind = %K::kind(&()), "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole");
+Ok(watcher::Event::InitDone)
+})
+}
+event => { was_listed |= matches!(event, Ok(watcher::Event::InitDone)); Some(event) }
+}
+    };
+    events(api).map(filter).filter_map(std::future::ready).boxed()
+}
+
+/// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
+pub fn cluster_registry_events(client: &Client) -> Events<Guarded<SchemaRegistry>> {
+    use watcher::Event::{Apply, Delete, Init, InitApply, InitDone};
+    let convert = |it: Guarded<ClusterSchemaRegistry>| kube::core::DeserializeGuard(it.0.map(|it| it.0));
+    optional_events(Api::all(client.clone()))
+        .map_ok(move |event| match event {
+            Apply(it) => Apply(convert(it)),
+            Delete(it) => Delete(convert(it)),
+            InitApply(it) => InitApply(convert(it)),
+            Init => Init,
+            InitDone => InitDone,
+        })
+        .boxed()
+}
+
+/// Feeds a cache from a watch. Calls `on_event` after the cache is updated. Logs and retries errors with its own
 /// backoff.
 pub fn watch_kind<K>(
-    client: &Client,
-    scope: &Scope,
+    events: Events<Guarded<K>>,
     writer: reflector::store::Writer<Guarded<K>>,
     on_event: impl Fn(&watcher::Event<Guarded<K>>) + Send + 'static,
 ) -> BoxStream<'static, Result<Guarded<K>, watcher::Error>>
@@ -125,8 +171,7 @@ where
         + Sync
         + 'static,
 {
-    let watched = watcher(scope.api::<Guarded<K>>(client), watcher::Config::default())
-        .backoff(WatchBackoff::default())
+    let watched = events
         .modify(|object| {
             // Saves memory: the annotation contains a copy of the schema.
             object.meta_mut().managed_fields = None;

@@ -10,17 +10,17 @@ use crate::reconcile::object::ObjectKey;
 use crate::reconcile::resources::Guarded;
 
 /// The reconcile queue of one kind, with one channel per scope. The controller deduplicates entries.
-pub struct Wakes(Vec<(Scope, UnboundedSender<ObjectKey>)>);
+pub struct Queue(Vec<(Scope, UnboundedSender<ObjectKey>)>);
 
-impl Wakes {
+impl Queue {
     /// A sender for all scopes, and each scope's receiver.
-    pub fn new(scopes: &[Scope]) -> (Wakes, Vec<UnboundedReceiver<ObjectKey>>) {
+    pub fn new(scopes: &[Scope]) -> (Queue, Vec<UnboundedReceiver<ObjectKey>>) {
         let channels = scopes.iter().map(|scope| {
             let (sender, receiver) = unbounded_channel();
             ((scope.clone(), sender), receiver)
         });
         let (senders, receivers) = channels.unzip();
-        (Wakes(senders), receivers)
+        (Queue(senders), receivers)
     }
 
     pub fn enqueue(&self, object: ObjectKey) {
@@ -42,6 +42,6 @@ where
 {
     futures::stream::unfold(receiver, |mut receiver| async move {
         let key = receiver.recv().await?;
-        Some((ObjectRef::new(&key.name).within(&key.namespace), receiver))
+        Some((crate::controller::stores::object_ref(&key), receiver))
     })
 }

@@ -7,7 +7,6 @@ use super::context::Context;
 use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 use crate::reconcile::dependencies::Dependency;
 use crate::reconcile::object::{ObjectKey, is_paused, key_of};
-use crate::reconcile::ownership::claimant;
 use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
 use crate::sync::lock;
@@ -18,7 +17,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             let key = key_of(object);
             let rivals = match &object.0 {
                 Ok(schema) => {
-                    let claim = claimant(schema, &schema.spec.registry_ref, schema.spec.subject.as_deref());
+                    let claim = context.env.schema_claimant(schema);
                     lock(&context.env.schema_claims).set(claim)
                 }
                 Err(_) => lock(&context.env.schema_claims).remove(&key),
@@ -53,6 +52,7 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             let exists = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
             let rivals = lock(&context.env.schema_claims).retain(exists);
             context.states.schemas.retain(exists);
+            refresh_claims(context, |_| true);
             let indexed = lock(&context.env.dependencies).keys();
             indexed.iter().filter(|key| !exists(key)).for_each(|key| remove_dependencies(context, key));
             forget_unreadable::<Schema>(context, exists);
@@ -97,7 +97,7 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
             let key = key_of(object);
             let rivals = match &object.0 {
                 Ok(config) => {
-                    let claim = claimant(config, &config.spec.registry_ref, config.spec.subject.as_deref());
+                    let claim = context.env.config_claimant(config);
                     lock(&context.env.config_claims).set(claim)
                 }
                 Err(_) => lock(&context.env.config_claims).remove(&key),
@@ -122,6 +122,7 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
             let exists = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
             let rivals = lock(&context.env.config_claims).retain(exists);
             context.states.configs.retain(exists);
+            refresh_claims(context, |_| true);
             forget_unreadable::<SubjectConfig>(context, exists);
             context.queues.configs.enqueue_all(rivals);
         }
@@ -132,7 +133,12 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
 pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
     match event {
         Event::Apply(object) => registry_applied(context, object),
-        Event::Delete(object) => registry_deleted(context, &key_of(object)),
+        Event::Delete(object) => {
+            if !is_paused(object) {
+                context.env.connections.retire(key_of(object));
+            }
+            registry_deleted(context, &key_of(object));
+        }
         // The cache is replaced only at `InitDone`.
         Event::Init | Event::InitApply(_) => {}
         Event::InitDone => {
@@ -149,9 +155,15 @@ pub fn on_registry(context: &Context, event: &Event<Guarded<SchemaRegistry>>) {
 fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let (key, stamp) = (key_of(registry), ((registry.uid(), registry.meta().generation), is_paused(registry)));
     let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
+    if before.as_ref().is_none_or(|it| it.0.0 != registry.uid()) {
+        refresh_claims(context, |it| *it == key);
+    }
     // Reconciles wait for the initial lists anyway.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
         context.enqueue_dependents(&key);
+        if key.is_cluster_scoped() {
+            context.enqueue_governed();
+        }
         // spec.identity may have changed.
         if before.is_some() {
             context.enqueue_contested();
@@ -166,6 +178,34 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
     context.metrics.forget_registry(&registry.namespace, &registry.name);
     forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
     context.enqueue_dependents(registry);
+    if registry.is_cluster_scoped() {
+        context.enqueue_governed();
+    }
+}
+
+/// Rebuilds the claims on some registries. They depend on `spec.context`, which may arrive after the resources.
+fn refresh_claims(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
+    let (cluster, env) = (&context.cluster, &context.env);
+    for schema in cluster
+        .schemas
+        .all()
+        .iter()
+        .flat_map(|it| &it.0)
+        .filter(|it| is_affected(&key_of(*it).registry(&it.spec.registry_ref)))
+    {
+        let claim = env.schema_claimant(schema);
+        context.queues.schemas.enqueue_all(lock(&env.schema_claims).set(claim));
+    }
+    for config in cluster
+        .configs
+        .all()
+        .iter()
+        .flat_map(|it| &it.0)
+        .filter(|it| is_affected(&key_of(*it).registry(&it.spec.registry_ref)))
+    {
+        let claim = env.config_claimant(config);
+        context.queues.configs.enqueue_all(lock(&env.config_claims).set(claim));
+    }
 }
 
 /// Drops the records of undecodable objects, except those to `keep`.

@@ -3,15 +3,14 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use kube::ResourceExt;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::Instant;
 
 use super::error::RegistryFailure;
 use super::hold::Hold;
-use super::object::{ObjectKey, key_of};
+use super::object::{ObjectKey, key_of, registry_name};
 use super::version_cache::VersionCache;
-use crate::api::{ImplementationChoice, Management, Reason, SchemaRegistry, SchemaRegistrySpec, VerdictChoice};
+use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry, SchemaRegistrySpec, VerdictChoice};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
 use crate::registry::settings::GROUP_HEADER;
@@ -28,6 +27,10 @@ const RATE_LIMIT_RETRIES: u32 = 4;
 pub struct Connection {
     /// The registry resource.
     pub registry: ObjectKey,
+    /// The registry resource when the connection was opened.
+    pub resource: SchemaRegistry,
+    /// Whether `spec.global` still has to be written for the first time.
+    pub global_pending: std::sync::atomic::AtomicBool,
     pub client: Client,
     /// Bounds concurrent reconciles. Each holds one permit throughout.
     pub permits: Permits,
@@ -38,9 +41,9 @@ pub struct Connection {
     /// The interval between drift checks.
     pub drift_check: Duration,
     /// Notified when the breaker opens, or the registry's status changes otherwise.
-    pub opened: Notify,
+    pub status_changed: Notify,
     /// Notified when the cached global settings may be stale: after a 401 or an unexpected verdict.
-    pub doubted: Notify,
+    pub global_stale: Notify,
     /// Notified when a user requests a reconcile: credentials are reloaded, and rejected ones are tried again.
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
@@ -70,10 +73,10 @@ struct State {
 impl Connection {
     /// Creates the connection without making a request.
     pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, RegistryFailure> {
-        let (name, spec) = (resource.name_any(), &resource.spec);
+        let (name, spec) = (registry_name(&key_of(resource)), &resource.spec);
         let invalid = |field: &str, why: &dyn std::fmt::Display| RegistryFailure {
             reason: Reason::InvalidUrl,
-            message: format!("{field} of SchemaRegistry {name:?}: {why}"),
+            message: format!("{field} of {name}: {why}"),
             passes: false,
             is_of_subject: false,
         };
@@ -102,11 +105,13 @@ impl Connection {
             client: Client::with_options(config, options),
             permits: Permits::new(max_in_flight),
             comparing: Semaphore::new(1),
-            management: spec.management,
+            management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
+            resource: resource.clone(),
+            global_pending: spec.global.is_some().into(),
             verdict: spec.verdict,
             drift_check: Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1))),
-            opened: Notify::new(),
-            doubted: Notify::new(),
+            status_changed: Notify::new(),
+            global_stale: Notify::new(),
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             url_identity: url_identity(spec),
@@ -139,7 +144,11 @@ impl Connection {
             .credentials_error
             .clone()
             .or_else(unavailable)
-            .or_else(|| state.hold.as_ref().map(|hold| hold.error(&self.registry.name)))
+            .or_else(|| state.hold.as_ref().map(|hold| hold.error(&self.registry)))
+    }
+
+    pub fn is_replica(&self) -> bool {
+        self.resource.spec.role == Some(Role::Replica)
     }
 
     pub fn hold(&self) -> Option<Hold> {
@@ -152,8 +161,8 @@ impl Connection {
 
     /// Suspends the connection, unless it is suspended already. Returns the error to report.
     pub fn suspend(&self, hold: Hold) -> RegistryFailure {
-        let error = self.state().hold.get_or_insert(hold).error(&self.registry.name);
-        self.opened.notify_one();
+        let error = self.state().hold.get_or_insert(hold).error(&self.registry);
+        self.status_changed.notify_one();
         error
     }
 
@@ -198,20 +207,20 @@ impl Connection {
                 state.failure = reported;
                 if state.breaker.is_open() && !was_open {
                     tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is unavailable");
-                    self.opened.notify_one();
+                    self.status_changed.notify_one();
                 }
             }
             // Any other error shows that the registry is reachable.
             Err(error) => {
                 state.breaker.on_success();
                 if matches!(error, RegistryError::Unauthorized { .. }) && state.settings.is_none() {
-                    self.doubted.notify_one();
+                    self.global_stale.notify_one();
                 }
             }
             Ok(_) => {
                 state.breaker.on_success();
                 if state.settings.take_if(|failure| failure.passes).is_some() {
-                    self.opened.notify_one();
+                    self.status_changed.notify_one();
                 }
             }
         }
@@ -228,7 +237,7 @@ impl Connection {
         if failure.is_of_subject && self.reported_failure().is_none() {
             let of_all = self.track(self.client.global().await).err();
             if of_all.is_some_and(|of_all| self.set_global_failed(of_all)) {
-                self.opened.notify_one();
+                self.status_changed.notify_one();
             }
         }
         RegistryFailure { is_of_subject: failure.is_of_subject && self.reported_failure().is_none(), ..failure }
@@ -308,7 +317,7 @@ impl Connection {
     pub fn set_global(&self, global: GlobalSettings) -> bool {
         let mut state = self.state();
         if state.settings.take().is_some() {
-            self.opened.notify_one();
+            self.status_changed.notify_one();
         }
         match &mut state.server {
             Some(server) if server.global != global => {
@@ -361,6 +370,36 @@ pub fn url_identity(spec: &SchemaRegistrySpec) -> String {
     let cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
     let parts = [urls.min(), group.and_then(|header| header.value.clone()), cluster];
     parts.into_iter().flatten().collect::<Vec<_>>().join("#")
+}
+
+/// Whether two specs may reach the same subjects. Ignores the scheme and Apicurio's API version.
+pub fn shares_server(one: &SchemaRegistrySpec, other: &SchemaRegistrySpec) -> bool {
+    let servers = |spec: &SchemaRegistrySpec| -> Vec<_> {
+        let urls = spec.urls.iter().flat_map(|url| BaseUrl::parse(url));
+        urls.map(|base| {
+            let url = base.url();
+            let host = url
+                .host_str()
+                .unwrap_or_default()
+                .trim_end_matches('.')
+                .trim_end_matches(".cluster.local")
+                .trim_end_matches(".svc");
+            (
+                host.to_owned(),
+                url.port(),
+                url.path().split("/apis/ccompat").next().unwrap_or_default().trim_matches('/').to_owned(),
+            )
+        })
+        .collect()
+    };
+    // None for a value from a Secret, which could be any group. Only Apicurio has groups.
+    let group = |spec: &SchemaRegistrySpec| {
+        let header = spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(GROUP_HEADER));
+        let group = header.map_or(Some("default".to_owned()), |it| Some(it.value.as_ref()?.trim().to_owned()));
+        group.filter(|it| !it.is_empty() && spec.urls.iter().all(|url| url.contains("/apis/ccompat")))
+    };
+    servers(one).iter().any(|it| servers(other).contains(it))
+        && group(one).zip(group(other)).is_none_or(|(one, other)| one == other)
 }
 
 fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {

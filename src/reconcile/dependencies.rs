@@ -65,9 +65,10 @@ impl Dependencies {
     }
 }
 
-/// The subject of a Schema, if it is valid.
+/// The subject of a Schema. A derived name or a context is known only after the first reconcile.
 pub fn subject_of(schema: &Schema) -> Option<Subject> {
-    Subject::parse(schema.spec.subject.as_ref().or(schema.metadata.name.as_ref())?).ok()
+    let reported = schema.status.as_ref().and_then(|status| status.subject.as_ref());
+    Subject::parse(reported.or(schema.spec.subject.as_ref()).or(schema.metadata.name.as_ref())?).ok()
 }
 
 /// The ConfigMap that holds a Schema's text.

@@ -7,16 +7,15 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
-use super::connection::Connection;
+use super::connection::{Connection, shares_server, url_identity};
 use super::dependencies::Dependencies;
 use super::error::RegistryFailure;
-use super::object::{ObjectKey, is_paused};
-use super::ownership::{Claim, Claimant, Ownership};
+use super::object::{ObjectKey, is_paused, key_of, registry_name};
+use super::ownership::Ownership;
 use super::pool::Connections;
 use super::resources::{Guarded, Resources};
-use super::subject_lock::Turns;
-use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
-use crate::sync::lock;
+use super::subject_lock::SubjectLocks;
+use crate::api::{RegistryRef, Role, Schema, SchemaRegistry, SubjectConfig};
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
 const PARSERS: usize = 8;
@@ -38,7 +37,7 @@ pub struct Env {
     pub schema_claims: Mutex<Ownership>,
     pub config_claims: Mutex<Ownership>,
     pub dependencies: Mutex<Dependencies>,
-    pub turns: Turns,
+    pub subject_locks: SubjectLocks,
     /// Permits for parsing and comparing on blocking threads.
     pub parsers: Semaphore,
 }
@@ -52,7 +51,7 @@ impl Env {
             schema_claims: Mutex::default(),
             config_claims: Mutex::default(),
             dependencies: Mutex::default(),
-            turns: Turns::default(),
+            subject_locks: SubjectLocks::default(),
             parsers: Semaphore::new(PARSERS),
         }
     }
@@ -81,9 +80,12 @@ impl Env {
         Ok(connection)
     }
 
-    /// Resolves a `registryRef` from a namespace.
+    /// Resolves a `registryRef`. A ClusterSchemaRegistry does not exist for a namespace that it does not admit.
     pub fn registry(&self, namespace: &str, reference: &RegistryRef) -> Option<Arc<Guarded<SchemaRegistry>>> {
-        self.resources.registry(&ObjectKey { namespace: namespace.to_owned(), name: reference.name.clone() })
+        let key = ObjectKey { namespace: namespace.to_owned(), name: String::new() }.registry(reference);
+        let admits = |registry| self.check_access(registry, namespace, &Default::default()).is_ok();
+        let found = self.resources.registry(&key)?;
+        (!key.is_cluster_scoped() || found.0.as_ref().is_ok_and(admits)).then_some(found)
     }
 
     /// Names the paused object, if the resource or its registry resource is paused.
@@ -92,7 +94,7 @@ impl Env {
             return Some("this resource".to_owned());
         }
         let registry = self.registry(&object.namespace().unwrap_or_default(), reference)?;
-        is_paused(&*registry).then(|| format!("SchemaRegistry {:?}", reference.name))
+        is_paused(&*registry).then(|| registry_name(&key_of(&*registry)))
     }
 
     /// Whether the object and its connection are unchanged since the reconcile began. If not, another reconcile is
@@ -119,35 +121,35 @@ impl Env {
 
     /// The ownership key of a registry resource, if it exists.
     pub fn identity(&self, registry: &ObjectKey) -> Option<String> {
-        let resource = self.resources.registry(registry)?;
-        resource.0.as_ref().ok().map(|resource| self.connections.identity(resource))
+        Some(self.identity_of(self.resources.registry(registry)?.0.as_ref().ok()?))
     }
 
-    /// Whether a Schema owns its subject.
-    pub fn schema_claim(&self, key: &ObjectKey) -> Claim {
-        lock(&self.schema_claims).claim(key, |registry| self.identity(registry))
+    /// A governed SchemaRegistry cannot choose its own identity. A replica may report its primary's cluster id.
+    pub fn identity_of(&self, registry: &SchemaRegistry) -> String {
+        let governing = self.governing(registry);
+        let identity = self.connections.identity(governing.iter().flat_map(|it| &it.0).next().unwrap_or(registry));
+        if registry.spec.role == Some(Role::Replica) {
+            format!("{identity}#replica:{}", url_identity(&registry.spec))
+        } else {
+            identity
+        }
     }
 
-    /// Whether a SubjectConfig owns its subject.
-    pub fn config_claim(&self, key: &ObjectKey) -> Claim {
-        lock(&self.config_claims).claim(key, |registry| self.identity(registry))
-    }
-
-    /// The SubjectConfig that owns the subject of a Schema.
-    pub fn config_of(&self, schema: &ObjectKey) -> Option<ObjectKey> {
-        let claimant = lock(&self.schema_claims).claimant(schema).cloned()?;
-        self.owner_in(&self.config_claims, &claimant)
-    }
-
-    /// The Schema that owns the subject of a SubjectConfig.
-    pub fn schema_of(&self, config: &ObjectKey) -> Option<ObjectKey> {
-        let claimant = lock(&self.config_claims).claimant(config).cloned()?;
-        self.owner_in(&self.schema_claims, &claimant)
-    }
-
-    fn owner_in(&self, claims: &Mutex<Ownership>, claimant: &Claimant) -> Option<ObjectKey> {
-        let identity = self.identity(&claimant.registry)?;
-        let claims = lock(claims);
-        claims.owner(&claimant.subject, &identity, |registry| self.identity(registry)).map(|owner| owner.object.clone())
+    /// The ClusterSchemaRegistries for the same registry as a namespaced resource, by name.
+    pub fn governing(&self, registry: &SchemaRegistry) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        if key_of(registry).is_cluster_scoped() {
+            return Vec::new();
+        }
+        let mut all = self.resources.cluster_registries();
+        all.retain(|it| {
+            it.0.as_ref().is_ok_and(|shared| {
+                let identity = self.connections.identity(shared);
+                shares_server(&shared.spec, &registry.spec)
+                    || identity == self.connections.identity(registry)
+                    || Some(identity) == self.connections.cluster_id(&key_of(registry))
+            })
+        });
+        all.sort_by_key(|it| it.name_any());
+        all
     }
 }

@@ -17,6 +17,16 @@ pub struct RegistryFailure {
 }
 
 impl RegistryFailure {
+    /// An error of one resource that a user has to fix.
+    pub(crate) fn permanent(reason: Reason, message: String) -> RegistryFailure {
+        RegistryFailure { reason, message, passes: false, is_of_subject: true }
+    }
+
+    /// An error of one resource that is retried.
+    pub(crate) fn transient(reason: Reason, message: String) -> RegistryFailure {
+        RegistryFailure { reason, message, passes: true, is_of_subject: true }
+    }
+
     /// Whether a resource with nothing pending must report it too.
     pub(crate) fn affects_converged(&self) -> bool {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged

@@ -3,6 +3,7 @@
 use tokio::time::Instant;
 
 use super::error::RegistryFailure;
+use super::object::ObjectKey;
 use super::timeouts::READBACK_TIMEOUT;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
 
@@ -27,14 +28,15 @@ pub enum Hold {
 }
 
 impl Hold {
-    pub fn error(&self, registry: &str) -> RegistryFailure {
+    pub fn error(&self, key: &ObjectKey) -> RegistryFailure {
+        let (registry, kind) = (&key.name, if key.is_cluster_scoped() { "rcregistry" } else { "rregistry" });
         let (reason, problem) = match self {
             Hold::Loading => (Reason::RegistryUnavailable, "is still loading its schemas".to_owned()),
             Hold::Suspect { .. } => (Reason::RegistryUnavailable, "does not return versions that it had".to_owned()),
             Hold::IdentityChanged { .. } => (
                 Reason::RegistryIdentityChanged,
                 format!(
-                    "has lost versions that it had, so new schemas could reuse the ids in existing messages; restore its data, or allow writes again with: kubectl annotate --overwrite rregistry {registry} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)"
+                    "has lost versions that it had, so new schemas could reuse the ids in existing messages; restore its data, or allow writes again with: kubectl annotate --overwrite {kind} {registry} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)"
                 ),
             ),
         };

@@ -11,7 +11,7 @@ use super::env::Env;
 use super::error::RegistryFailure;
 use super::hold::Evidence;
 use super::object::{ObjectKey, is_paused};
-use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Schema, SchemaType};
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
 use crate::schema::{CanonicalForm, SchemaId, Version};
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
@@ -37,7 +37,12 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
         .collect();
     let all = env.resources.schemas();
     let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
-        let (source, epoch) = sources.get(&(schema.metadata.namespace.as_deref()?, &*schema.spec.registry_ref.name))?;
+        let is_shared = schema.spec.registry_ref.kind == RegistryKind::ClusterSchemaRegistry;
+        // A deletion policy may have removed the version on purpose.
+        let namespace =
+            schema.metadata.namespace.as_deref().filter(|_| schema.metadata.deletion_timestamp.is_none())?;
+        let (source, epoch) =
+            sources.get(&(if is_shared { "" } else { namespace }, &*schema.spec.registry_ref.name))?;
         let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;
         Some((status.last_applied.as_ref()?.id, schema, *source))
     });
@@ -66,7 +71,7 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
 }
 
 /// Whether the recorded id still means the recorded schema.
-async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
+pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
     let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
     let Some(applied) = status.last_applied else { return Ok(true) };
     let (client, id) = (&connection.client, SchemaId(applied.id));

@@ -76,6 +76,11 @@ impl Inheritance {
     }
 }
 
+/// Whether a setting is a copy that still has the value recorded in status.
+pub fn is_unchanged_copy(copies: &[String], name: &str, value: &Value) -> bool {
+    copies.contains(&entry(name, value))
+}
+
 /// The status entry for a copy. It holds a digest, because rule sets are large and may be confidential.
 fn entry(name: &str, value: &Value) -> String {
     let mut value = value.clone();

@@ -1,5 +1,6 @@
 //! Why the text or the references of a `Schema` are not available.
 
+use super::naming::NamingError;
 use crate::api::{Reason, SchemaType};
 
 /// A ConfigMap or reference that cannot be used.
@@ -40,6 +41,8 @@ pub enum InputError {
         "a // comment hides every definition, because line breaks were lost; write `schema: |` instead of `schema: >`"
     )]
     FoldedComment,
+    #[error(transparent)]
+    Naming(NamingError),
 }
 
 impl InputError {
@@ -54,6 +57,7 @@ impl InputError {
             }
             Self::NotReady { .. } | Self::MixedVersions { .. } => Reason::DependencyNotReady,
             Self::Cycle(_) => Reason::ReferenceCycle,
+            Self::Naming(_) => Reason::InvalidSubject,
         }
     }
 
@@ -61,7 +65,9 @@ impl InputError {
     pub(crate) fn is_stalled(&self, timed_out: bool) -> bool {
         match self {
             Self::NotReady { .. } | Self::ConfigMapUnreadable { .. } => false,
-            Self::FoldedComment | Self::Cycle(_) | Self::NotText { .. } | Self::OtherType { .. } => true,
+            Self::Naming(_) | Self::FoldedComment | Self::Cycle(_) | Self::NotText { .. } | Self::OtherType { .. } => {
+                true
+            }
             _ => timed_out,
         }
     }

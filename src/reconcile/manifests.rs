@@ -10,7 +10,7 @@ use kube::core::DeserializeGuard;
 
 use super::input_error::InputError;
 use super::object::{ObjectKey, key_of};
-use super::resources::{Guarded, Resources, SchemaText, schema_text};
+use super::resources::{Guarded, NamespaceInfo, Resources, SchemaText, schema_text};
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
 use crate::sync::lock;
 
@@ -47,6 +47,17 @@ pub fn store<K: Resource>(objects: &Objects<K>, object: K) {
 impl Resources for MemoryStore {
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
         lock(&self.registries).get(key).cloned()
+    }
+
+    fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        Vec::new()
+    }
+
+    fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>> {
+        Some(Arc::new(NamespaceInfo {
+            labels: [("kubernetes.io/metadata.name".to_owned(), name.to_owned())].into(),
+            is_terminating: false,
+        }))
     }
 
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {

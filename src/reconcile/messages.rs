@@ -16,6 +16,13 @@ pub fn versions(versions: &[Version]) -> String {
     }
 }
 
+/// The same for a missing registry resource and a forbidden one, so that it does not reveal which exist.
+pub fn registry_not_found(name: &str) -> String {
+    format!(
+        "registry resource {name:?} does not exist or does not admit this namespace; create it, ask for access, or recreate this resource with the correct registryRef"
+    )
+}
+
 /// Converts advice into its status entry.
 pub fn advice_status(advice: &Advice) -> AdviceStatus {
     let remedy = advice.remedy.as_ref().map(|remedy| format!("; {remedy}")).unwrap_or_default();

@@ -1,8 +1,12 @@
 //! Reconcile decisions over plain data. May use `api`, `schema` and `registry`, but no Kubernetes client.
 
+pub mod access;
+pub mod authorize;
+pub mod claims;
 pub mod conditions;
 pub mod connection;
 pub mod credentials;
+pub mod deletion;
 pub mod dependencies;
 pub mod env;
 pub mod error;
@@ -13,6 +17,7 @@ pub mod inheritance;
 pub mod input_error;
 pub mod manifests;
 pub mod messages;
+pub mod naming;
 pub mod object;
 pub mod one_shot;
 pub mod ownership;
@@ -23,6 +28,7 @@ pub mod resources;
 pub mod retry;
 pub mod schema;
 pub mod session;
+pub mod settings;
 pub mod state;
 pub mod subject_config;
 pub mod subject_lock;

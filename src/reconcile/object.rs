@@ -2,7 +2,7 @@
 
 use kube::{Resource, ResourceExt};
 
-use crate::api::PAUSED_ANNOTATION;
+use crate::api::{PAUSED_ANNOTATION, RegistryKind, RegistryRef};
 
 /// A resource: namespace and name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -14,10 +14,28 @@ pub struct ObjectKey {
 }
 
 impl ObjectKey {
+    /// A ClusterSchemaRegistry has an empty namespace.
+    pub(crate) fn is_cluster_scoped(&self) -> bool {
+        self.namespace.is_empty()
+    }
+
+    /// The registry resource that this object references.
+    pub(crate) fn registry(&self, reference: &RegistryRef) -> ObjectKey {
+        match reference.kind {
+            RegistryKind::SchemaRegistry => self.sibling(&reference.name),
+            RegistryKind::ClusterSchemaRegistry => ObjectKey { namespace: String::new(), name: reference.name.clone() },
+        }
+    }
+
     /// Another object in the same namespace.
     pub(crate) fn sibling(&self, name: &str) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: name.to_owned() }
     }
+}
+
+/// The kind and name of a registry resource, for messages.
+pub fn registry_name(key: &ObjectKey) -> String {
+    format!("{}SchemaRegistry {:?}", if key.is_cluster_scoped() { "Cluster" } else { "" }, key.name)
 }
 
 pub fn key_of<K: Resource>(object: &K) -> ObjectKey {

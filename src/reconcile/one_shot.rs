@@ -10,9 +10,9 @@ use super::error::RegistryFailure;
 use super::input_error::InputError;
 use super::manifests::{MemoryStore, store};
 use super::object::{ObjectKey, key_of};
-use super::ownership::{Claimant, Ownership, claimant};
+use super::ownership::{Claimant, Ownership};
 use super::pool::Connections;
-use super::state::Memory;
+use super::state::ObjectState;
 use super::{credentials, schema, subject_config};
 use crate::api::{Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig};
 use crate::sync::lock;
@@ -40,7 +40,12 @@ pub struct Duplicate {
 
 /// Plans every resource. A Schema without `lastApplied` is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
-    let Manifests { registries, mut configs, mut schemas, config_maps } = manifests;
+    let Manifests { mut registries, mut configs, mut schemas, mut config_maps } = manifests;
+    let all = (registries.iter_mut().map(|it| &mut it.metadata))
+        .chain(configs.iter_mut().map(|it| &mut it.metadata))
+        .chain(schemas.iter_mut().map(|it| &mut it.metadata))
+        .chain(config_maps.iter_mut().map(|it| &mut it.metadata));
+    all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
     let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
     let env = Arc::new(Env::new(objects.clone(), Connections::new(false, probe), RunMode::OneShot));
@@ -54,7 +59,7 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
     }
     for config in &mut configs {
         (config.metadata.generation, config.status) = (Some(1), None);
-        let claimant = claimant(config, &config.spec.registry_ref, config.spec.subject.as_deref());
+        let claimant = env.config_claimant(config);
         claim("SubjectConfig", &env.config_claims, claimant, &env)?;
         store(&objects.configs, config.clone());
     }
@@ -62,13 +67,13 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
         let SchemaStatus { last_applied, references, .. } = schema.status.take().unwrap_or_default();
         schema.status = Some(SchemaStatus { last_applied, references, ..SchemaStatus::default() });
         schema.metadata.generation = Some(1);
-        let claimant = claimant(schema, &schema.spec.registry_ref, schema.spec.subject.as_deref());
+        let claimant = env.schema_claimant(schema);
         claim("Schema", &env.schema_claims, claimant, &env)?;
         store(&objects.schemas, schema.clone());
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     for config in &mut configs {
-        let outcome = subject_config::drive::drive(config, &env, &mut Memory::default()).await;
+        let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
         config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
         store(&objects.configs, config.clone());
     }
@@ -82,7 +87,7 @@ async fn plan_schemas(schemas: &mut [Schema], objects: &MemoryStore, env: &Arc<E
     loop {
         let count = waiting.len();
         for schema in std::mem::take(&mut waiting) {
-            let outcome = schema::drive::drive(schema, env, &mut Memory::default()).await;
+            let outcome = schema::drive::drive(schema, env, &mut ObjectState::default()).await;
             schema.status = schema::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             store(&objects.schemas, schema.clone());
             if matches!(outcome.observed.inputs.error, Some(InputError::NotReady { .. })) {

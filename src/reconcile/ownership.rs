@@ -128,23 +128,19 @@ impl Ownership {
 }
 
 /// Does not reveal names from another namespace.
-fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
+pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
     if owner.namespace == reader.namespace { owner.name.clone() } else { "a resource in another namespace".to_owned() }
 }
 
 /// Builds the claim of a resource.
-pub fn claimant<K: ResourceExt + kube::Resource>(
-    object: &K,
-    reference: &RegistryRef,
-    subject: Option<&str>,
-) -> Claimant {
+pub fn claimant<K: ResourceExt + kube::Resource>(object: &K, reference: &RegistryRef, named: &str) -> Claimant {
     let key = key_of(object);
-    let named = subject.unwrap_or(&key.name);
+
     // An invalid subject is claimed as written; the planner rejects it.
     let subject =
         Subject::parse(named).map_or_else(|_| named.to_owned(), |subject| subject.without_default_context().to_owned());
     Claimant {
-        registry: ObjectKey { namespace: key.namespace.clone(), name: reference.name.clone() },
+        registry: key.registry(reference),
         subject,
         created: object.creation_timestamp().map_or(i64::MAX, |created| created.0.as_second()),
         uid: object.uid().unwrap_or_default(),

@@ -14,6 +14,7 @@ use crate::sync::lock;
 
 pub struct Connections {
     open: Mutex<HashMap<ObjectKey, Entry>>,
+    retired: Arc<Mutex<HashMap<ObjectKey, Arc<Connection>>>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
 }
@@ -41,7 +42,7 @@ impl Connections {
         allow_link_local: bool,
         monitor: impl Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> Connections {
-        Connections { open: Mutex::default(), allow_link_local, monitor: Box::new(monitor) }
+        Connections { open: Mutex::default(), retired: Arc::default(), allow_link_local, monitor: Box::new(monitor) }
     }
 
     /// Returns the resource's connection. A caller with an older generation gets the newer connection.
@@ -61,6 +62,27 @@ impl Connections {
         all.insert(key, Entry { uid, generation, connection: connection.clone(), task });
 
         Ok(connection)
+    }
+
+    /// Keeps a deleted resource's connection briefly for finalizers, because `kubectl delete -f` and namespace deletion
+    /// remove resources in any order.
+    pub fn retire(&self, key: ObjectKey) {
+        let Some(entry) = self.lock().remove(&key) else { return };
+        lock(&self.retired).insert(key.clone(), entry.connection.clone());
+        let retired = self.retired.clone();
+        tokio::spawn(async move {
+            tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+            lock(&retired).remove(&key);
+        });
+    }
+
+    pub fn retired(&self, key: &ObjectKey) -> Option<Arc<Connection>> {
+        lock(&self.retired).get(key).cloned()
+    }
+
+    /// The probed cluster id, regardless of `spec.identity`.
+    pub fn cluster_id(&self, key: &ObjectKey) -> Option<String> {
+        self.lock().get(key)?.connection.cached_server()?.cluster_id.clone()
     }
 
     /// Closes the connection of a deleted resource.

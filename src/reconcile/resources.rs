@@ -21,9 +21,17 @@ pub fn entries(config_map: ConfigMap) -> BTreeMap<String, Vec<u8>> {
 /// An object as watched: decoded, or what could be read of it.
 pub type Guarded<K> = DeserializeGuard<K>;
 
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct NamespaceInfo {
+    pub labels: BTreeMap<String, String>,
+    pub is_terminating: bool,
+}
+
 /// A read-only, live view of the resources. A reconcile reads them again after it has waited.
 pub trait Resources: Send + Sync {
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>>;
+    fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
+    fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
     fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>>;
     fn schemas(&self) -> Vec<Arc<Guarded<Schema>>>;

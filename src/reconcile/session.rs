@@ -10,11 +10,12 @@ use super::env::{Env, RunMode};
 use super::error::RegistryFailure;
 use super::inheritance::Inheritance;
 use super::messages::without_values;
-use super::state::Memory;
+use super::state::ObjectState;
+use super::subject_lock::SubjectGuard;
 use super::trust;
 use crate::api::{Reason, RegistryRef};
 use crate::registry::settings::Settings;
-use crate::registry::{Permit, Priority, ServerInfo};
+use crate::registry::{Permit, Priority, RegistryError, ServerInfo};
 use crate::schema::Subject;
 
 /// A registry connection and its concurrency permit, held for one reconcile.
@@ -26,17 +27,61 @@ pub struct Session {
 }
 
 impl Session {
-    /// Reads the state of a subject's inherited settings. `last_sent` holds the changes of the last write.
+    /// Waits for a permit and the first probe.
+    pub async fn open(
+        env: &Arc<Env>,
+        connection: Arc<Connection>,
+        priority: Priority,
+    ) -> Result<Session, RegistryFailure> {
+        let permit = connection.permits.acquire(priority).await;
+        let server = connection.server().await?;
+        trust::check_ready(&connection).await?;
+        Ok(Session { connection, server, env: env.clone(), _permit: permit })
+    }
+
+    /// The registry's ownership key.
+    pub fn identity(&self) -> String {
+        self.env.identity_of(&self.connection.resource)
+    }
+
+    pub async fn lock(&self, subject: &Subject) -> SubjectGuard {
+        self.env.subject_locks.acquire(&self.identity(), subject).await
+    }
+
+    /// Turns a rejected write into an error. `action` completes "cannot …".
+    pub fn accepted(
+        &self,
+        action: &str,
+        result: Result<crate::registry::admin::Written, RegistryError>,
+    ) -> Result<(), RegistryFailure> {
+        use crate::registry::admin::Written;
+        let why = match self.connection.track(result)? {
+            Written::Done | Written::Absent => return Ok(()),
+            Written::Referenced => "another schema references it, possibly a soft-deleted one".to_owned(),
+            Written::Rejected(why) => why,
+        };
+        Err(RegistryFailure::permanent(
+            Reason::RegistryError,
+            format!("registry {:?} cannot {action}: {why}", self.connection.registry.name),
+        ))
+    }
+
+    /// Reads the state of a subject's inherited settings. `last_sent` holds the changes of the last write; `declared`
+    /// settings are not copied.
     pub async fn inheritance(
         &self,
         subject: &Subject,
         copies: Option<&[String]>,
         is_new: bool,
         last_sent: &mut Settings,
+        declared: &Settings,
     ) -> Result<Inheritance, RegistryFailure> {
-        let scopes = self.connection.track(self.connection.client.scopes(subject).await)?;
+        let mut scopes = self.connection.track(self.connection.client.scopes(subject).await)?;
         if scopes.as_ref().is_some_and(|scopes| scopes.own.is_none()) {
             last_sent.clear();
+        }
+        for scope in scopes.iter_mut().flat_map(|it| it.own.iter_mut().chain([&mut it.parent])) {
+            scope.retain(|name, _| !declared.contains_key(name));
         }
         Ok(Inheritance::of(scopes, copies, is_new).unless_ignored(last_sent))
     }
@@ -72,13 +117,13 @@ pub enum NoSession {
     Unavailable(RegistryFailure),
 }
 
-/// Waits for a permit and the first probe.
+/// Opens a session with the registry that a resource references.
 pub async fn begin<M>(
     env: &Arc<Env>,
     namespace: &str,
     reference: &RegistryRef,
     priority: Priority,
-    state: &mut Memory<M>,
+    state: &mut ObjectState<M>,
 ) -> Result<Session, NoSession> {
     let Some(resource) = env.registry(namespace, reference) else {
         return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
@@ -94,8 +139,16 @@ pub async fn begin<M>(
         })
     })?;
     let connection = env.connect(resource).map_err(NoSession::Unavailable)?;
-    let permit = connection.permits.acquire(priority).await;
-    let server = connection.server().await.map_err(NoSession::Unavailable)?;
-    trust::check_ready(&connection).await.map_err(NoSession::Unavailable)?;
-    Ok(Session { connection, server, env: env.clone(), _permit: permit })
+    let session = Session::open(env, connection, priority).await.map_err(NoSession::Unavailable)?;
+    // Otherwise a Schema of the same apply could be registered under the previous global level.
+    if env.mode == RunMode::Continuous && session.connection.global_pending.load(std::sync::atomic::Ordering::Relaxed) {
+        let message = format!("waiting for spec.global of registry {:?} to be applied", reference.name);
+        return Err(NoSession::Unavailable(RegistryFailure {
+            reason: Reason::WaitingForConfig,
+            message,
+            passes: true,
+            is_of_subject: false,
+        }));
+    }
+    Ok(session)
 }

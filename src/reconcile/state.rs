@@ -15,47 +15,49 @@ use crate::api::RECONCILE_ANNOTATION;
 use crate::sync::lock;
 
 /// The state of all objects of one kind. `M` is the kind-specific part.
-pub struct Memories<M>(Mutex<HashMap<ObjectKey, Memory<M>>>);
+pub struct StateStore<M>(Mutex<HashMap<ObjectKey, ObjectState<M>>>);
 
 /// The state of one object.
 #[derive(Debug, Default)]
-pub struct Memory<M> {
+pub struct ObjectState<M> {
     uid: String,
     generation: Option<i64>,
     generation_since: Option<Instant>,
     request: Option<String>,
     /// Whether the reconcile annotation has changed since the last reconcile.
-    pub is_asked_anew: bool,
+    pub is_requested: bool,
     /// The number of consecutive reconciles that ended in a wait.
     pub waits: u32,
     /// Since when the registry resource has been missing.
     pub missed_since: Option<Instant>,
+    /// When this process first tried to carry out the deletion policy.
+    pub deleting_since: Option<Instant>,
     /// The kind-specific state.
     pub own: M,
 }
 
-impl<M: Default> Default for Memories<M> {
+impl<M: Default> Default for StateStore<M> {
     fn default() -> Self {
-        Memories(Mutex::default())
+        StateStore(Mutex::default())
     }
 }
 
-impl<M: Default> Memories<M> {
+impl<M: Default> StateStore<M> {
     /// Takes an object's state for one reconcile. Drops the state of an earlier object with that name.
-    pub fn take(&self, key: &ObjectKey, meta: &ObjectMeta) -> Memory<M> {
+    pub fn take(&self, key: &ObjectKey, meta: &ObjectMeta) -> ObjectState<M> {
         let uid = meta.uid.clone().unwrap_or_default();
         let kept = self.lock().remove(key).filter(|state| state.uid == uid);
         let request = meta.annotations.as_ref().and_then(|all| all.get(RECONCILE_ANNOTATION)).cloned();
         if let Some(mut state) = kept {
-            state.is_asked_anew = request.is_some() && state.request != request;
+            state.is_requested = request.is_some() && state.request != request;
             state.request = request;
             return state;
         }
-        Memory { uid, request, ..Memory::default() }
+        ObjectState { uid, request, ..ObjectState::default() }
     }
 
     /// Stores the state again, unless the object was deleted.
-    pub fn put(&self, key: ObjectKey, state: Memory<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
+    pub fn put(&self, key: ObjectKey, state: ObjectState<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
         self.lock().insert(key.clone(), state);
         // Checked after the insert, so that it cannot race with the delete event.
         if !exists(&key) {
@@ -71,12 +73,12 @@ impl<M: Default> Memories<M> {
         self.lock().remove(key);
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Memory<M>>> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, ObjectState<M>>> {
         lock(&self.0)
     }
 }
 
-impl<M> Memory<M> {
+impl<M> ObjectState<M> {
     /// The time since this process first saw the generation. None if it was already reported.
     pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
         if self.generation != Some(generation) {
@@ -127,7 +129,7 @@ mod tests {
 
     #[test]
     fn a_generation_that_was_reported_before_has_no_age() {
-        let memories = Memories::<()>::default();
+        let memories = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());
         let now = Instant::now();
@@ -138,12 +140,12 @@ mod tests {
 
     #[test]
     fn a_person_asks_once_with_each_value_of_the_annotation() {
-        let memories = Memories::<()>::default();
+        let memories = StateStore::<()>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let request = |value: Option<&str>| {
             let annotations = value.map(|value| [(RECONCILE_ANNOTATION.to_owned(), value.to_owned())].into());
             let state = memories.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
-            let is_requested = state.is_asked_anew;
+            let is_requested = state.is_requested;
             memories.put(key.clone(), state, |_| true);
             is_requested
         };
@@ -153,7 +155,7 @@ mod tests {
 
     #[test]
     fn an_object_of_the_same_name_is_another_object() {
-        let memories = Memories::<u8>::default();
+        let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let meta = |uid: &str| ObjectMeta { uid: Some(uid.into()), ..ObjectMeta::default() };
         let mut state = memories.take(&key, &meta("one"));
@@ -164,7 +166,7 @@ mod tests {
 
     #[test]
     fn nothing_is_kept_of_an_object_that_goes_during_a_look() {
-        let memories = Memories::<u8>::default();
+        let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());
         state.own = 7;
@@ -175,7 +177,7 @@ mod tests {
 
     #[test]
     fn a_list_forgets_what_it_does_not_hold() {
-        let memories = Memories::<u8>::default();
+        let memories = StateStore::<u8>::default();
         let key = ObjectKey { namespace: "a".into(), name: "b".into() };
         let mut state = memories.take(&key, &ObjectMeta::default());
         state.own = 7;

@@ -12,14 +12,14 @@ use crate::sync::lock;
 type Key = (String, String);
 
 #[derive(Debug, Default)]
-pub struct Turns(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
+pub struct SubjectLocks(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
 
 /// Exclusive access to a subject until it is dropped.
 #[derive(Debug)]
-pub struct Turn(#[expect(dead_code, reason = "held, not read")] OwnedMutexGuard<()>);
+pub struct SubjectGuard(#[expect(dead_code, reason = "held, not read")] OwnedMutexGuard<()>);
 
-impl Turns {
-    pub async fn acquire(&self, registry: &str, subject: &Subject) -> Turn {
+impl SubjectLocks {
+    pub async fn acquire(&self, registry: &str, subject: &Subject) -> SubjectGuard {
         let key = (registry.to_owned(), subject.without_default_context().to_owned());
         let mutex = {
             let mut all = lock(&self.0);
@@ -29,7 +29,7 @@ impl Turns {
             }
             all.entry(key).or_default().clone()
         };
-        Turn(mutex.lock_owned().await)
+        SubjectGuard(mutex.lock_owned().await)
     }
 }
 
@@ -41,7 +41,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_subject_of_a_registry_is_looked_at_by_one_at_a_time() {
-        let turns = Turns::default();
+        let turns = SubjectLocks::default();
         let orders = Subject::parse("orders").unwrap();
         let first = turns.acquire("one", &orders).await;
         assert!(
@@ -56,9 +56,9 @@ mod tests {
 
     #[tokio::test]
     async fn turns_that_nobody_has_are_forgotten() {
-        let turns = Turns::default();
+        let turns = SubjectLocks::default();
         for number in 0..10_000 {
-            turns.acquire("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
+            subject_locks.acquire("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
         }
         assert!(lock(&turns.0).len() < 100, "{} are kept", lock(&turns.0).len());
     }

@@ -11,7 +11,7 @@ use super::identity;
 /// Fails, and suspends the connection, if the registry is loading.
 pub async fn check_ready(connection: &Connection) -> Result<(), RegistryFailure> {
     match connection.client.is_loading().await {
-        Ok(false) => connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry.name))),
+        Ok(false) => connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry))),
         Ok(true) => Err(connection.suspend(Hold::Loading)),
         Err(error) => connection.track(Err(error)),
     }

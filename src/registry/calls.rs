@@ -91,6 +91,10 @@ impl Route {
     }
 }
 
+/// The method and path template of a request that the released [`Route`] has no variant for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Endpoint(pub &'static str, pub &'static str);
+
 impl fmt::Display for Route {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.method(), self.template())

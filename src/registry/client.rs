@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
-use super::calls::CallCounts;
+use super::calls::{CallCounts, Endpoint, Outcome};
 use super::error::RegistryError;
 use super::limits::Bucket;
 use super::server_info::{Capabilities, Implementation, Release, ServerInfo};
@@ -56,11 +56,13 @@ pub struct Candidate {
 pub(crate) struct Submission<'a> {
     pub candidate: &'a Candidate,
     pub references: &'a [ReferenceStatus],
+    /// `metadata` and `ruleSet`, for a register request only.
+    pub contract: Option<&'a serde_json::Map<String, serde_json::Value>>,
 }
 
 impl<'a> From<&'a Candidate> for Submission<'a> {
     fn from(candidate: &'a Candidate) -> Self {
-        Submission { candidate, references: &[] }
+        Submission { candidate, references: &[], contract: None }
     }
 }
 
@@ -91,6 +93,7 @@ pub(super) struct Inner {
     explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
     pub counts: Arc<CallCounts>,
+    pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
     capabilities: RwLock<Capabilities>,
     server: RwLock<(Implementation, Option<Release>)>,
 }
@@ -113,6 +116,7 @@ impl Client {
             channel: RwLock::default(),
             explanations: RwLock::default(),
             counts: Arc::default(),
+            endpoint_counts: Default::default(),
             server: RwLock::default(),
             capabilities: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
@@ -178,6 +182,17 @@ impl Client {
     /// The request counters.
     pub fn counts(&self) -> Arc<CallCounts> {
         self.inner.counts.clone()
+    }
+
+    /// All request counters, by method, path template and outcome.
+    pub(crate) fn labelled_counts(&self) -> Vec<(&'static str, &'static str, &'static str, u64)> {
+        let mut all = crate::sync::lock(&self.inner.endpoint_counts).clone();
+        for it in self.inner.counts.snapshot() {
+            *all.entry((Endpoint(it.route.method(), it.route.template()), it.outcome)).or_default() += it.count;
+        }
+        all.into_iter()
+            .map(|((Endpoint(method, path), outcome), count)| (method, path, outcome.as_str(), count))
+            .collect()
     }
 
     /// The first URL of the registry.

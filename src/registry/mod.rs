@@ -2,6 +2,7 @@
 //!
 //! Responses are untrusted until they have been converted into the types here.
 
+pub(crate) mod admin;
 pub(crate) mod auth;
 mod base_url;
 mod breaker;
@@ -10,6 +11,7 @@ mod candidate;
 mod check;
 mod client;
 mod config;
+pub(crate) mod contract;
 mod diagnosis;
 mod error;
 mod failover;

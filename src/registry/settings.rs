@@ -149,7 +149,7 @@ impl Client {
         Ok(Some(Scopes { own: Some(settings_in(&own)?), parent: settings_in(&parent)? }))
     }
 
-    fn has_settings(&self) -> bool {
+    pub(crate) fn has_settings(&self) -> bool {
         matches!(self.implementation(), Implementation::Confluent | Implementation::Unknown)
     }
 }

@@ -12,7 +12,7 @@ use url::Url;
 
 use super::auth::Channel;
 use super::base_url::{BaseUrl, segment};
-use super::calls::{Outcome, Route};
+use super::calls::{Endpoint, Outcome, Route};
 use super::client::Client;
 use super::diagnosis::{Diagnosis, demands_tls, diagnose};
 use super::error::{Cause, RegistryError, Unknown};
@@ -43,15 +43,36 @@ const RATE_LIMIT_PAUSE: Duration = Duration::from_secs(1);
 /// One request.
 pub(super) struct Call {
     route: Route,
+    /// If set, `route` only classifies the request as a read or a write.
+    endpoint: Option<Endpoint>,
     /// The same request at each of the registry's URLs.
     urls: Vec<Url>,
     body: Option<Vec<u8>>,
 }
 
+impl Call {
+    fn endpoint(&self) -> Endpoint {
+        self.endpoint.unwrap_or(Endpoint(self.route.method(), self.route.template()))
+    }
+}
+
 impl Client {
+    /// Sends a request to an endpoint that has no [`Route`].
+    pub(super) async fn request(
+        &self,
+        endpoint: Endpoint,
+        path: &str,
+        query: &str,
+        body: Option<serde_json::Value>,
+    ) -> Result<Reply, RegistryError> {
+        let route = if endpoint.0 == "GET" { Route::Versions } else { Route::SetLevel };
+        let body = body.map(|body| body.to_string().into_bytes());
+        self.send(Call { route, endpoint: Some(endpoint), urls: self.urls(|base| base.call(path, query)), body }).await
+    }
+
     /// Makes a call without a body.
     pub(super) async fn get(&self, route: Route, path: &str, query: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: None }).await
+        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.call(path, query)), body: None }).await
     }
 
     /// Makes a call without a body about a subject, which is in the path.
@@ -67,7 +88,7 @@ impl Client {
 
     /// Requests a path outside the base URL's prefix.
     pub(super) async fn get_at_root(&self, route: Route, path: &str) -> Result<Reply, RegistryError> {
-        self.send(Call { route, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
+        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.at_root(path, "")), body: None }).await
     }
 
     /// Makes a call with a JSON body.
@@ -80,7 +101,8 @@ impl Client {
     ) -> Result<Reply, RegistryError> {
         // The bodies are structs of strings and numbers: they always serialize.
         let body = serde_json::to_vec(body).unwrap_or_default();
-        self.send(Call { route, urls: self.urls(|base| base.call(path, query)), body: Some(body) }).await
+        self.send(Call { route, endpoint: None, urls: self.urls(|base| base.call(path, query)), body: Some(body) })
+            .await
     }
 
     fn urls(&self, at: impl Fn(&BaseUrl) -> Url) -> Vec<Url> {
@@ -191,13 +213,19 @@ impl Client {
             self.inner.bucket.slow_down(Instant::now());
         }
         let outcome = result.as_ref().map_or(Outcome::NoAnswer, |reply| Outcome::of(reply.status));
-        self.inner.counts.add(call.route, outcome);
+        match call.endpoint {
+            Some(endpoint) => {
+                *crate::sync::lock(&self.inner.endpoint_counts).entry((endpoint, outcome)).or_default() += 1
+            }
+            None => self.inner.counts.add(call.route, outcome),
+        }
+        let Endpoint(method, template) = call.endpoint();
         if call.route.is_write() {
             let subject =
                 url.path_segments().and_then(|mut all| all.nth_back(usize::from(call.route == Route::Register)));
             tracing::info!(
                 host = host_and_port(url),
-                route = %call.route,
+                route = %format_args!("{method} {template}"),
                 subject = &*percent_encoding::percent_decode_str(subject.unwrap_or_default()).decode_utf8_lossy(),
                 status = result.as_ref().map_or(0, |reply| reply.status),
                 outcome = outcome.as_str(),
@@ -206,7 +234,7 @@ impl Client {
         }
         debug!(
             host = host_and_port(url),
-            route = %call.route,
+            route = %format_args!("{method} {template}"),
             status = result.as_ref().map_or(0, |reply| reply.status),
             elapsed_ms = started.elapsed().as_millis(),
             "registry call: {}",
@@ -222,7 +250,8 @@ impl Client {
         channel: &Channel,
         token: Option<&str>,
     ) -> Result<Reply, RegistryError> {
-        let method = match call.route.method() {
+        let method = match call.endpoint().0 {
+            "DELETE" => Method::DELETE,
             "POST" => Method::POST,
             "PUT" => Method::PUT,
             _ => Method::GET,

@@ -16,12 +16,14 @@ pub(super) struct CandidateBody<'a> {
     version: Option<i32>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     references: Vec<ReferenceBody>,
+    #[serde(flatten)]
+    contract: Option<&'a serde_json::Map<String, serde_json::Value>>,
 }
 
 impl<'a> CandidateBody<'a> {
     /// Lookups and checks always use `Placement::Append`.
     pub fn new(submission: impl Into<Submission<'a>>, placement: Placement, names_type: bool) -> Self {
-        let Submission { candidate, references } = submission.into();
+        let Submission { candidate, references, contract } = submission.into();
         let references = references.iter().cloned().map(|it| ReferenceBody {
             name: it.name,
             subject: it.subject,
@@ -29,6 +31,7 @@ impl<'a> CandidateBody<'a> {
         });
         CandidateBody {
             references: references.collect(),
+            contract,
             schema: &candidate.text,
             schema_type: names_type.then(|| candidate.schema_type.spelling()),
             version: (placement == Placement::MakeLatest).then_some(-1),

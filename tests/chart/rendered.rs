@@ -27,7 +27,7 @@ async fn nothing_is_installed_that_nobody_needs() {
     let mut kinds: Vec<_> = rendered(&[]).await.iter().map(|it| it["kind"].as_str().unwrap().to_owned()).collect();
     kinds.sort();
     let definition = "CustomResourceDefinition";
-    let others = ["ClusterRole", "ClusterRoleBinding", definition, definition, definition];
+    let others = ["ClusterRole", "ClusterRoleBinding", definition, definition, definition, definition];
     assert_eq!(kinds, [&others[..], &["Deployment", "Service", "ServiceAccount"]].concat());
 }
 
@@ -59,14 +59,16 @@ async fn the_role_has_exactly_what_the_operator_asks_for() {
     let rules = json!([
         {
             "apiGroups": ["schemaregistrar.dev"],
-            "resources": ["schemaregistries", "schemas", "subjectconfigs"],
+            "resources": ["clusterschemaregistries", "schemaregistries", "schemas", "subjectconfigs"],
             "verbs": ["get", "list", "watch"],
         },
         {
             "apiGroups": ["schemaregistrar.dev"],
-            "resources": ["schemaregistries/status", "schemas/status", "subjectconfigs/status"],
+            "resources": ["clusterschemaregistries/status", "schemaregistries/status", "schemas/status", "subjectconfigs/status"],
             "verbs": ["patch"],
         },
+        {"apiGroups": ["schemaregistrar.dev"], "resources": ["schemas", "subjectconfigs"], "verbs": ["patch"]},
+        {"apiGroups": [""], "resources": ["namespaces"], "verbs": ["list", "watch"]},
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]},
         {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "list", "watch"]},
         {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create", "patch"]},
@@ -124,5 +126,5 @@ async fn the_root_file_system_is_read_only_and_the_pod_is_known_to_its_events() 
     let container = container(&documents);
     assert_eq!(container["securityContext"]["readOnlyRootFilesystem"], true);
     let field = json!({"fieldRef": {"fieldPath": "metadata.name"}});
-    assert_eq!(container["env"], json!([{"name": "POD_NAME", "valueFrom": field}]));
+    assert_eq!(container["env"][0], json!({"name": "POD_NAME", "valueFrom": field}));
 }

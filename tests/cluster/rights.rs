@@ -31,6 +31,8 @@ async fn every_right_of_the_chart_is_used_and_no_other_is_missed() {
         let (ready, reason) = if text == V1 { ("True", "InSync") } else { ("False", "Incompatible") };
         stage.until_schema_is("orders", ready, reason).await;
     }
+    stage.patch("Schema", "orders", json!({"spec": {"deletionPolicy": "SoftDelete"}})).await;
+    stage.patch("SubjectConfig", "orders", json!({"spec": {"deletionPolicy": "Reset"}})).await;
     objects_change_while_they_are_looked_at(&stage).await;
 
     let granted = granted(&world).await;
@@ -48,6 +50,9 @@ async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
     let hole = BlackHole::open().await;
     let mut registry = stage.registry_resource("hole", &hole.url());
     registry["spec"]["limits"]["timeoutSeconds"] = json!(5);
+    let mut shared = stage.resource("ClusterSchemaRegistry", "hole", registry["spec"].clone());
+    shared["spec"]["access"] = json!([{"namespaceSelector": {}}]);
+    stage.kubectl_apply(&[shared]).await;
     let reference = json!({"name": "hole"});
     let looked_at = [
         registry,
@@ -71,6 +76,7 @@ async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
         let (kind, name) = (text(&resource["kind"]), text(&resource["metadata"]["name"]));
         stage.patch(&kind, &name, json!({"metadata": {"labels": {"changed": "meanwhile"}}})).await;
     }
+    stage.kubectl("label rcregistry hole changed=meanwhile").await;
     stage.until_registry_is("hole", "False", "RegistryUnavailable").await;
     stage.until_schema_is("held", "False", "RegistryUnavailable").await;
     stage.until_config_is("held", "False", "RegistryUnavailable").await;

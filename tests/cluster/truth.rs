@@ -110,7 +110,9 @@ fn speaks_of_itself(snapshot: &Snapshot) {
 /// kstatus must report unreconciled objects as InProgress and rejected ones as Failed.
 fn waits_end_when_they_should(snapshot: &Snapshot, status: &str) {
     let expected = |expected: &str| assert_eq!(status, expected, "kstatus: {snapshot}");
-    if !snapshot.is_observed() {
+    if !snapshot.text("/metadata/deletionTimestamp").is_empty() {
+        expected("Terminating");
+    } else if !snapshot.is_observed() {
         expected("InProgress");
     } else if REFUSED.contains(&snapshot.reason()) {
         expected("Failed");

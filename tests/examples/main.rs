@@ -56,6 +56,8 @@ fn each_example_says_in_two_lines_what_it_is_for() {
 
 #[tokio::test]
 async fn each_example_fits_the_definitions() {
+    let platform = format!("--filename={}/examples/platform", root().display());
+    server().await.kubectl(&[&DRY_RUN[..4], &[&platform]].concat(), "").await.ok();
     for (_, text) in examples() {
         server().await.kubectl(&DRY_RUN, &text).await.ok();
     }

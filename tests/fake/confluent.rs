@@ -1,4 +1,4 @@
-//! Emulates Confluent Schema Registry 8.3.1, without rules and contexts.
+//! Emulates Confluent Schema Registry 8.3.1, community edition, which drops rules.
 
 mod compatibility;
 mod delete;
@@ -12,7 +12,7 @@ use serde_json::json;
 use super::http::{Answer, Request};
 use super::judge::Judge;
 use super::references::referenced_by;
-use super::store::{GLOBAL, Store};
+use super::store::{GLOBAL, Store, context, qualified};
 use compatibility::check;
 use delete::{delete_subject, delete_version};
 use read::{by_id, find, lookup, schema, stored, subjects, versions};
@@ -23,14 +23,33 @@ use settings::{config, mode, mode_of};
 type Answered<T = Answer> = Result<T, Answer>;
 
 pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
-    // An alias replaces the segment after `subjects`, so it does not apply to /config and /mode.
     let mut request = request.clone();
+    resolve_context(&mut request);
+    // An alias replaces the segment after `subjects`, so it does not apply to /config and /mode.
     if let Some(subject) = request.path.iter_mut().skip_while(|segment| *segment != "subjects").nth(1)
         && let Some(target) = store.setting(subject, "alias").as_str()
     {
         *subject = target.to_owned();
     }
     route(store, judge, &request).unwrap_or_else(|rejection| rejection)
+}
+
+/// Moves a path's `/contexts/.name` prefix into its subject, and removes the default context.
+fn resolve_context(request: &mut Request) {
+    let path = &mut request.path;
+    let mut prefix = String::new();
+    if path.len() > 2 && path[0] == "contexts" {
+        prefix = format!(":.{}:", path[1].trim_matches([':', '.']));
+        path.drain(..2);
+        if *path == ["config"] || *path == ["mode"] {
+            path.push(String::new());
+        }
+    }
+    if let Some(subject) =
+        path.iter_mut().skip_while(|it| !["subjects", "config", "mode"].contains(&it.as_str())).nth(1)
+    {
+        *subject = qualified(&prefix, subject).trim_start_matches(":.:").to_owned();
+    }
 }
 
 fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
@@ -94,7 +113,7 @@ fn not_permitted(message: String) -> Answer {
 fn writable(store: &Store, subject: &str) -> Answered<()> {
     if mode_of(store, subject).starts_with("READONLY") {
         let subject = if subject == GLOBAL { "null" } else { subject };
-        return Err(not_permitted(format!("Subject {subject} in context  is in read-only mode")));
+        return Err(not_permitted(format!("Subject {subject} in context {} is in read-only mode", context(subject))));
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::http::Answer;
-use super::store::{Entry, Store};
+use super::store::{Entry, Store, qualified};
 
 /// The references of a request or a stored version.
 #[derive(Default)]
@@ -16,16 +16,22 @@ pub struct Linked {
 
 /// Resolves references among the live versions. Fails with Confluent's message.
 pub fn link(store: &Store, references: &Value) -> Result<Linked, String> {
+    link_for(store, "", references)
+}
+
+/// Like [`link`], in the context of the subject `user`.
+pub fn link_for(store: &Store, user: &str, references: &Value) -> Result<Linked, String> {
     let mut linked = Linked::default();
     for reference in references.as_array().into_iter().flatten() {
         let subject = reference["subject"].as_str().unwrap_or_default();
         // A number in quotes is accepted.
         let version = reference["version"].to_string().replace('"', "");
-        let entry = store.live(subject).rfind(|entry| version == "-1" || version == entry.version.to_string());
+        let full = qualified(user, subject);
+        let entry = store.live(&full).rfind(|entry| version == "-1" || version == entry.version.to_string());
         let entry =
             entry.ok_or(format!("No schema reference found for subject \"{subject}\" and version {version}"))?;
         linked.references.push(json!({"name": reference["name"], "subject": subject, "version": entry.version}));
-        linked.texts.extend(link(store, &json!(entry.references))?.texts);
+        linked.texts.extend(link_for(store, &full, &json!(entry.references))?.texts);
         linked.texts.push(entry.text.clone());
     }
     Ok(linked)
@@ -33,8 +39,12 @@ pub fn link(store: &Store, references: &Value) -> Result<Linked, String> {
 
 /// The versions that reference a version. Soft-deleted ones count if `deleted` is set.
 fn referrers<'a>(store: &'a Store, subject: &str, version: i64, deleted: bool) -> Vec<(&'a String, &'a Entry)> {
-    let refers = |entry: &Entry| entry.references.iter().any(|it| it["subject"] == subject && it["version"] == version);
-    store.everything().filter(|(_, entry)| (deleted || !entry.deleted) && refers(entry)).collect()
+    let refers = |user: &str, entry: &Entry| {
+        entry.references.iter().any(|it| {
+            qualified(user, it["subject"].as_str().unwrap_or_default()) == subject && it["version"] == version
+        })
+    };
+    store.everything().filter(|(user, entry)| (deleted || !entry.deleted) && refers(user, entry)).collect()
 }
 
 /// `GET /subjects/{subject}/versions/{version}/referencedby`

@@ -72,11 +72,11 @@ impl Store {
 
     /// A setting from the subject's config if it has one, else from the global config: scopes are not merged.
     pub fn setting(&self, subject: &str, name: &str) -> &Value {
-        self.configs
-            .get(subject)
-            .or_else(|| self.configs.get(GLOBAL))
-            .and_then(|it| it.get(name))
-            .unwrap_or(&Value::Null)
+        self.config(subject).and_then(|it| it.get(name)).unwrap_or(&Value::Null)
+    }
+
+    pub fn config(&self, subject: &str) -> Option<&Map<String, Value>> {
+        scopes(subject).into_iter().find_map(|scope| self.configs.get(scope))
     }
 
     pub fn exists(&self, subject: &str) -> bool {
@@ -99,6 +99,12 @@ impl Store {
     /// The version that carries an id, of whichever subject.
     pub fn by_id(&self, id: i64) -> Option<(&String, &Entry)> {
         self.everything().find(|(_, entry)| entry.id == id)
+    }
+
+    /// Each context numbers its ids separately.
+    pub fn next_id_for(&self, subject: &str) -> i64 {
+        let used = self.everything().filter(|(name, _)| context(name) == context(subject)).map(|(_, entry)| entry.id);
+        if context(subject) == GLOBAL { self.next_id } else { used.max().unwrap_or(0) + 1 }
     }
 
     pub fn add(&mut self, subject: &str, mut entry: Entry) {
@@ -145,4 +151,19 @@ pub fn guid(text: &str, metadata: Option<&Value>) -> String {
     let digest = Sha256::digest(format!("{text}\n{}", metadata.map(Value::to_string).unwrap_or_default()));
     let hex: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     format!("{}-{}-{}-{}-{}", &hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..])
+}
+
+/// The prefix `:.name:` of a subject, or [`GLOBAL`].
+pub fn context(subject: &str) -> &str {
+    subject.strip_prefix(":.").and_then(|rest| rest.find(':')).map_or(GLOBAL, |end| &subject[..end + 3])
+}
+
+/// A name that is used in the context of `user`.
+pub fn qualified(user: &str, name: &str) -> String {
+    if name.starts_with(":.") { name.to_owned() } else { format!("{}{name}", context(user)) }
+}
+
+/// The scopes that a subject's settings come from, nearest first.
+pub fn scopes(subject: &str) -> [&str; 3] {
+    [subject, context(subject), ":.__GLOBAL:"]
 }

@@ -22,9 +22,11 @@ pub async fn install(server: &ApiServer) {
 pub async fn definitions_are_served(server: &ApiServer) {
     server.kubectl(&["wait", "--for=condition=Established", "crd", "--all", "--timeout=60s"], "").await.ok();
     let list = ["api-resources", "--api-group=schemaregistrar.dev", "--cached=false", "--output=name"];
-    until("discovery to tell of the three kinds", Duration::from_secs(30), async || {
+    let installed =
+        server.kubectl(&["get", "crd", "--output=name"], "").await.ok().matches(".schemaregistrar.dev").count();
+    until("discovery to list every kind", Duration::from_secs(30), async || {
         let reported = server.kubectl(&list, "").await.stdout;
-        if reported.lines().count() == 3 { Ok(()) } else { Err(reported) }
+        if reported.lines().count() == installed { Ok(()) } else { Err(reported) }
     })
     .await;
 }

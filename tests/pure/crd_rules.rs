@@ -52,7 +52,7 @@ fn is(schema: &Value, schema_type: &str) -> bool {
 
 #[test]
 fn everything_has_a_type_that_the_walk_understands() {
-    let keys = "default description enum format items maximum maxItems maxLength minimum minItems minLength pattern \
+    let keys = "additionalProperties maxProperties default description enum format items maximum maxItems maxLength minimum minItems minLength pattern \
                 properties required title type x-kubernetes-list-map-keys x-kubernetes-list-type \
                 x-kubernetes-validations";
     let understood = |key: &String| keys.split(' ').any(|known| known == key);
@@ -67,21 +67,24 @@ fn everything_has_a_type_that_the_walk_understands() {
 
 #[test]
 fn everything_is_described() {
-    assert_eq!(breaking(|schema| schema["description"].as_str().is_some_and(|text| text.ends_with('.'))), [""; 0]);
+    let mut bare = breaking(|schema| schema["description"].as_str().is_some_and(|text| text.ends_with('.')));
+    // A list or map describes its elements.
+    bare.retain(|path| !path.ends_with([']', '}']));
+    assert_eq!(bare, [""; 0]);
 }
 
 #[test]
 fn the_first_sentence_of_a_description_is_short() {
     let first = |text: &str| text.split_inclusive(". ").next().map_or(0, |sentence| sentence.trim_end().len());
     let long =
-        breaking(|schema| schema["description"].as_str().is_some_and(|text| first(text) <= LONGEST_FIRST_SENTENCE));
+        breaking(|schema| schema["description"].as_str().is_none_or(|text| first(text) <= LONGEST_FIRST_SENTENCE));
     assert_eq!(long, [""; 0]);
 }
 
 #[test]
 fn descriptions_are_paragraphs_and_no_markup() {
     let plain = |text: &str| !text.contains(['`', '*']) && !text.replace("\n\n", "").contains('\n');
-    assert_eq!(breaking(|schema| schema["description"].as_str().is_some_and(plain)), [""; 0]);
+    assert_eq!(breaking(|schema| schema["description"].as_str().is_none_or(plain)), [""; 0]);
 }
 
 #[test]

@@ -36,7 +36,7 @@ fn set<'a>(words: impl IntoIterator<Item = &'a str>) -> BTreeSet<String> {
 #[test]
 fn the_fields_are_those_of_the_definitions() {
     let mut wanted = page();
-    for crd in crds() {
+    for crd in crds().into_iter().filter(|it| it.spec.scope == "Namespaced") {
         let kind = crd.spec.names.kind.clone();
         let mark = format!("<!-- fields of {kind}: written by UPDATE_README=1 cargo test --test pure -->\n");
         let (head, rest) = wanted.split_once(&mark).unwrap_or_else(|| panic!("no place for the fields of {kind}"));
@@ -62,7 +62,10 @@ fn add_rows(table: &mut String, prefix: &str, object: &Value) {
         let description = field["description"].as_str().expect("every field is described").replace('|', "\\|");
         table.push_str(&format!("| `{prefix}{name}` | {required}{description} |\n"));
         let of_each = if field["items"].is_object() { &field["items"] } else { field };
-        add_rows(table, &format!("{prefix}{name}."), of_each);
+        // These have the fields of a Schema's metadata and ruleSet.
+        if !name.ends_with("Metadata") && !name.ends_with("RuleSet") {
+            add_rows(table, &format!("{prefix}{name}."), of_each);
+        }
     }
 }
 

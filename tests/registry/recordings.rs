@@ -41,6 +41,46 @@ async fn the_fake_applies_settings_as_confluent_did() {
     }
 }
 
+/// Scenarios that the fake follows only up to a step, because it does not model something.
+const PARTIAL: [(&str, usize); 9] = [
+    ("cfg-bad-subject", 0), // Reserved subject names.
+    ("cfg-policy", 3),      // Verdicts that depend on a setting.
+    ("cfg-reserved", 3),
+    ("cfg-validate-fields", 16),
+    ("meta-group", 10),
+    ("meta-shape", 0),      // The sorting of tags.
+    ("mode-forward", 0),    // The mode FORWARD.
+    ("ctx-lookup-leak", 3), // Reads that fall back to another context.
+    ("ctx-names", 4),       // Malformed context names.
+];
+
+/// Unsupported reads are skipped, and a scenario ends at its first unsupported write.
+#[rstest::rstest]
+#[case("cfg-", 100)]
+#[case("mode-", 100)]
+#[case("del-", 100)]
+#[case("ctx-", 50)]
+#[case("meta-", 50)]
+#[tokio::test]
+async fn the_fake_is_administered_as_confluent_was(#[case] family: &str, #[case] least: usize) {
+    let (mut scenarios, _) = load(Flavour::Confluent);
+    scenarios.retain(|it| it.name.starts_with(family));
+    let verdicts = Verdicts::collect(&scenarios);
+    let (mut steps, mut all, mut wrong) = (0, 0, Vec::new());
+    for mut scenario in scenarios {
+        all += scenario.steps.len();
+        scenario.steps.retain(|it| scope::is_administration(it) || it.is_write() && it.answered().status == 200);
+        scenario.steps.truncate(scenario.steps.iter().take_while(|it| scope::is_administration(it)).count());
+        scenario.steps.truncate(PARTIAL.iter().find(|it| it.0 == scenario.name).map_or(usize::MAX, |it| it.1));
+        steps += scenario.steps.len();
+        wrong.extend(
+            run(Flavour::Confluent, &scenario, &verdicts).await.err().map(|it| format!("{}: {it}", scenario.name)),
+        );
+    }
+    println!("{family}: {steps} of {all} steps replayed");
+    assert!(wrong.is_empty() && steps >= least, "{}", wrong.join("\n"));
+}
+
 /// The proof that a replay can fail.
 #[tokio::test]
 async fn an_altered_answer_is_noticed() {

@@ -7,11 +7,19 @@ metadata:
     {{- include "schema-registrar.labels" . | nindent 4 }}
 rules:
 - apiGroups: [schemaregistrar.dev]
-  resources: [schemaregistries, schemas, subjectconfigs]
+  resources: [clusterschemaregistries, schemaregistries, schemas, subjectconfigs]
   verbs: [get, list, watch]
 - apiGroups: [schemaregistrar.dev]
-  resources: [schemaregistries/status, schemas/status, subjectconfigs/status]
+  resources: [clusterschemaregistries/status, schemaregistries/status, schemas/status, subjectconfigs/status]
   verbs: [patch]
+# For the finalizer of a deletion policy.
+- apiGroups: [schemaregistrar.dev]
+  resources: [schemas, subjectconfigs]
+  verbs: [patch]
+# For the namespace selectors of access rules.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [list, watch]
 # Only the Secrets that a SchemaRegistry names. They cannot be listed or watched.
 - apiGroups: [""]
   resources: [secrets]

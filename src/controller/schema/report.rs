@@ -19,7 +19,7 @@ use crate::reconcile::schema::messages;
 use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistryView};
 use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::schema::status::{self, applied_from};
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::reconcile::timeouts::until_next_report;
 use crate::telemetry::RefusedBy;
 
@@ -38,12 +38,13 @@ pub async fn report(
     plan: &Plan,
     effect: Effect,
     context: &Arc<Context>,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> Action {
     if let Some(next) = status::status(observed, plan, before)
         && next != *before
     {
         let transition = transition(before, &next, observed, plan, effect);
+        let audit = overridden(before, &next);
         match write(schema, next, effect, observed.provenance.is_restored, context, state).await {
             Ok(true) => {}
             // The object has changed, so another reconcile follows.
@@ -61,7 +62,7 @@ pub async fn report(
             let warning = Transition { warning: true, reason: "LevelLoosened", note };
             context.events.publish(&warning, &schema.object_ref(&())).await;
         }
-        if let Some(transition) = transition {
+        for transition in transition.into_iter().chain(audit) {
             context.events.publish(&transition, &schema.object_ref(&())).await;
         }
     }
@@ -75,7 +76,7 @@ async fn write(
     effect: Effect,
     is_restored: bool,
     context: &Arc<Context>,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> Result<bool, StatusError> {
     let api: Api<Schema> = Api::namespaced(context.cluster.client.clone(), &schema.namespace().unwrap_or_default());
     if is_restored {
@@ -93,6 +94,14 @@ async fn write(
     Ok(true)
 }
 
+/// The audit event for an override that has just registered its version.
+fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> {
+    let record = next.last_override.as_ref()?;
+    let version = record.version.filter(|_| before.last_override.as_ref().and_then(|it| it.version).is_none())?;
+    let note = format!("registered incompatible version {version} under spec.override: {}", record.request.reason);
+    Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
+}
+
 /// The warning for a change that was rejected before and has been registered under another level.
 fn loosened(observed: &Observed, plan: &Plan, effect: Effect, state: &mut SchemaState) -> Option<String> {
     let (candidate, before) = state.rejected_under.take_if(|_| matches!(plan, Plan::InSync(_)))?;
@@ -100,12 +109,12 @@ fn loosened(observed: &Observed, plan: &Plan, effect: Effect, state: &mut Schema
     (is_same && !observed.known_level()?.implies(before)).then(|| messages::loosened(observed, before))
 }
 
-fn requeue_with_backoff(state: &mut Memory<SchemaState>) -> Action {
+fn requeue_with_backoff(state: &mut ObjectState<SchemaState>) -> Action {
     state.waits += 1;
     Action::requeue(backoff(state.waits - 1, fastrand::f64()))
 }
 
-fn next_action(observed: &Observed, plan: &Plan, state: &mut Memory<SchemaState>) -> Action {
+fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaState>) -> Action {
     if let Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }) = plan {
         let rest = observed.failed.as_ref().and_then(|failed| failed.rest);
         return Action::requeue(rest.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY));
@@ -118,7 +127,7 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut Memory<SchemaState>
     let Plan::Wait(wait) = plan else {
         state.waits = 0;
         // A step is left over when the step limit was reached.
-        return if matches!(plan, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize) {
+        return if matches!(plan, Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize) {
             Action::requeue(READBACK_EVERY)
         } else {
             Action::await_change()
@@ -132,7 +141,14 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut Memory<SchemaState>
         (Wait::Config, _) => CONFIG_EVERY,
         (Wait::Grace { left }, _) => *left,
         // Backs off, because inconsistent reads without a pending write may be permanent.
-        (Wait::Readback | Wait::RegistryNotFound | Wait::RegistryAway(_) | Wait::RegistryFailed { .. }, _) => {
+        (
+            Wait::Replication
+            | Wait::Readback
+            | Wait::RegistryNotFound
+            | Wait::RegistryAway(_)
+            | Wait::RegistryFailed { .. },
+            _,
+        ) => {
             return requeue_with_backoff(state);
         }
     };

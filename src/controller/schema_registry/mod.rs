@@ -1,5 +1,6 @@
 //! The controller of `SchemaRegistry`: opens the connection and reports its health.
 
+mod global;
 mod report;
 mod status;
 
@@ -8,8 +9,10 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 
 use super::context::Context;
+use super::registry_state::RegistryState;
 use crate::api::SchemaRegistry;
 use crate::reconcile::object::{is_paused, key_of};
+use crate::reconcile::state::ObjectState;
 use crate::reconcile::written::newest;
 use status::Observed;
 
@@ -22,13 +25,17 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let observed = observe(registry, context, state.is_asked_anew).await;
+    let observed = observe(registry, context, &mut state).await;
     let action = report::report(registry, &before, &observed, context, &mut state).await;
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
     action
 }
 
-async fn observe(registry: &SchemaRegistry, context: &Arc<Context>, reconnect: bool) -> Observed {
+async fn observe(
+    registry: &SchemaRegistry,
+    context: &Arc<Context>,
+    state: &mut ObjectState<RegistryState>,
+) -> Observed {
     if is_paused(registry) {
         return Observed::Paused;
     }
@@ -36,12 +43,20 @@ async fn observe(registry: &SchemaRegistry, context: &Arc<Context>, reconnect: b
         Ok(connection) => connection,
         Err(failure) => return Observed::Failed(failure),
     };
-    if reconnect {
+    if state.is_requested {
+        state.own.unconfirmed = Default::default();
         connection.reconnect.notify_one();
     }
     match connection.server().await {
         Ok(server) => match connection.reported_failure() {
-            None => Observed::Connected { identity: connection.identity(), server },
+            None => {
+                let global = global::apply(&connection, context, &mut state.own.unconfirmed).await.err();
+                Observed::Connected {
+                    identity: connection.identity(),
+                    server: connection.cached_server().unwrap_or(server),
+                    global,
+                }
+            }
             Some(failure) => Observed::Failed(failure),
         },
         Err(failure) => Observed::Failed(failure),

@@ -6,33 +6,51 @@ use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
 use super::status::{Observed, status, verdict};
-use crate::api::{SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
+use crate::api::{ClusterSchemaRegistry, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
-use crate::controller::registry_state::RegistryMemory;
+use crate::controller::registry_state::RegistryState;
 use crate::controller::status_write::{self, Importance};
 use crate::reconcile::conditions::{Truth, Verdict};
 use crate::reconcile::retry::backoff;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 
 pub async fn report(
     registry: &SchemaRegistry,
     before: &SchemaRegistryStatus,
     observed: &Observed,
     context: &Arc<Context>,
-    state: &mut Memory<RegistryMemory>,
+    state: &mut ObjectState<RegistryState>,
 ) -> Action {
     let next = status(registry, observed, before, &context.env.now());
     if next != *before {
-        let api: Api<SchemaRegistry> =
-            Api::namespaced(context.cluster.client.clone(), &registry.namespace().unwrap_or_default());
-        match status_write::write(&api, &registry.metadata, state.own.written.as_ref(), next, Importance::Current).await
-        {
+        let (client, meta, last) = (context.cluster.client.clone(), &registry.metadata, state.own.written.as_ref());
+        let (kind, result) = match registry.namespace() {
+            Some(namespace) => (
+                "SchemaRegistry",
+                status_write::write(
+                    &Api::<SchemaRegistry>::namespaced(client, &namespace),
+                    meta,
+                    last,
+                    next,
+                    Importance::Current,
+                )
+                .await,
+            ),
+            None => (
+                "ClusterSchemaRegistry",
+                status_write::write(&Api::<ClusterSchemaRegistry>::all(client), meta, last, next, Importance::Current)
+                    .await,
+            ),
+        };
+        match result {
             Ok(Some(written)) => {
-                context.metrics.status_written("SchemaRegistry");
+                context.metrics.status_written(kind);
                 state.own.written = Some(written);
                 if let Some(transition) = transition(before, verdict(registry, observed)) {
-                    context.events.publish(&transition, &registry.object_ref(&())).await;
+                    let mut object = registry.object_ref(&());
+                    object.kind = Some(kind.to_owned());
+                    context.events.publish(&transition, &object).await;
                 }
             }
             Ok(None) => {}
@@ -42,6 +60,10 @@ pub async fn report(
                 return Action::requeue(backoff(state.waits - 1, fastrand::f64()));
             }
         }
+    }
+    if matches!(observed, Observed::Connected { global: Some(failure), .. } if failure.passes) {
+        state.waits += 1;
+        return Action::requeue(backoff(state.waits - 1, fastrand::f64()));
     }
     state.waits = 0;
     Action::await_change()

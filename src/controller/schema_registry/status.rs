@@ -5,7 +5,7 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{
-    ImplementationStatus, Management, Reason, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
+    ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
 };
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::error::RegistryFailure;
@@ -43,7 +43,7 @@ pub fn status(
         Observed::Failed(_) => {
             SchemaRegistryStatus { observed_generation: Some(generation), conditions, ..before.clone() }
         }
-        Observed::Connected { server, identity } => SchemaRegistryStatus {
+        Observed::Connected { server, identity, .. } => SchemaRegistryStatus {
             observed_generation: Some(generation),
             implementation: Some(ImplementationStatus {
                 profile: Some(
@@ -71,6 +71,14 @@ pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
              removed"
                 .to_owned(),
         ),
+        Observed::Connected { global: Some(failure), .. } => {
+            let progress = match failure {
+                _ if failure.reason == Reason::Planned => Progress::Settled,
+                RegistryFailure { passes: true, .. } => Progress::Reconciling,
+                _ => Progress::Stalled,
+            };
+            (Truth::False, progress, failure.reason, format!("spec.global: {}", failure.message))
+        }
         Observed::Connected { server, .. } => {
             (Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
         }
@@ -88,6 +96,9 @@ fn connected(registry: &SchemaRegistry, server: &ServerInfo) -> String {
         None => server.implementation.to_string(),
     };
     match registry.spec.management {
+        _ if registry.spec.role == Some(Role::Replica) => {
+            format!("connected to {who}; it is a replica, so nothing is written")
+        }
         Management::Full => format!("connected to {who}"),
         Management::Observe => format!("connected to {who}; management is Observe, so nothing is written"),
     }
@@ -96,7 +107,12 @@ fn connected(registry: &SchemaRegistry, server: &ServerInfo) -> String {
 /// The observed state of a connection.
 pub(crate) enum Observed {
     Paused,
-    Connected { server: Arc<ServerInfo>, identity: String },
+    Connected {
+        server: Arc<ServerInfo>,
+        identity: String,
+        /// Why `spec.global` is not in effect.
+        global: Option<RegistryFailure>,
+    },
     Failed(RegistryFailure),
 }
 

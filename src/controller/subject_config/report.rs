@@ -11,7 +11,7 @@ use crate::controller::events::Transition;
 use crate::controller::status_write::{self, Importance, StatusError};
 use crate::reconcile::conditions::{Progress, Truth};
 use crate::reconcile::retry::backoff;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::reconcile::subject_config::plan::{Blocked, Observed, Plan, RegistryView, Wait};
 use crate::reconcile::subject_config::readiness::is_missing_subject;
 use crate::reconcile::subject_config::state::{ConfigState, Set};
@@ -26,7 +26,7 @@ pub async fn report(
     plan: &Plan,
     set: Option<Set>,
     context: &Arc<Context>,
-    state: &mut Memory<ConfigState>,
+    state: &mut ObjectState<ConfigState>,
 ) -> Action {
     let next = status::status(observed, plan, before).filter(|next| next != before);
     let told = match next {
@@ -52,7 +52,7 @@ async fn write(
     status: SubjectConfigStatus,
     set: Option<Set>,
     context: &Context,
-    state: &mut Memory<ConfigState>,
+    state: &mut ObjectState<ConfigState>,
 ) -> Result<bool, StatusError> {
     let api: Api<SubjectConfig> =
         Api::namespaced(context.cluster.client.clone(), &config.namespace().unwrap_or_default());
@@ -65,7 +65,7 @@ async fn write(
     Ok(true)
 }
 
-fn requeue_with_backoff(state: &mut Memory<ConfigState>) -> Action {
+fn requeue_with_backoff(state: &mut ObjectState<ConfigState>) -> Action {
     state.waits += 1;
     Action::requeue(backoff(state.waits - 1, fastrand::f64()))
 }
@@ -74,7 +74,7 @@ fn next_action(
     before: &SubjectConfigStatus,
     observed: &Observed,
     plan: &Plan,
-    state: &mut Memory<ConfigState>,
+    state: &mut ObjectState<ConfigState>,
 ) -> Action {
     match (plan, &observed.registry) {
         (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
@@ -131,7 +131,7 @@ mod tests {
     use crate::api::{Level, Management, Mode};
     use crate::reconcile::object::ObjectKey;
     use crate::reconcile::ownership::Claim;
-    use crate::reconcile::state::Memories;
+    use crate::reconcile::state::StateStore;
     use crate::registry::{LevelInForce, LevelSource};
     use crate::schema::Subject;
 
@@ -164,7 +164,7 @@ mod tests {
     #[test]
     fn the_first_version_is_waited_for_without_asking_again_and_again() {
         let key = ObjectKey { namespace: "team".into(), name: "orders".into() };
-        let mut state = Memories::<ConfigState>::default().take(&key, &ObjectMeta::default());
+        let mut state = StateStore::<ConfigState>::default().take(&key, &ObjectMeta::default());
         let waits = Plan::Wait(Wait::SubjectMissing);
         let first = next_action(&SubjectConfigStatus::default(), &observed(), &waits, &mut state);
         assert_ne!(first, Action::await_change(), "the version may just have come");

@@ -64,16 +64,22 @@ impl Texts {
     }
 }
 
-/// Reads the live versions of a subject.
-pub async fn read(session: &Session, subject: &Subject, texts: &mut Texts) -> Result<History, RegistryFailure> {
+/// Reads the live versions of a subject. `metadata` is the candidate's, which may select its compatibility group.
+pub async fn read(
+    session: &Session,
+    subject: &Subject,
+    metadata: Option<&serde_json::Value>,
+    texts: &mut Texts,
+) -> Result<History, RegistryFailure> {
     let live = session.connection.track(session.connection.client.versions(subject).await)?;
-    read_listed(session, subject, &live, texts).await
+    read_listed(session, subject, metadata, &live, texts).await
 }
 
 /// Reads the given versions, which are listed oldest first.
 pub async fn read_listed(
     session: &Session,
     subject: &Subject,
+    metadata: Option<&serde_json::Value>,
     live: &[Version],
     texts: &mut Texts,
 ) -> Result<History, RegistryFailure> {
@@ -97,7 +103,7 @@ pub async fn read_listed(
         texts.forget();
     }
     if let Some(group) = &comparison.group {
-        keep_group(&mut versions, group, &settings);
+        keep_group(&mut versions, group, &settings, metadata);
     }
     let policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
     Ok(History { policy, versions })
@@ -141,9 +147,18 @@ async fn resolved(
 }
 
 /// Keeps the versions in the next version's compatibility group.
-fn keep_group(versions: &mut Vec<(Version, Result<Resolved, String>)>, group: &str, settings: &Settings) {
+fn keep_group(
+    versions: &mut Vec<(Version, Result<Resolved, String>)>,
+    group: &str,
+    settings: &Settings,
+    metadata: Option<&serde_json::Value>,
+) {
     let value = |resolved: &Result<Resolved, String>| resolved.as_ref().ok().and_then(|resolved| resolved.group(group));
-    let next = next_property(settings, group, versions.last().and_then(|(_, resolved)| value(resolved)));
+    let own = match metadata.filter(|it| it.get("properties").is_some() || **it == serde_json::json!({})) {
+        Some(metadata) => metadata["properties"][group].as_str().map(str::to_owned),
+        None => versions.last().and_then(|(_, resolved)| value(resolved)),
+    };
+    let next = next_property(settings, group, own);
     versions.retain(|(_, resolved)| resolved.is_err() || value(resolved) == next);
 }
 

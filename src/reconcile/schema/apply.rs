@@ -8,11 +8,13 @@ use super::rejection::CachedRejection;
 use super::state::{SchemaState, UnreadWrite};
 use super::target::Target;
 use super::{evaluate, levels, normalize, observe};
-use crate::api::{Level, SchemaType};
+use crate::api::{Level, OverrideStatus, SchemaType};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::state::Memory;
-use crate::registry::{Candidate, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored};
+use crate::reconcile::state::ObjectState;
+use crate::registry::{
+    Candidate, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored, Submission,
+};
 use crate::schema::{SchemaId, Version};
 
 /// The effect of a step on the registry.
@@ -25,10 +27,16 @@ pub enum Effect {
 }
 
 /// Carries out a plan that needs a request.
-pub async fn apply(plan: &Plan, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
+pub async fn apply(
+    plan: &Plan,
+    observed: &mut Observed,
+    target: &Target,
+    state: &mut ObjectState<SchemaState>,
+) -> Effect {
     match *plan {
         Plan::Act(step) => return apply_step(step, observed, target, state).await,
         Plan::SetLevel(level) => levels::apply(level, observed, target, &mut state.own).await,
+        Plan::Override(change) => return register_unchecked(change, observed, target, state).await,
         Plan::Normalize => {
             observed.settings.normalize_due = false;
             match normalize::apply(target).await {
@@ -45,11 +53,38 @@ pub async fn apply(plan: &Plan, observed: &mut Observed, target: &Target, state:
     Effect::None
 }
 
+/// Lowers the level, registers, and restores the level. The caller has checked that the record is in status.
+async fn register_unchecked(
+    change: Change,
+    observed: &mut Observed,
+    target: &Target,
+    state: &mut ObjectState<SchemaState>,
+) -> Effect {
+    let Some(record) = observed.settings.override_record.clone() else { return Effect::None };
+    (state.own.rejection, observed.answer) = (None, None);
+    let lowered = crate::reconcile::schema::overrides::lower(target, &record).await;
+    let effect = if lowered.is_ok() { register(change, observed, target, state).await } else { Effect::None };
+    if matches!(observed.answer, Some(Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. })) {
+        (state.own.override_failed, observed.settings.override_failed) = (Some(observed.generation), true);
+    }
+    // The engine's rejection is expected, and not a disagreement with the registry.
+    observed.judged.iter_mut().for_each(|it| it.is_of_candidate = false);
+    match crate::reconcile::schema::overrides::restore(&target.session, &target.subject, &record).await.and(lowered) {
+        Ok(()) => {
+            observed.settings.override_record = Some(OverrideStatus { restore_level: None, inherited: None, ..record })
+        }
+        Err(failure) => {
+            observed.registry = RegistryView::Away(RegistryFailure { passes: true, is_of_subject: true, ..failure })
+        }
+    }
+    effect
+}
+
 /// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
 async fn evaluate_all_levels(
     observed: &mut Observed,
     target: &Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> Result<Evaluation, RegistryFailure> {
     let (config, enforced) = (observed.config, observed.known_level().unwrap_or(Level::None));
     for (declared, declarer) in observed.settings.required.clone().into_iter().filter(|it| !enforced.implies(it.0)) {
@@ -63,7 +98,12 @@ async fn evaluate_all_levels(
     evaluate::evaluate(observed, target, state).await
 }
 
-async fn apply_step(step: Step, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
+async fn apply_step(
+    step: Step,
+    observed: &mut Observed,
+    target: &Target,
+    state: &mut ObjectState<SchemaState>,
+) -> Effect {
     match step {
         Step::Judge(_) => {
             match evaluate_all_levels(observed, target, state).await {
@@ -99,11 +139,16 @@ fn refresh_level_on_disagreement(observed: &Observed, target: &Target) {
         _ => false,
     };
     if disagree && observed.reading().is_some_and(|reading| reading.level.own.is_none()) {
-        target.session.connection.doubted.notify_one();
+        target.session.connection.global_stale.notify_one();
     }
 }
 
-async fn register(change: Change, observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) -> Effect {
+async fn register(
+    change: Change,
+    observed: &mut Observed,
+    target: &Target,
+    state: &mut ObjectState<SchemaState>,
+) -> Effect {
     // The read-back timed out, so the write counts as failed and is retried with backoff.
     if let Some(write) = state.own.unread_write.take() {
         let message = match write.said {
@@ -119,12 +164,21 @@ async fn register(change: Change, observed: &mut Observed, target: &Target, stat
         record_answer(observed, state, answer);
         return Effect::None;
     }
-    if let Err(error) = target.session.check_writable().await {
-        record_answer(observed, state, Answer::Away(error));
-        return Effect::None;
-    }
-    let connection = &target.session.connection;
-    let result = connection.client.register_submission(&target.subject, target.submission(), change.placement()).await;
+    let latest = observed.reading().and_then(|it| it.latest.as_ref()).map(|it| it.version);
+    let prepared = async {
+        target.session.check_writable().await?;
+        crate::reconcile::schema::contract::to_send(target, latest).await
+    };
+    let contract = match prepared.await {
+        Ok(contract) => contract,
+        Err(error) => {
+            record_answer(observed, state, Answer::Away(error));
+            return Effect::None;
+        }
+    };
+    let (connection, submission) =
+        (&target.session.connection, Submission { contract: Some(&contract), ..target.submission() });
+    let result = connection.client.register_submission(&target.subject, submission, change.placement()).await;
     connection.record(&result);
     let answer = match result {
         Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
@@ -171,7 +225,7 @@ async fn accepted(
     id: SchemaId,
     observed: &mut Observed,
     target: &Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) {
     record_write(change, Ok(id), observed, state);
     state.own.taken_as = observed.spec.fingerprint.as_ref().ok().map(|fingerprint| (fingerprint.clone(), id));
@@ -203,9 +257,9 @@ fn record_write(
     change: Change,
     answer: Result<SchemaId, String>,
     observed: &mut Observed,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) {
-    if matches!(change, Change::Revert(_)) {
+    if matches!(change, Change::Revert(_)) || observed.reading().is_some_and(|it| !it.applied_is_there) {
         state.own.reverts.push(observed.now.clone());
         observed.reverts.push(observed.now.clone());
     }
@@ -215,7 +269,7 @@ fn record_write(
 }
 
 /// Records an answer. Any verdict on the candidate resets its failure count.
-fn record_answer(observed: &mut Observed, state: &mut Memory<SchemaState>, answer: Answer) {
+fn record_answer(observed: &mut Observed, state: &mut ObjectState<SchemaState>, answer: Answer) {
     if !matches!(answer, Answer::Away(_)) {
         state.own.failures.forget();
         observed.failed = None;
@@ -224,7 +278,7 @@ fn record_answer(observed: &mut Observed, state: &mut Memory<SchemaState>, answe
 }
 
 /// Records a registry error for the candidate.
-fn fail(observed: &mut Observed, state: &mut Memory<SchemaState>, message: String) {
+fn fail(observed: &mut Observed, state: &mut ObjectState<SchemaState>, message: String) {
     let now = Instant::now();
     state.own.fail(observed, message, now);
     observed.failed = state.own.failed(observed, now);

@@ -7,9 +7,9 @@ use tokio::time::Instant;
 
 use super::state::{ReadForm, SchemaState};
 use super::target::Target;
-use crate::api::{ReferenceStatus, SchemaType};
+use crate::api::{ReferenceStatus, SchemaSpec, SchemaType};
 use crate::reconcile::env::Env;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Subject, TextError, Version, is_plainly_another_type};
 
@@ -18,12 +18,13 @@ const PARSE_IN_PLACE: usize = 16 * 1024;
 
 /// The form of the spec's text, without references.
 pub async fn form_of(
-    schema_type: SchemaType,
+    spec: &SchemaSpec,
     text: &str,
     generation: i64,
     env: &Env,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> ReadForm {
+    let schema_type = spec.schema_type;
     let digest = Sha256::digest(text).into();
     let is_same_text = std::mem::replace(&mut state.own.text_digest, digest) == digest;
     match &state.own.form {
@@ -33,6 +34,7 @@ pub async fn form_of(
     }
     let form = read_form(schema_type, text, env).await;
     let form = form.map_err(|error| is_plainly_another_type(schema_type, text).unwrap_or(error)).map(|form| {
+        let form = form.with_contract(crate::reconcile::schema::contract::declared(spec));
         let fingerprint = form.fingerprint();
         (Arc::new(form), fingerprint)
     });

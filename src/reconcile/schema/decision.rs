@@ -27,6 +27,8 @@ pub enum Plan {
     PlannedLevel(Level),
     /// Register the latest version again, normalized.
     Normalize,
+    /// Register an incompatible change under `spec.override`.
+    Override(Change),
     /// Retry later.
     Wait(Wait),
     /// The candidate is rejected.
@@ -81,6 +83,8 @@ pub enum Wait {
     Input(InputError),
     /// Confirmation that the subject has lost its latest version.
     Confirmation,
+    /// The replica does not have the version yet.
+    Replication,
     /// A write has not been read back.
     Readback,
     /// The subject's SubjectConfig has not been applied.

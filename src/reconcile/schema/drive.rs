@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::decision::{InSync, Plan, Step};
-use super::observed::Observed;
+use super::observed::{Observed, RegistryView};
 use super::state::SchemaState;
-use super::{apply, dependents, evaluate, normalize, observe, plan, status, target};
-use crate::api::{Schema, SchemaStatus};
+use super::{apply, dependents, evaluate, normalize, observe, overrides, plan, status, target};
+use crate::api::{Reason, Schema, SchemaStatus};
 use crate::reconcile::env::{Env, RunMode};
+use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::object::key_of;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::reconcile::written::newest;
 use crate::schema::Version;
 
@@ -24,7 +25,7 @@ async fn evaluate_in_sync(
     observed: &mut Observed,
     before: &SchemaStatus,
     target: &target::Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) {
     let Some(reading) = observed.reading() else { return };
     let Some(latest) = reading.latest.as_ref().filter(|_| why != InSync::Superseded) else { return };
@@ -42,9 +43,10 @@ async fn evaluate_in_sync(
     }
 }
 
-/// False if the Schema was edited, deleted or paused during this reconcile.
+/// False if the Schema was edited, deleted, paused or denied during this reconcile.
 fn is_current(schema: &Schema, env: &Arc<Env>, target: &target::Target) -> bool {
     env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &target.session.connection)
+        && env.authorize(&target.session.connection.resource, schema, &target.subject).is_ok()
 }
 
 /// The result of one reconcile, ready to be reported.
@@ -57,31 +59,54 @@ pub struct Outcome {
 }
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
-pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut Memory<SchemaState>) -> Outcome {
+pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
     let version = schema.metadata.resource_version.as_deref();
     let before = newest(schema.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     state.own.record_rejection(&before);
+    let recovered = overrides::recover(schema, &before, env).await;
     let observe::Observation { mut observed, target } = observe::observe(schema, &before, env, state).await;
     observed.inputs.error_age = state.own.input_error_age(observed.inputs.error.as_ref(), tokio::time::Instant::now());
     if env.mode == RunMode::OneShot {
         observed.inputs.error_age = Duration::MAX;
         (observed.missing, observed.grace_left) = (None, None);
     }
+    observed.settings.override_record = before.last_override.clone();
+    match (recovered, &mut observed.settings.override_record) {
+        (Err(obstacle), _) => {
+            let message = format!("cannot restore the level after spec.override: {obstacle}");
+            observed.registry = RegistryView::Away(RegistryFailure::transient(Reason::NotHeld, message));
+        }
+        (Ok(()), Some(record)) => (record.restore_level, record.inherited) = (None, None),
+        (Ok(()), None) => {}
+    }
     let mut effect = apply::Effect::None;
     let mut plan = plan::plan(&observed);
     for _ in 0..STEPS {
-        let (Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize, Some(target)) = (&plan, &target) else { break };
+        let (Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize, Some(target)) = (&plan, &target)
+        else {
+            break;
+        };
         if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_))) && !is_current(schema, env, target) {
             plan = Plan::Keep;
             break;
+        }
+        if let Plan::Override(_) = plan {
+            if let Err(denied) = overrides::check_allowed(schema, &target.session) {
+                plan = Plan::Blocked(crate::reconcile::schema::decision::Blocked::RegistryTrouble(denied));
+                break;
+            }
+            observed.settings.override_record = overrides::journal(&observed);
+            if observed.settings.override_record != before.last_override {
+                break;
+            }
         }
         let done = apply::apply(&plan, &mut observed, target, state).await;
         if done != apply::Effect::None {
             effect = done;
         }
         plan = plan::plan(&observed);
-        if effect != apply::Effect::None && matches!(plan, Plan::Act(Step::Register(_))) {
+        if effect != apply::Effect::None && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_)) {
             break;
         }
     }

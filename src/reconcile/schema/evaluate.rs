@@ -1,7 +1,7 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
 use super::observed::{EngineAnswer, Evaluation, Explained, Observed};
-use super::state::{Question, SchemaState};
+use super::state::{EvaluationKey, SchemaState};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Code};
@@ -15,7 +15,7 @@ use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{Named, borrowed};
 use crate::reconcile::history::{self, History};
 use crate::reconcile::profile::choose;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::registry::{Implementation, Stored};
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
@@ -30,10 +30,11 @@ const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, 
 pub async fn evaluate(
     observed: &Observed,
     target: &Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> Result<Evaluation, RegistryFailure> {
-    let history = history::read(&target.session, &target.subject, &mut state.own.texts).await?;
-    let cache_key = Question {
+    let history =
+        history::read(&target.session, &target.subject, target.contract.get("metadata"), &mut state.own.texts).await?;
+    let cache_key = EvaluationKey {
         candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
         history: history.key(),
         level: level(observed),
@@ -65,13 +66,15 @@ fn profile(target: &Target) -> &'static Profile {
 pub async fn evaluate_latest(
     observed: &Observed,
     target: &Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
     latest: Version,
 ) -> Result<Evaluation, RegistryFailure> {
     let history = if latest == Version::FIRST {
         History::default()
     } else {
-        history::read(&target.session, &target.subject, &mut state.own.texts).await?.before(latest)
+        history::read(&target.session, &target.subject, target.contract.get("metadata"), &mut state.own.texts)
+            .await?
+            .before(latest)
     };
     state.own.texts.forget();
     compare(observed, target, history, Reading::Stored).await
@@ -101,7 +104,7 @@ async fn compare(
         } else {
             profile(target)
         },
-        is_key: advice::names_a_key(target.subject.as_str()),
+        is_key: target.is_key,
     };
     let mut evaluation = target.session.blocking(move || work.evaluate()).await.unwrap_or_else(unknown);
     evaluation.advice.extend(bump);

@@ -29,6 +29,8 @@ pub async fn find_in_history(
         if let Some(stored) =
             history::stored(&target.session.connection, &target.subject, version, &mut state.texts).await?
             && form_in(target, &stored).await.as_ref() == Some(&*target.form)
+            && crate::reconcile::schema::contract::compare(target, version).await?
+                != crate::reconcile::schema::contract::Match::Different
         {
             found = Some(version);
             break;

@@ -34,8 +34,10 @@ pub async fn observe(
         Some(level) if settings.owner.is_none() && reading.level_is_known => {
             let is_new = before.observed_generation != Some(observed.generation);
             let copies = before.inherited_settings.as_deref();
-            let inheritance =
-                target.session.inheritance(&target.subject, copies, is_new, &mut state.sent_settings).await?;
+            let inheritance = target
+                .session
+                .inheritance(&target.subject, copies, is_new, &mut state.sent_settings, &Default::default())
+                .await?;
             if reading.level.own == Some(level) && inheritance.changes.is_empty() {
                 state.level_failures.forget();
             } else {
@@ -56,8 +58,8 @@ pub async fn observe(
     let mut rivals = lock(&env.config_claims).of_subject(target.subject.without_default_context());
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {
-        let identity = env.identity(&key.sibling(&config.spec.registry_ref.name))?;
-        declared_level(config, env).filter(|_| identity == target.session.connection.identity())
+        let identity = env.identity(&key.registry(&config.spec.registry_ref))?;
+        declared_level(config, env).filter(|_| identity == target.session.identity())
     };
     settings
         .required
@@ -93,8 +95,11 @@ async fn write(
         SetLevel::SubjectMissing => return Ok(Some("the registry does not find the subject".to_owned())),
         SetLevel::ReadOnly { message } | SetLevel::Refused { message } => return Ok(Some(message)),
     }
-    observed.settings.inheritance =
-        Some(session.inheritance(&target.subject, copies.as_deref(), false, &mut state.sent_settings).await?);
+    observed.settings.inheritance = Some(
+        session
+            .inheritance(&target.subject, copies.as_deref(), false, &mut state.sent_settings, &Default::default())
+            .await?,
+    );
     if let (Some(read), RegistryView::Read(reading)) = (read_subject::level(target).await?, &mut observed.registry) {
         reading.level = read;
     }

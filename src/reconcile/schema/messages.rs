@@ -5,6 +5,7 @@ use super::observed::{EngineAnswer, Explained, Latest, Observed};
 use crate::api::Level;
 use crate::compat::diff::listed;
 use crate::reconcile::conditions::one_line;
+use crate::reconcile::messages::registry_not_found;
 use crate::registry::Rejection;
 use crate::schema::Version;
 
@@ -27,6 +28,9 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
         Plan::PlannedLevel(level) => {
             format!("management is Observe, nothing was written: would set the level to {level}")
         }
+        Plan::Override(_) => {
+            format!("registering an incompatible change to subject {} under spec.override", subject(observed))
+        }
         Plan::Normalize => format!("registering a normalized version of subject {}", subject(observed)),
         Plan::Wait(wait) => waiting(observed, wait),
         Plan::Refused(refused) => self::refused(observed, refused),
@@ -40,9 +44,15 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     match plan {
         Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
         Plan::InSync(_) => "this schema is the latest version".to_owned(),
-        Plan::Refused(Refused::Incompatible { compared, .. }) => format!("not {level} compatible{}", against(compared)),
+        Plan::Refused(Refused::Incompatible { compared, .. }) => {
+            format!("not {level} compatible{}{}", against(compared), how_to_override(observed))
+        }
         Plan::Refused(Refused::ByEngine) => {
-            format!("not {} compatible, according to the operator's check", judged_level(observed))
+            format!(
+                "not {} compatible, according to the operator's check{}",
+                judged_level(observed),
+                how_to_override(observed)
+            )
         }
         Plan::Planned(_) if observed.has_planned_level() => {
             format!("no known violation of {level}, which would be set first; nothing was written")
@@ -57,6 +67,18 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
         Plan::Planned(_) => "compatible with the effective level; nothing was written".to_owned(),
         _ => "not checked; see Ready".to_owned(),
     }
+}
+
+fn how_to_override(observed: &Observed) -> String {
+    let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
+    let lead = match &observed.settings.requested_override {
+        None => "to register it anyway, add to spec:",
+        Some(it) if (new, old) == (&it.fingerprint, &it.replaces_fingerprint) => {
+            return "; this registry does not allow spec.override for this change".to_owned();
+        }
+        Some(_) => "spec.override is for another change; this one needs:",
+    };
+    format!("; {lead} override: {{fingerprint: {new:?}, replacesFingerprint: {old:?}, reason: \"WHY THIS IS SAFE\"}}")
 }
 
 /// The message of Compatible for a registered schema that violates the current level.
@@ -81,6 +103,9 @@ pub fn done(observed: &Observed, change: Change) -> String {
 fn in_sync(observed: &Observed, why: InSync) -> String {
     let (subject, latest) = (subject(observed), latest(observed));
     match (why, observed.last_applied.as_ref()) {
+        (InSync::Superseded, Some(applied)) if observed.settings.is_replica => {
+            format!("replicated as version {} of subject {subject}; {latest} is the latest", applied.version)
+        }
         (InSync::Superseded, Some(applied)) => format!(
             "another client registered {latest} of subject {subject}, which driftPolicy Ignore accepts; this \
              schema is version {}",
@@ -98,7 +123,9 @@ fn in_sync(observed: &Observed, why: InSync) -> String {
 fn waiting(observed: &Observed, wait: &Wait) -> String {
     let subject = subject(observed);
     match wait {
-        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {:?} to be created", observed.registry_name),
+        Wait::RegistryNotFound => {
+            format!("waiting for registry resource {:?} to exist and admit this namespace", observed.registry_name)
+        }
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
         Wait::Readback if observed.missing.is_some() => {
             format!("the registry does not return the last applied version of subject {subject}; retrying")
@@ -118,6 +145,10 @@ fn waiting(observed: &Observed, wait: &Wait) -> String {
             }
         },
         Wait::Input(error) => error.to_string(),
+        Wait::Replication => format!(
+            "waiting for this schema to be replicated to subject {subject} in registry {:?}",
+            observed.registry_name
+        ),
         Wait::Confirmation => format!(
             "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
         ),
@@ -327,16 +358,12 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
                 "subject {subject} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
             )
         }
-        Blocked::RegistryNotFound => format!(
-            "SchemaRegistry {:?} does not exist in this namespace; create it, or recreate this resource with the \
-             correct registryRef",
-            observed.registry_name
-        ),
+        Blocked::RegistryNotFound => registry_not_found(&observed.registry_name),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::VersionMissing { applied } => format!(
             "registry {:?} no longer has this schema as version {applied} of subject {subject}: it was deleted, \
-             or the registry was wiped{}; to register it again, recreate this resource{}",
+             or the registry was wiped{}; to register it again, set driftPolicy: Revert or recreate this resource{}",
             observed.registry_name,
             if has_versions(observed) { " and refilled" } else { "" },
             if has_versions(observed) { " with adoption: Update" } else { "" }
@@ -389,6 +416,9 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
 
 /// How the spec differs from the latest version.
 fn from_latest(observed: &Observed) -> String {
+    if observed.settings.contract_differs {
+        return " (in metadata or ruleSet)".to_owned();
+    }
     let Some(changes) = observed.reading().and_then(|reading| reading.from_latest.as_ref()) else {
         return String::new();
     };
@@ -488,6 +518,12 @@ fn doing(observed: &Observed, step: Step) -> String {
 
 /// Advice for an edit that the registry did not store.
 pub fn registry_ignored_change(observed: &Observed) -> Option<String> {
+    if observed.settings.contract_differs {
+        return Some(format!(
+            "registry {:?} did not store all of metadata and ruleSet; metadata needs Confluent 7.4, and rules need Confluent Enterprise or Cloud",
+            observed.registry_name
+        ));
+    }
     let latest = observed.reading()?.latest.as_ref()?;
     Some(format!(
         "registry {:?} treats this schema as version {} and did not store the difference{}; it is stored only \

@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod apply;
 pub mod canonical;
+pub mod contract;
 pub mod decision;
 pub mod dependents;
 pub mod drive;
@@ -13,6 +14,7 @@ pub mod messages;
 pub mod normalize;
 pub mod observe;
 pub mod observed;
+pub mod overrides;
 pub mod plan;
 pub mod read_subject;
 pub mod referents;

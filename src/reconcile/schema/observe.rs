@@ -16,18 +16,23 @@ use super::state::{ReadForm, SchemaState};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
 use super::{advice, evaluate, levels, normalize, referents};
-use crate::api::{Level, Management, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, VerdictChoice};
+use crate::api::{
+    DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig,
+    VerdictChoice,
+};
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::identity;
 use crate::reconcile::input_error::InputError;
+use crate::reconcile::naming::{NamingError, schema_subject};
 use crate::reconcile::object::key_of;
-use crate::reconcile::ownership::Claim;
+use crate::reconcile::ownership::{Claim, claimant};
 use crate::reconcile::session::{self, NoSession};
-use crate::reconcile::state::{Memory, within_the_hour};
+use crate::reconcile::state::{ObjectState, within_the_hour};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
 use crate::schema::{Subject, Version, comment_hides_definitions};
+use crate::sync::lock;
 
 /// A rejection is not reported for this long after a change of spec or level.
 const GRACE: Duration = Duration::from_secs(5);
@@ -43,7 +48,7 @@ pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
     env: &Arc<Env>,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) -> Observation {
     let key = key_of(schema);
     let generation = schema.metadata.generation.unwrap_or_default();
@@ -51,19 +56,23 @@ pub async fn observe(
     if schema.spec.schema_type == SchemaType::Protobuf && comment_hides_definitions(&text) {
         inputs.error = Some(InputError::FoldedComment);
     }
-    let form = form_of(schema.spec.schema_type, &text, generation, env, state).await;
+    let form = form_of(&schema.spec, &text, generation, env, state).await;
     let now = Instant::now();
     let age =
         state.generation_age(generation, before.observed_generation, now).filter(|_| env.mode == RunMode::Continuous);
     let provenance = provenance(schema, before, env, &state.own);
     state.own.has_pending_edit |=
         before.last_applied.is_some() && before.observed_generation != Some(generation) && !provenance.is_restored;
+    let (name, error) = subject_name(schema, before, &text, env);
+    // A syntax error explains a missing record name better.
+    inputs.error = inputs.error.or(error.filter(|_| form.is_ok()).map(InputError::Naming));
+    state.own.override_failed.take_if(|failed| state.is_requested || *failed != generation);
     let mut observed = Observed {
         generation,
         now: env.now(),
         paused_by: env.paused_by(schema, &schema.spec.registry_ref),
         claim: env.schema_claim(&key),
-        spec: spec(&schema.spec, &schema.name_any(), &form),
+        spec: spec(&schema.spec, &name, &form),
         last_applied: state.own.unreported.clone().or_else(|| applied_from(before)),
         unsettled_before: provenance.is_restored
             || is_unsettled_status(before)
@@ -75,7 +84,11 @@ pub async fn observe(
         config: ConfigView::Settled,
         undefined: None,
         inputs,
-        settings: SettingsState::default(),
+        settings: SettingsState {
+            requested_override: schema.spec.breaking_change.clone(),
+            override_failed: state.own.override_failed.is_some(),
+            ..SettingsState::default()
+        },
         provenance,
         unread_write: None,
         missing: None,
@@ -126,10 +139,10 @@ pub async fn observe(
             return Observation { observed, target: None };
         }
     };
-    state.own.failures.begin(&session.connection, state.is_asked_anew);
-    state.own.level_failures.begin(&session.connection, state.is_asked_anew);
-    state.own.rejection.take_if(|_| state.is_asked_anew);
-    let guard = env.turns.acquire(&session.connection.identity(), &subject).await;
+    state.own.failures.begin(&session.connection, state.is_requested);
+    state.own.level_failures.begin(&session.connection, state.is_requested);
+    state.own.rejection.take_if(|_| state.is_requested);
+    let guard = session.lock(&subject).await;
     // The resource may have changed while waiting for the permit and the lock.
     if !env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &session.connection) {
         return Observation { observed, target: None };
@@ -139,8 +152,21 @@ pub async fn observe(
     if observed.claim != Claim::Owner {
         return Observation { observed, target: None };
     }
+    if let Err(denied) = env.authorize(&session.connection.resource, schema, &subject) {
+        observed.registry = RegistryView::Away(denied);
+        return Observation { observed, target: None };
+    }
+    if session.connection.is_replica() {
+        // The version is looked up in every reconcile, as for a new resource.
+        (observed.settings.is_replica, observed.spec.drift_policy, observed.last_applied) =
+            (true, DriftPolicy::Ignore, None);
+    }
+    let is_key = crate::compat::advice::names_a_key(subject.as_str())
+        || schema.spec.subject_naming.as_ref().is_some_and(|it| it.role == RecordRole::Key);
+    let contract = crate::reconcile::schema::contract::declared(&schema.spec);
     let candidate = Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize };
-    let mut target = Target { session, subject, candidate, references: Vec::new(), form, _lock: guard };
+    let mut target =
+        Target { session, contract, is_key, subject, candidate, references: Vec::new(), form, _lock: guard };
     if let Err(unresolved) = resolve::resolve(&mut observed, &mut target, &before.references, age).await {
         match unresolved {
             Unresolved::Input(error) => observed.inputs.error = Some(error),
@@ -163,6 +189,26 @@ pub async fn observe(
     Observation { observed, target: Some(target) }
 }
 
+/// The subject to report, and the error if the spec names none or another one.
+fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -> (String, Option<NamingError>) {
+    let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
+    let registered = before.subject.clone().filter(|_| before.last_applied.is_some());
+    match (schema_subject(schema, text, env.context(&key, reference).as_deref()), registered) {
+        (Ok(to), Some(from)) if to != from => (from.clone(), Some(NamingError::Moved { from, to })),
+        (Ok(name), _) => {
+            // The watch cannot read a record name from a ConfigMap.
+            let mut claims = lock(&env.schema_claims);
+            if schema.spec.schema_from.is_some()
+                && claims.claimant(&key).is_some_and(|it| it.uid == schema.uid().unwrap_or_default())
+            {
+                claims.set(claimant(schema, reference, &name));
+            }
+            (name, None)
+        }
+        (Err(error), registered) => (registered.unwrap_or_default(), Some(error)),
+    }
+}
+
 async fn observe_settings(
     schema: &Schema,
     before: &SchemaStatus,
@@ -170,6 +216,9 @@ async fn observe_settings(
     target: &Target,
     state: &mut SchemaState,
 ) -> Result<(), RegistryFailure> {
+    if observed.settings.is_replica {
+        return Ok(());
+    }
     if target.has_unsupported_draft() {
         let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use draft-07 in $schema";
         observed.settings.advice.push(advice::plain(advice::UNSUPPORTED_DRAFT, message.to_owned()));
@@ -186,7 +235,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
     Provenance {
         uid: schema.uid(),
         is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
-        epoch: identity::epoch(env, &key_of(schema).sibling(&schema.spec.registry_ref.name)),
+        epoch: identity::epoch(env, &key_of(schema).registry(&schema.spec.registry_ref)),
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
     }
@@ -208,7 +257,7 @@ async fn observe_config(
     observed: &mut Observed,
     config: &SubjectConfig,
     target: &Target,
-    state: &mut Memory<SchemaState>,
+    state: &mut ObjectState<SchemaState>,
 ) {
     let env = &target.session.env;
     if is_unsettled(config, env) {
@@ -249,7 +298,7 @@ fn unheld(declared: Level, in_force: Level, is_set_next: bool) -> ConfigView {
     }
 }
 
-async fn read_level(observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) {
+async fn read_level(observed: &mut Observed, target: &Target, state: &mut ObjectState<SchemaState>) {
     match level(target).await {
         Ok(None) => {}
         Ok(Some(level)) => {
@@ -264,13 +313,13 @@ async fn read_level(observed: &mut Observed, target: &Target, state: &mut Memory
 }
 
 /// Extends the grace period after a level change, because a spec change may follow.
-fn extend_grace(observed: &mut Observed, level: Level, state: &mut Memory<SchemaState>) {
+fn extend_grace(observed: &mut Observed, level: Level, state: &mut ObjectState<SchemaState>) {
     let age = state.own.level_age(level, Instant::now());
     observed.grace_left = observed.grace_left.max(age.and_then(|age| GRACE.checked_sub(age)));
 }
 
 /// Reads the subject, and updates the state of pending writes and timers.
-pub async fn read(observed: &mut Observed, target: &Target, state: &mut Memory<SchemaState>) {
+pub async fn read(observed: &mut Observed, target: &Target, state: &mut ObjectState<SchemaState>) {
     let reading = match reading(observed, target, &mut state.own).await {
         Ok(reading) => state.own.as_taken(observed, reading),
         Err(failure) => {
@@ -316,7 +365,7 @@ async fn undefined(
 
 fn spec(spec: &SchemaSpec, name: &str, form: &ReadForm) -> Spec {
     Spec {
-        subject: Subject::parse(spec.subject.as_deref().unwrap_or(name)),
+        subject: Subject::parse(name),
         schema_type: spec.schema_type,
         fingerprint: form.as_ref().map(|(_, fingerprint)| fingerprint.clone()).map_err(Clone::clone),
         adoption: spec.adoption,

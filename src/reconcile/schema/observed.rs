@@ -6,7 +6,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{
     Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management,
-    Mode, ReferenceStatus, SchemaType,
+    Mode, Override, OverrideStatus, ReferenceStatus, SchemaType,
 };
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
@@ -104,6 +104,14 @@ pub struct SettingsState {
     pub(crate) inheritance: Option<Inheritance>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
+    pub(crate) is_replica: bool,
+    /// Whether the latest version lacks part of the declared data contract.
+    pub(crate) contract_differs: bool,
+    pub(crate) requested_override: Option<Override>,
+    /// Whether the registry rejected this generation even at NONE.
+    pub(crate) override_failed: bool,
+    /// The next `status.override`.
+    pub(crate) override_record: Option<OverrideStatus>,
     pub(crate) advice: Vec<AdviceStatus>,
 }
 
@@ -396,6 +404,16 @@ impl Observed {
     /// Whether the level is only planned, because of `management: Observe`.
     pub fn has_planned_level(&self) -> bool {
         self.reading().is_some_and(|reading| reading.level.source == LevelSource::Planned)
+    }
+
+    /// The fingerprints that an override of the pending change must name: the spec's and the latest version's.
+    pub(crate) fn override_pair(&self) -> Option<(&str, &str)> {
+        let latest = self.reading()?.latest.as_ref()?;
+        let applied = self.last_applied.as_ref().filter(|it| (it.version, it.id) == (latest.version, latest.id));
+        Some((
+            self.spec.fingerprint.as_ref().ok()?.as_str(),
+            applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?.as_str(),
+        ))
     }
 
     /// Whether the spec differs from the last applied schema.

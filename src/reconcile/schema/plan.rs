@@ -14,7 +14,7 @@ use crate::reconcile::ownership::Claim;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
 use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::Rejection;
-use crate::schema::Version;
+use crate::schema::{SubjectError, Version};
 
 /// The number of reverts in an hour after which the resource is Stalled.
 pub const REVERTS_AN_HOUR: usize = 3;
@@ -40,6 +40,7 @@ const RULES: &[Rule] = &[
     awaiting_readback,
     went_backwards,
     in_sync,
+    replica,
     version_missing,
     drifted,
     undefined,
@@ -72,7 +73,32 @@ fn first(rules: &[Rule], observed: &Observed) -> Option<Plan> {
 
 /// Returns the first obstacle to a change, or else the step that registers it.
 fn make(observed: &Observed, change: Change) -> Plan {
-    CHANGE_RULES.iter().find_map(|rule| rule(observed, change)).unwrap_or(Plan::Act(Step::Register(change)))
+    let plan = CHANGE_RULES.iter().find_map(|rule| rule(observed, change)).unwrap_or(Plan::Act(Step::Register(change)));
+    let is_rejected = matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine));
+    overridden(observed, change).filter(|_| is_rejected).unwrap_or(plan)
+}
+
+/// `spec.override` names exactly this change.
+fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
+    let request = observed
+        .settings
+        .requested_override
+        .as_ref()
+        .filter(|_| !observed.settings.override_failed && observed.is_pending())?;
+    let reading = reading(observed).filter(|it| it.level_is_known)?;
+    let changes_fixed_type = reading.one_type_a_subject && latest(observed)?.schema_type != observed.spec.schema_type;
+    let applies =
+        observed.override_pair()? == (&request.fingerprint, &request.replaces_fingerprint) && !changes_fixed_type;
+    applies.then_some(match reading.management {
+        Management::Full => Plan::Override(change),
+        Management::Observe => Plan::Planned(Step::Register(change)),
+    })
+}
+
+/// A replica is in sync once it has the version, even if newer ones have arrived too.
+fn replica(observed: &Observed) -> Option<Plan> {
+    let has_version = reading(observed).filter(|_| observed.settings.is_replica)?.spec_at.is_some();
+    Some(if has_version { Plan::InSync(InSync::Superseded) } else { Plan::Wait(Wait::Replication) })
 }
 
 /// Paused by annotation: nothing is read or written.
@@ -113,7 +139,10 @@ fn input_unavailable(observed: &Observed) -> Option<Plan> {
 
 /// The subject name or the schema text is invalid.
 fn invalid_text(observed: &Observed) -> Option<Plan> {
-    let subject = observed.spec.subject.as_ref().err().map(|error| Refused::Subject(error.to_string()));
+    // An unparsable text leaves a derived subject empty.
+    let is_own_error = |error: &&SubjectError| **error != SubjectError::Empty || observed.spec.fingerprint.is_ok();
+    let subject =
+        observed.spec.subject.as_ref().err().filter(is_own_error).map(|error| Refused::Subject(error.to_string()));
     let text = observed.spec.fingerprint.as_ref().err().map(|error| Refused::Text(error.to_string()));
     subject.or(text).map(Plan::Refused)
 }
@@ -183,7 +212,8 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
     }
 }
 
-/// The last applied version was deleted. Waits first, because a lagging node looks the same.
+/// The last applied version was deleted; `Revert` registers it again. Waits first,
+/// because a lagging node looks the same.
 fn version_missing(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?;
     if reading(observed)?.applied_is_there {
@@ -192,7 +222,22 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
     if observed.missing.is_some_and(|missing| missing < READBACK_TIMEOUT) {
         return Some(Plan::Wait(Wait::Readback));
     }
-    Some(Plan::Blocked(Blocked::VersionMissing { applied: applied.version }))
+    let change = match reading(observed)? {
+        SubjectSnapshot { spec_at: Some(version), can_make_latest, .. } => {
+            can_make_latest.then_some(Change::Revert(*version))
+        }
+        // An edit must not skip the review of an external version.
+        _ if observed.is_pending() && latest(observed).is_some_and(|it| it.version >= applied.version) => None,
+        _ => Some(next_version(observed)),
+    };
+    Some(
+        match change
+            .filter(|_| observed.spec.drift_policy == DriftPolicy::Revert && observed.reverts.len() < REVERTS_AN_HOUR)
+        {
+            Some(change) => make(observed, change),
+            None => Plan::Blocked(Blocked::VersionMissing { applied: applied.version }),
+        },
+    )
 }
 
 /// The spec is unchanged, and another client registered a newer version.

@@ -1,6 +1,7 @@
 //! Reads one subject, and locates the spec and the last applied version in it.
 
 use super::canonical::{form_in, references_of, with_references};
+use super::contract::{self, Match};
 use super::identify;
 use super::observed::{Applied, Latest, Observed, Sameness, SubjectSnapshot};
 use super::state::SchemaState;
@@ -39,7 +40,8 @@ pub async fn reading(
     if let Some(stored) = &stored {
         let is_spec = form.as_ref() == Some(&*target.form);
 
-        let stored_as = form.as_ref().filter(|_| !is_spec).map(CanonicalForm::fingerprint);
+        let stored_as =
+            form.as_ref().filter(|_| !is_spec || !target.contract.is_empty()).map(CanonicalForm::fingerprint);
         let found = if is_spec {
             (Sameness::Same, None)
         } else {
@@ -51,11 +53,21 @@ pub async fn reading(
             && session.server.implementation == Implementation::Confluent
             && (stored.schema_type, target.candidate.normalize) == (crate::api::SchemaType::Protobuf, Some(true))
             && !target.references.is_empty();
+        let mut sameness = if is_qualified { Sameness::Same } else { found.0 };
+        if sameness != Sameness::Other {
+            sameness = with_contract(sameness, observed, target, stored, stored_as.as_ref()).await?;
+        }
+        // The lookup ignores the contract.
+        if let Some(version) = spec_at
+            && contract::compare(target, version).await? == Match::Different
+        {
+            spec_at = None;
+        }
         latest = Some(Latest {
             version: stored.version,
             id: stored.id,
             schema_type: stored.schema_type,
-            sameness: if is_qualified { Sameness::Same } else { found.0 },
+            sameness,
             refers: !stored.references.is_empty(),
             has_same_text: form.as_ref().is_some_and(|form| form.canonical() == target.form.canonical()),
             stored: stored_as,
@@ -122,6 +134,23 @@ pub async fn reading(
         engine_binds,
         from_latest,
         lost,
+    })
+}
+
+/// Takes the declared contract into account for a latest version whose text matches.
+async fn with_contract(
+    of_text: Sameness,
+    observed: &mut Observed,
+    target: &Target,
+    latest: &Stored,
+    stored_as: Option<&Fingerprint>,
+) -> Result<Sameness, RegistryFailure> {
+    let found = contract::compare(target, latest.version).await?;
+    observed.settings.contract_differs = found != Match::Equal;
+    Ok(match found {
+        Match::Equal => of_text,
+        _ if found == Match::Unsupported || was_registered_as(observed, latest, stored_as) => Sameness::SameToRegistry,
+        _ => Sameness::Other,
     })
 }
 

@@ -4,9 +4,10 @@ use crate::api::{Follow, Reason, Schema, SchemaReference, condition, find_condit
 use crate::reconcile::dependencies::{config_map_of, subject_of};
 use crate::reconcile::env::Env;
 use crate::reconcile::input_error::InputError;
-use crate::reconcile::object::key_of;
+use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::references::{Available, Declared, find_path, pinned_version};
 use crate::schema::Subject;
+use crate::sync::lock;
 
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.
 pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Declared>, InputError> {
@@ -46,18 +47,16 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
         return Some(target.name.clone());
     }
     let subject = subject_of(from)?.qualify(reference.subject.as_ref()?);
-    let owns = |it: &Schema| {
-        subject_of(it).is_some_and(|own| own.without_default_context() == subject) && share_registry(from, it, env)
+    let (claimants, namespace) = (lock(&env.schema_claims).of_subject(&subject), key_of(from).namespace);
+    let owns = |key: &ObjectKey| {
+        key.namespace == namespace && env.with_schema(key, |it| share_registry(from, it, env)) == Some(true)
     };
-    let all = env.resources.schemas();
-    let siblings =
-        all.iter().filter_map(|it| it.0.as_ref().ok()).filter(|it| it.metadata.namespace == from.metadata.namespace);
-    siblings.filter(|it| owns(it)).map(|it| key_of(it).name).min()
+    claimants.into_iter().find(owns).map(|key| key.name)
 }
 
 /// Whether two Schemas use the same registry, possibly through different SchemaRegistry resources.
 pub fn share_registry(one: &Schema, other: &Schema, env: &Env) -> bool {
-    let [one, other] = [one, other].map(|schema| key_of(schema).sibling(&schema.spec.registry_ref.name));
+    let [one, other] = [one, other].map(|schema| key_of(schema).registry(&schema.spec.registry_ref));
     one == other || env.identity(&one) == env.identity(&other)
 }
 

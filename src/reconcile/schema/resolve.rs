@@ -125,7 +125,7 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
     }
     // The registry may have rewritten the text.
     for normalize in [false, true] {
-        let submission = Submission { candidate: &target.candidate, references: &references };
+        let submission = Submission { candidate: &target.candidate, references: &references, contract: None };
         let lookup = connection.client.lookup_submission(&target.subject, submission, normalize).await;
         if !matches!(lookup, Err(RegistryError::CandidateFailed { .. }))
             && connection.track(lookup)? == Lookup::Found(latest.version)

@@ -33,6 +33,8 @@ pub struct SchemaState {
     pub(crate) text_digest: [u8; 32],
     /// The spec was edited and has not been in sync since. Outlasts a reconcile that fails after the edit.
     pub(crate) has_pending_edit: bool,
+    /// The generation whose override the registry did not accept.
+    pub(crate) override_failed: Option<i64>,
     /// The current input error, and when it first occurred.
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.
@@ -64,7 +66,7 @@ pub struct SchemaState {
     /// The cached versions, while a change is pending.
     pub texts: Texts,
     /// The engine's last inputs and result.
-    pub judged: Option<(Question, Evaluation)>,
+    pub judged: Option<(EvaluationKey, Evaluation)>,
     /// The version list when the latest version was last evaluated.
     pub came_after: Option<Vec<Version>>,
     /// The registry's errors for a candidate at a level.
@@ -226,7 +228,7 @@ fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
 
 /// The cache key of an engine result.
 #[derive(Debug, PartialEq)]
-pub struct Question {
+pub struct EvaluationKey {
     pub(crate) candidate: Option<Fingerprint>,
     pub(crate) history: Vec<(Version, Option<SchemaId>)>,
     pub(crate) level: Level,

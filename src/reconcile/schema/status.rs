@@ -6,8 +6,8 @@ use super::decision::{Blocked, InSync, Plan, Refused, Wait};
 use super::observed::{Applied, Declarer, Explained, Observed, RegistryView, Sameness};
 use super::{advice, messages, status};
 use crate::api::{
-    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, Reason, Schema, SchemaStatus,
-    ViolationStatus, condition, find_condition,
+    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, OverrideStatus, Reason, Schema,
+    SchemaStatus, ViolationStatus, condition, find_condition,
 };
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
@@ -94,6 +94,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         id,
+        last_override: override_record(observed, last_applied_status.as_ref()),
         last_applied: last_applied_status,
         candidate: fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned()),
         compatibility,
@@ -130,6 +131,18 @@ fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i6
         }
         None => (before.latest_version, before.id),
     }
+}
+
+/// Adds the version once it is registered, and drops an override that was withdrawn before that.
+fn override_record(observed: &Observed, applied: Option<&LastApplied>) -> Option<OverrideStatus> {
+    let mut record = observed.settings.override_record.clone()?;
+    record.version =
+        record.version.or(applied.filter(|it| it.fingerprint == record.request.fingerprint).map(|it| it.version));
+    Some(record).filter(|it| {
+        it.version.is_some()
+            || it.restore_level.is_some()
+            || observed.settings.requested_override.as_ref() == Some(&it.request)
+    })
 }
 
 fn recent_reverts(observed: &Observed) -> Vec<Time> {
@@ -281,7 +294,8 @@ pub fn is_ready(status: &SchemaStatus) -> bool {
 }
 
 /// Reasons that must not stay in status once the registry is unavailable.
-const TRANSIENT: [Reason; 12] = [
+const TRANSIENT: [Reason; 13] = [
+    Reason::AccessDenied,
     Reason::RegistryIdentityChanged,
     Reason::InvalidCredentials,
     Reason::ConfigMapNotFound,
@@ -309,7 +323,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
         Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
-        Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
+        Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
             (Truth::False, Progress::Reconciling, Reason::Progressing)
         }
         Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
@@ -338,6 +352,7 @@ fn wait_reason(wait: &Wait) -> Reason {
         Wait::RegistryAway(failure) => failure.reason,
         Wait::Input(error) => error.reason(),
         Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
+        Wait::Replication => Reason::AwaitingReplication,
         Wait::Config => Reason::WaitingForConfig,
         Wait::Grace { .. } => Reason::Progressing,
         Wait::RegistryFailed { .. } => Reason::RegistryError,

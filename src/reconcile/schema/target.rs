@@ -6,7 +6,7 @@ use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{self, Named, Unresolved};
 use crate::reconcile::session::Session;
-use crate::reconcile::subject_lock::Turn;
+use crate::reconcile::subject_lock::SubjectGuard;
 use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
 
@@ -15,12 +15,15 @@ pub struct Target {
     pub session: Session,
     pub subject: Subject,
     pub candidate: Candidate,
+    /// The declared metadata and rule set.
+    pub contract: crate::registry::contract::Contract,
+    pub is_key: bool,
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
     pub form: Arc<CanonicalForm>,
     /// Excludes other reconciles of the subject.
-    pub _lock: Turn,
+    pub _lock: SubjectGuard,
 }
 
 impl Target {
@@ -45,7 +48,7 @@ impl Target {
     }
 
     pub fn submission(&self) -> Submission<'_> {
-        Submission { candidate: &self.candidate, references: &self.references }
+        Submission { candidate: &self.candidate, references: &self.references, contract: None }
     }
 
     /// The direct references, as the registry would store them.

@@ -24,7 +24,11 @@ pub(crate) async fn apply(
         return;
     }
     let Inheritance { copies, changes, .. } = observed.inheritance.clone().unwrap_or_default();
-    let result = connection.client.set_config(subject, set.level, &changes).await;
+    // In one request, so that the subject is never without a setting that it inherited before.
+    let mut body = observed.settings.clone();
+    body.retain(|name, _| name != crate::registry::admin::MODE && connection.client.has_settings());
+    body.extend(changes.clone());
+    let result = connection.client.set_config(subject, set.level, &body).await;
     connection.record(&result);
     let answer = match result {
         Ok(SetLevel::Stored) => Answer::Stored,
@@ -44,7 +48,9 @@ pub(crate) async fn apply(
         state.record_write(set, Instant::now());
         if !changes.is_empty() {
             state.sent_settings = changes;
-            let read_back = session.inheritance(subject, copies.as_deref(), false, &mut state.sent_settings).await;
+            let read_back = session
+                .inheritance(subject, copies.as_deref(), false, &mut state.sent_settings, &observed.settings)
+                .await;
             observed.inheritance = read_back.ok().or(observed.inheritance.take());
         }
         observed.registry = read(session, subject, None).await.unwrap_or_else(RegistryView::Away);

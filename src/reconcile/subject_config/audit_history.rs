@@ -38,7 +38,7 @@ pub async fn audit(
     {
         return Some(previous.clone());
     }
-    let history = history::read_listed(session, subject, &live, &mut Texts::default()).await.ok()?;
+    let history = history::read_listed(session, subject, None, &live, &mut Texts::default()).await.ok()?;
     let server = &session.server;
     let profile = choose(server.implementation, server.version.as_deref()).profile;
     session.blocking(move || evaluate(&history, level, profile)).await

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use super::plan::{self, Observed, Plan};
 use super::state::{ConfigState, Set};
 use super::{apply, audit_history, observe};
-use crate::api::{SubjectConfig, SubjectConfigStatus};
+use crate::api::{Reason, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::env::Env;
 use crate::reconcile::object::key_of;
-use crate::reconcile::state::Memory;
+use crate::reconcile::state::ObjectState;
 use crate::reconcile::written::newest;
 
 /// The result of one reconcile, ready to be reported.
@@ -22,11 +22,12 @@ pub struct Outcome {
 }
 
 /// Brings the subject's level in line with the resource.
-pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut Memory<ConfigState>) -> Outcome {
+pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> Outcome {
     let version = config.metadata.resource_version.as_deref();
     let before = newest(config.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     let (mut observed, session) = observe::observe(config, &before, env, state).await;
+    let (session, _guard) = session.unzip();
     let mut plan = plan::plan(&observed);
     // Emit the event once the read-back confirms the write.
     let mut set = state.own.confirmed.take();
@@ -57,6 +58,29 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut Memory<Co
     }
     if let Some(session) = &session {
         observed.history = audit_history::audit(&mut observed, &plan, &before, session).await;
+    }
+    if let (Some(session), Ok(subject)) = (&session, observed.subject.clone()) {
+        let result = match plan {
+            Plan::InSync => {
+                crate::reconcile::subject_config::other_settings::apply(
+                    &mut observed,
+                    &before,
+                    session,
+                    &subject,
+                    &mut state.own,
+                )
+                .await
+            }
+            Plan::Planned(_) if session.connection.is_replica() => {
+                Err(crate::reconcile::settings::not_written(session, "level"))
+            }
+            _ => Ok(()),
+        };
+        match result {
+            Err(failure) if failure.reason == Reason::Planned => plan = Plan::PlannedSettings(failure.message),
+            Err(failure) => plan = plan::unavailable(&failure),
+            Ok(()) => {}
+        }
     }
     Outcome { before, observed, plan, set }
 }

@@ -4,6 +4,7 @@ pub mod apply;
 pub mod audit_history;
 pub mod drive;
 pub mod observe;
+pub mod other_settings;
 pub mod plan;
 pub mod readiness;
 pub mod state;

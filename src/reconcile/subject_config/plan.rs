@@ -53,6 +53,8 @@ pub struct Observed {
     pub is_empty: bool,
     /// The subject's inherited settings, if they were read.
     pub inheritance: Option<Inheritance>,
+    /// The declared settings besides the level, under the registry's names.
+    pub settings: crate::registry::settings::Settings,
 }
 
 /// The result of reading the registry.
@@ -106,6 +108,8 @@ pub enum Plan {
     Set(Level),
     /// `management: Observe`: the level would be set.
     Planned(Level),
+    /// `management: Observe`: other settings would be written.
+    PlannedSettings(String),
     /// Retry later.
     Wait(Wait),
     /// A user has to act.
@@ -240,7 +244,7 @@ fn registry_unavailable(observed: &Observed) -> Option<Plan> {
     }
 }
 
-fn unavailable(failure: &RegistryFailure) -> Plan {
+pub(crate) fn unavailable(failure: &RegistryFailure) -> Plan {
     let failure = failure.clone();
     if failure.passes {
         Plan::Wait(Wait::RegistryAway(failure))

@@ -30,6 +30,7 @@ fn observed() -> Observed {
         history: None,
         is_empty: false,
         inheritance: None,
+        settings: Default::default(),
     }
 }
 

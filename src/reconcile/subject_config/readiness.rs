@@ -36,11 +36,13 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     status.observed_generation != config.metadata.generation || (reconciling.is_some() && !waits_for_schema)
 }
 
-/// The declared level, unless the SubjectConfig is paused or being deleted.
+/// The declared level, unless the SubjectConfig is paused, denied or being deleted.
 pub fn declared_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
     let is_active =
         config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
-    config.spec.compatibility.filter(|_| is_active)
+    let ready = config.status.as_ref().and_then(|status| find_condition(&status.conditions, condition::READY));
+    let is_denied = ready.is_some_and(|ready| ready.reason == Reason::AccessDenied.as_str());
+    config.spec.compatibility.filter(|_| is_active && !is_denied)
 }
 
 /// Whether its next reconcile would restore its level.

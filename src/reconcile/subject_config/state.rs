@@ -7,6 +7,7 @@ use tokio::time::Instant;
 
 use crate::api::{Level, SubjectConfigStatus};
 use crate::reconcile::retry::Failures;
+use crate::reconcile::settings::Unconfirmed;
 use crate::reconcile::written::Written;
 
 /// The in-memory state of one SubjectConfig between reconciles.
@@ -21,6 +22,8 @@ pub struct ConfigState {
     pub(crate) held_at: Option<i64>,
     /// Restores that may not be in status yet.
     pub(crate) put_backs: Vec<Time>,
+    pub(crate) unconfirmed: Unconfirmed,
+    pub(crate) unconfirmed_unlock: Unconfirmed,
     /// Failed attempts to write the level.
     pub(crate) failures: Failures<Level>,
     /// The inherited settings of the last write, until they are read back.

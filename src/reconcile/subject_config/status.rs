@@ -4,6 +4,7 @@ use super::plan::{Blocked, Observed, PUT_BACKS_AN_HOUR, Plan, RegistryView, Wait
 use crate::api::{LevelStatus, RECONCILE_ANNOTATION, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
 use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::messages::registry_not_found;
 use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 
 /// The CRD's limit for `status.plan`.
@@ -28,13 +29,19 @@ pub fn status(observed: &Observed, plan: &Plan, before: &SubjectConfigStatus) ->
                 .clone()
                 .or_else(|| before.history.clone().filter(|previous| Some(previous.level) == observed.wanted)),
             plan: match plan {
+                Plan::PlannedSettings(what) => Some(what.clone()),
                 Plan::Planned(level) => Some(one_line(&would_set(observed, &level.to_string()), MAX_PLAN)),
                 _ => None,
             },
             put_backs: observed.put_backs.clone(),
             inherited_settings: match &observed.inheritance {
-                Some(inheritance) if !matches!(plan, Plan::Planned(_)) => inheritance.copies.clone(),
-                _ => before.inherited_settings.clone().filter(|_| observed.wanted.is_some()),
+                Some(inheritance) if !matches!(plan, Plan::Planned(_) | Plan::PlannedSettings(_)) => {
+                    inheritance.copies.clone()
+                }
+                _ => before
+                    .inherited_settings
+                    .clone()
+                    .filter(|_| observed.wanted.is_some() || !observed.settings.is_empty()),
             },
             advice: observed.inheritance.iter().filter_map(|inheritance| inheritance.advice()).collect(),
             conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
@@ -62,7 +69,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync => (Truth::True, Progress::Settled, Reason::InSync),
         Plan::Set(_) => (Truth::False, Progress::Reconciling, Reason::Progressing),
-        Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
+        Plan::PlannedSettings(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
         Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
         Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked_reason(blocked)),
     };
@@ -101,6 +108,10 @@ fn message(observed: &Observed, plan: &Plan) -> String {
                  {by}"
             )
         }
+        Plan::PlannedSettings(what) => format!("management is Observe, nothing was written: {what}"),
+        Plan::InSync if observed.wanted.is_none() && !observed.settings.is_empty() => {
+            format!("the settings of subject {subject} match the spec")
+        }
         Plan::InSync => match (level(observed), observed.wanted) {
             (Some(level), None) => format!(
                 "the level of subject {subject} is not managed (spec.compatibility is unset); the effective level \
@@ -135,7 +146,9 @@ fn broken(observed: &Observed) -> String {
 
 fn waiting(observed: &Observed, wait: &Wait) -> String {
     match wait {
-        Wait::RegistryNotFound => format!("waiting for SchemaRegistry {:?} to be created", observed.registry_name),
+        Wait::RegistryNotFound => {
+            format!("waiting for registry resource {:?} to exist and admit this namespace", observed.registry_name)
+        }
         Wait::RegistryAway(failure) => format!("{}; retrying", failure.message),
         Wait::Readback => format!(
             "registry {:?} accepted the level for subject {} but does not return it yet; retrying",
@@ -165,10 +178,7 @@ fn blocked_message(observed: &Observed, blocked: &Blocked) -> String {
             )
         }
         Blocked::Subject(why) => why.clone(),
-        Blocked::RegistryNotFound => format!(
-            "SchemaRegistry {registry:?} does not exist in this namespace; create it, or recreate this resource \
-             with the correct registryRef"
-        ),
+        Blocked::RegistryNotFound => registry_not_found(registry),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
         Blocked::ReadOnly(why) => format!(
             "registry {registry:?} is read-only for subject {subject} ({}); the level is set once the mode is \
@@ -176,7 +186,7 @@ fn blocked_message(observed: &Observed, blocked: &Blocked) -> String {
             one_line(why, 300)
         ),
         Blocked::Refused(why) => {
-            format!("registry {registry:?} rejected this level for subject {subject}: {}", one_line(why, 300))
+            format!("registry {registry:?} rejected the configuration of subject {subject}: {}", one_line(why, 300))
         }
         Blocked::RegistryFails { message } => format!(
             "registry {registry:?} repeatedly fails to set the level of subject {subject} ({message}); see the \

@@ -31,6 +31,8 @@ pub struct CanonicalForm {
     text: String,
     /// Name, qualified subject and version of each reference. Their order does not matter.
     references: BTreeSet<(String, String, i64)>,
+    /// The declared data contract. Part of the fingerprint, but not of equality.
+    contract: Option<String>,
 }
 
 /// The hash of a canonical form, as in status: `2:sha256:…`.
@@ -48,7 +50,7 @@ impl CanonicalForm {
             SchemaType::Protobuf => protobuf::tokens(text)?,
         };
         let statements = (schema_type == SchemaType::Protobuf).then(|| protobuf::canonical(&text)).flatten();
-        Ok(CanonicalForm { schema_type, statements, text, references: BTreeSet::new() })
+        Ok(CanonicalForm { schema_type, statements, text, references: BTreeSet::new(), contract: None })
     }
 
     /// The same text as a version of `subject` with these references: name, subject and version.
@@ -59,6 +61,10 @@ impl CanonicalForm {
     ) -> CanonicalForm {
         let qualified = references.into_iter().map(|(name, to, version)| (name.into(), subject.qualify(to), version));
         CanonicalForm { references: qualified.collect(), ..self }
+    }
+
+    pub(crate) fn with_contract(self, contract: serde_json::Map<String, Value>) -> CanonicalForm {
+        CanonicalForm { contract: (!contract.is_empty()).then(|| written(&contract.into())), ..self }
     }
 
     /// The text alone.
@@ -108,6 +114,9 @@ impl CanonicalForm {
         hash.update(text);
         for (name, subject, version) in references {
             hash.update(format!("\0{}:{name}{}:{subject}{version}", name.len(), subject.len()));
+        }
+        if let Some(contract) = &self.contract {
+            hash.update(format!("\0contract{contract}"));
         }
         let mut written = format!("{algorithm}:sha256:");
         for byte in hash.finalize() {

@@ -7,13 +7,13 @@ use super::sent::{Sent, sent};
 use super::{Answered, version_not_found};
 use crate::fake::http::{Answer, Request};
 use crate::fake::judge::{Comparison, Difference, Judge};
-use crate::fake::store::{Entry, GLOBAL, Store};
+use crate::fake::store::{Entry, Store};
 
 /// Messages truncate the old schema to this length.
 const OLD_SCHEMA: usize = 10_240;
 
 fn level_of(store: &Store, subject: &str) -> String {
-    let config = store.configs.get(subject).or_else(|| store.configs.get(GLOBAL));
+    let config = store.config(subject);
     let level = config.and_then(|config| config.get("compatibility")?.as_str());
     level.unwrap_or("BACKWARD").to_owned()
 }
@@ -39,7 +39,7 @@ pub fn incompatibilities(store: &Store, judge: &Judge, subject: &str, sent: &Sen
     if level == "NONE" {
         return Vec::new();
     }
-    let settings = store.configs.get(subject).or_else(|| store.configs.get(GLOBAL));
+    let settings = store.config(subject);
     let validate = settings.is_some_and(|settings| settings.get("validateFields") == Some(&json!(true)));
     for old in targets {
         let mut messages = against(judge, sent, old, level.trim_end_matches("_TRANSITIVE"));

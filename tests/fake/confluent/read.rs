@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::sent::{sent, without_stamp};
 use super::{Answered, subject_not_found, unknown, version_not_found};
 use crate::fake::http::{Answer, Request};
-use crate::fake::store::{Entry, Store, guid};
+use crate::fake::store::{Entry, Store, context, guid, qualified};
 
 pub fn subjects(store: &Store, request: &Request) -> Answer {
     let (deleted, only) = (request.flag("deleted"), request.flag("deletedOnly"));
@@ -97,13 +97,16 @@ pub fn by_id(store: &Store, request: &Request, id: &str, what: &[&str]) -> Answe
     let Ok(number) = id.parse::<i64>() else {
         return Err(Answer::error(404, 404, "HTTP 404 Not Found"));
     };
-    let Some((subject, entry)) = store.by_id(number) else {
+    let asked = request.param("subject").unwrap_or_default();
+    let is_visible = |name: &str| context(name) == context(asked) || name == qualified(name, asked);
+    let Some((subject, entry)) = store.everything().find(|(name, entry)| entry.id == number && is_visible(name)) else {
         let message =
             if what.is_empty() { format!("Schema {number} not found") } else { "Schema not found".to_owned() };
         return Err(Answer::error(404, 40403, message));
     };
-    let holders =
-        store.everything().filter(|(_, other)| other.id == number && (request.flag("deleted") || !other.deleted));
+    let holders = store
+        .everything()
+        .filter(|(name, other)| is_visible(name) && other.id == number && (request.flag("deleted") || !other.deleted));
     match what {
         [] => {
             let mut body = stored(subject, entry, true);

@@ -9,7 +9,7 @@ use super::{Answered, mode_of, not_permitted, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::judge::Judge;
 use crate::fake::references::may_delete;
-use crate::fake::store::{Entry, Store};
+use crate::fake::store::{Entry, Store, context};
 
 /// Kafka's maximum record size.
 const LARGEST: usize = 1 << 20;
@@ -42,6 +42,11 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     let as_sent = sent.metadata.clone();
     sent.metadata = sent.metadata.or_else(|| store.latest(subject)?.metadata.clone());
     for (setting, overrides) in [("defaultMetadata", false), ("overrideMetadata", true)] {
+        for part in ["tags", "sensitive"] {
+            if let Some(value) = store.setting(subject, setting).get(part) {
+                sent.metadata.get_or_insert_default()[part] = value.clone();
+            }
+        }
         for (name, value) in store.setting(subject, setting)["properties"].as_object().into_iter().flatten() {
             let property = &mut sent.metadata.get_or_insert_default()["properties"][name];
             if overrides || property.is_null() {
@@ -92,8 +97,12 @@ fn may_register(store: &Store, subject: &str, id: Option<i64>) -> Answered<()> {
     writable(store, subject)?;
     let import = ["IMPORT", "FORWARD"].contains(&mode_of(store, subject).as_str());
     match id {
-        Some(_) if !import => Err(not_permitted(format!("Subject {subject} in context  is not in import mode"))),
-        None if import => Err(not_permitted(format!("Subject {subject} in context  is not in read-write mode"))),
+        Some(_) if !import => {
+            Err(not_permitted(format!("Subject {subject} in context {} is not in import mode", context(subject))))
+        }
+        None if import => {
+            Err(not_permitted(format!("Subject {subject} in context {} is not in read-write mode", context(subject))))
+        }
         _ => Ok(()),
     }
 }
@@ -101,7 +110,10 @@ fn may_register(store: &Store, subject: &str, id: Option<i64>) -> Answered<()> {
 fn import(store: &mut Store, subject: &str, sent: Sent, id: i64, version: Option<i64>) -> Answered {
     let accepted = store.by_id(id).is_some_and(|(_, entry)| entry.text != sent.canonical.text);
     if accepted {
-        return Err(not_permitted(format!("Overwrite new schema with id {id} in context  is not permitted.")));
+        return Err(not_permitted(format!(
+            "Overwrite new schema with id {id} in context {} is not permitted.",
+            context(subject)
+        )));
     }
     let version = version.unwrap_or_else(|| store.next_version(subject));
     let entry = add(store, subject, sent, Some(id), version);
@@ -112,8 +124,11 @@ fn import(store: &mut Store, subject: &str, sent: Sent, id: i64, version: Option
 fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i64) -> Entry {
     let same =
         |entry: &Entry| sent.is_kind_of(entry) && entry.text == sent.canonical.text && entry.metadata == sent.metadata;
-    let known = store.everything().find(|(_, entry)| same(entry)).map(|(_, entry)| entry.id);
-    let id = id.or(known).unwrap_or(store.next_id);
+    let known = store
+        .everything()
+        .find(|(name, entry)| context(name) == context(subject) && same(entry))
+        .map(|(_, entry)| entry.id);
+    let id = id.or(known).unwrap_or_else(|| store.next_id_for(subject));
     let is_replaced =
         |entry: &&Entry| entry.deleted && entry.id == id && may_delete(store, subject, &[entry.version], true).is_ok();
     let replaced: Vec<i64> = store.all(subject).filter(is_replaced).map(|entry| entry.version).collect();

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::Answered;
 use crate::fake::http::{Answer, Request};
-use crate::fake::references::{Linked, link};
+use crate::fake::references::{Linked, link_for};
 use crate::fake::store::{Entry, Store, guid};
 use crate::fake::text::{self, Canonical};
 
@@ -32,10 +32,13 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
         return Err(Answer::error(422, 42201, format!("Invalid schema type {schema_type}")));
     }
     let raw = body["schema"].as_str().unwrap_or_default().to_owned();
-    let metadata = body.get("metadata").filter(|metadata| !metadata.is_null()).cloned();
+    let parts = |all: &serde_json::Map<String, Value>| {
+        all.clone().into_iter().filter(|(_, it)| it.as_object().is_none_or(|it| !it.is_empty())).collect()
+    };
+    let metadata: Option<Value> = body["metadata"].as_object().map(parts);
     let normalize = request.flag("normalize") || store.setting(subject, "normalize") == true;
     let rejected = |cause: String| Answer::error(422, 42201, invalid(subject, &schema_type, &raw, &cause));
-    let Linked { mut references, texts } = link(store, &body["references"]).map_err(rejected)?;
+    let Linked { mut references, texts } = link_for(store, subject, &body["references"]).map_err(rejected)?;
     let canonical = text::confluent(&schema_type, &raw, normalize, &texts).map_err(rejected)?;
     if normalize {
         references.dedup();
@@ -100,7 +103,11 @@ impl Sent {
 /// Metadata without the version stamp.
 pub fn without_stamp(metadata: Option<&Value>) -> Option<Value> {
     let mut metadata = metadata?.clone();
-    let properties = metadata["properties"].as_object_mut()?;
-    properties.remove("confluent:version");
-    (!properties.is_empty()).then_some(metadata)
+    let was_empty = metadata.as_object()?.is_empty();
+    if let Some(Value::Object(properties)) = metadata.get_mut("properties") {
+        properties.remove("confluent:version");
+    }
+    let parts = metadata.as_object_mut()?;
+    parts.retain(|_, part| part.as_object().is_none_or(|it| !it.is_empty()));
+    (was_empty || !parts.is_empty()).then_some(metadata)
 }

@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Answered, not_permitted, subject_not_found, unknown, writable};
 use crate::fake::http::{Answer, Request};
-use crate::fake::store::{GLOBAL, Store};
+use crate::fake::store::{GLOBAL, Store, scopes};
 
 const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
@@ -27,7 +27,7 @@ pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
         "GET" => {
             let own = store.configs.get(subject);
             let inherit = request.flag("defaultToGlobal") || subject == GLOBAL;
-            match own.or_else(|| store.configs.get(GLOBAL).filter(|_| inherit)) {
+            match own.or_else(|| store.config(subject).filter(|_| request.flag("defaultToGlobal"))) {
                 Some(config) => Ok(Answer::ok(read_config(config))),
                 None if inherit => Ok(Answer::ok(read_config(&Map::new()))),
                 None => Err(Answer::error(
@@ -85,13 +85,14 @@ fn known_level(word: &str) -> Answered<String> {
 /// The config in GET format, with the default level if none is set.
 fn read_config(config: &Map<String, Value>) -> Value {
     let mut body = config.clone();
+    body.retain(|_, value| value != "");
     let level = body.remove("compatibility").unwrap_or_else(|| json!("BACKWARD"));
     body.insert("compatibilityLevel".to_owned(), level);
     Value::Object(body)
 }
 
 pub fn mode_of(store: &Store, subject: &str) -> String {
-    let mode = store.modes.get(subject).or_else(|| store.modes.get(GLOBAL));
+    let mode = scopes(subject).into_iter().find_map(|scope| store.modes.get(scope));
     mode.cloned().unwrap_or_else(|| "READWRITE".to_owned())
 }
 

@@ -30,6 +30,30 @@ pub fn beyond_references(step: &Step) -> Option<&'static str> {
     [routes, segments, queries, fields, contexts].iter().find_map(|rule| rule(step))
 }
 
+/// Whether a step is of a kind that the operator sends to manage settings, contexts, contracts and deletions.
+pub fn is_administration(step: &Step) -> bool {
+    let fits = |(key, value): (&String, &Value)| match key.as_str() {
+        "normalize" | "validateFields" | "validateRules" => value.is_boolean() || value.is_null(),
+        "schema" | "schemaType" | "compatibility" | "mode" | "alias" | "compatibilityGroup" => {
+            value.is_string() || value.is_null()
+        }
+        "compatibilityPolicy" => value == "STRICT" || value == "LENIENT" || value.is_null(),
+        "metadata" | "defaultMetadata" | "overrideMetadata" | "defaultRuleSet" | "overrideRuleSet" => {
+            value.is_object() || value.is_null()
+        }
+        "ruleSet" => step.is_write(),
+        "version" | "id" => value.is_i64(),
+        key => key == "references",
+    };
+    let is_prefixed =
+        matches!(path(step)[..], ["contexts", _, "config" | "mode", ..] | ["contexts", _, "subjects", _, ..]);
+    step.request.body.iter().filter_map(Value::as_object).flatten().all(fits)
+        && (step.request.method != "PUT" || step.request.body.is_some())
+        && (is_prefixed || routes(step).is_none())
+        && [segments, queries, negotiation, crashes, parsers, cut].iter().all(|rule| rule(step).is_none())
+        && schemas(Flavour::Confluent, step).is_none()
+}
+
 fn routes(step: &Step) -> Option<&'static str> {
     let known = matches!(
         path(step).as_slice(),

@@ -61,6 +61,121 @@ spec:
               A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the
               same namespace name it in registryRef.
             properties:
+              access:
+                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry."
+                items:
+                  description: Grants some namespaces the right to manage some subjects.
+                  properties:
+                    allow:
+                      description: The values that those resources may declare.
+                      properties:
+                        deletionPolicies:
+                          description: "The permitted deletion policies besides Retain. Unset: SoftDelete and Reset."
+                          items:
+                            enum:
+                            - Retain
+                            - SoftDelete
+                            - HardDelete
+                            - Reset
+                            type: string
+                          maxItems: 4
+                          type: array
+                        levels:
+                          description: "The permitted compatibility levels. compatibilityGroup and LENIENT weaken the check, and need NONE here. Unset: all."
+                          items:
+                            enum:
+                            - NONE
+                            - BACKWARD
+                            - BACKWARD_TRANSITIVE
+                            - FORWARD
+                            - FORWARD_TRANSITIVE
+                            - FULL
+                            - FULL_TRANSITIVE
+                            type: string
+                          maxItems: 7
+                          type: array
+                        modes:
+                          description: "The permitted subject modes. Unset: none."
+                          items:
+                            enum:
+                            - READWRITE
+                            - READONLY
+                            - READONLY_OVERRIDE
+                            - IMPORT
+                            - FORWARD
+                            type: string
+                          maxItems: 5
+                          type: array
+                        override:
+                          description: "Whether a Schema may use spec.override. Unset: no."
+                          type: boolean
+                      type: object
+                    namespaceSelector:
+                      description: The namespaces that the rule applies to. An empty selector matches all.
+                      properties:
+                        matchExpressions:
+                          description: Further requirements, all of which must hold.
+                          items:
+                            description: A requirement on one label.
+                            properties:
+                              key:
+                                description: The label key.
+                                maxLength: 317
+                                type: string
+                              operator:
+                                description: In, NotIn, Exists or DoesNotExist.
+                                enum:
+                                - In
+                                - NotIn
+                                - Exists
+                                - DoesNotExist
+                                type: string
+                              values:
+                                description: The values for In and NotIn.
+                                items:
+                                  maxLength: 63
+                                  minLength: 1
+                                  type: string
+                                maxItems: 256
+                                type: array
+                            required:
+                            - key
+                            - operator
+                            type: object
+                          maxItems: 16
+                          type: array
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: >-
+                            Labels that the namespace must have. Use kubernetes.io/metadata.name to select
+                            by name.
+                          maxProperties: 256
+                          type: object
+                      type: object
+                    resources:
+                      description: "The kinds that the rule grants: Schema, SubjectConfig. Unset: both."
+                      items:
+                        enum:
+                        - Schema
+                        - SubjectConfig
+                        type: string
+                      maxItems: 2
+                      type: array
+                    subjects:
+                      description: "Subject patterns, with an asterisk for any text and ? for one character. They are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
+                      items:
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      type: array
+                  required:
+                  - namespaceSelector
+                  type: object
+                maxItems: 256
+                type: array
               auth:
                 description: "Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be in this namespace and have the label schemaregistrar.dev/credentials: \"true\"."
                 properties:
@@ -202,6 +317,14 @@ spec:
                 x-kubernetes-validations:
                 - message: set at most one of basic, bearer and oauth2
                   rule: "(has(self.basic) ? 1 : 0) + (has(self.bearer) ? 1 : 0) + (has(self.oauth2) ? 1 : 0) <= 1"
+              context:
+                description: >-
+                  The schema context of every subject of this connection, such as staging.
+                  Immutable.
+                maxLength: 200
+                minLength: 1
+                pattern: ^\.?[A-Za-z0-9_][-.A-Za-z0-9_]*$
+                type: string
               driftCheckSeconds:
                 default: 600
                 description: >-
@@ -211,6 +334,35 @@ spec:
                 maximum: 86400
                 minimum: 5
                 type: integer
+              global:
+                description: >-
+                  Settings of the whole registry, or of spec.context if that is set. Unset fields
+                  are not managed.
+                properties:
+                  compatibility:
+                    description: The level of subjects that have none of their own.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  mode:
+                    description: The mode of subjects that have none of their own.
+                    enum:
+                    - READWRITE
+                    - READONLY
+                    - READONLY_OVERRIDE
+                    - IMPORT
+                    - FORWARD
+                    type: string
+                  normalize:
+                    description: Whether schemas are normalized on registration and lookup (Confluent).
+                    type: boolean
+                type: object
               headers:
                 description: Extra headers for every registry request, at most 16.
                 items:
@@ -303,6 +455,14 @@ spec:
                 - Full
                 - Observe
                 type: string
+              role:
+                description: >-
+                  Primary (default) or Replica. A replica is fed by another system and never
+                  written to; a Schema is Ready once its version has arrived.
+                enum:
+                - Primary
+                - Replica
+                type: string
               tls:
                 description: TLS settings for https:// URLs.
                 properties:
@@ -380,8 +540,8 @@ spec:
                   - message: the port must be a number from 1 to 65535
                     rule: "!isURL(self) || url(self).getPort() == '' || (url(self).getPort().size() <= 5 && int(url(self).getPort()) >= 1 && int(url(self).getPort()) <= 65535)"
                   - message: >-
-                      a URL with a context is not supported yet; leave out all from /contexts/ on,
-                      and name the context in the subject, like :.context:orders
+                      a URL must not contain a context; remove everything from /contexts/ on, and set
+                      spec.context
                     rule: "!self.matches(r'(?i)/contexts/([.:]|%2e|%3a)')"
                 maxItems: 8
                 minItems: 1
@@ -397,6 +557,13 @@ spec:
             required:
             - urls
             type: object
+            x-kubernetes-validations:
+            - message: >-
+                context is immutable, because changing it would move every subject; create
+                another registry resource
+              rule: >-
+                has(self.context) == has(oldSelf.context) && (!has(self.context) ||
+                self.context == oldSelf.context)
           status:
             default:
               observedGeneration: -1

@@ -107,17 +107,83 @@ spec:
                 - FULL
                 - FULL_TRANSITIVE
                 type: string
+              deletionPolicy:
+                description: >-
+                  The effect of deleting this resource. Retain (default) keeps the subject.
+                  SoftDelete deletes it, but existing records can still be decoded. HardDelete deletes
+                  it permanently.
+                enum:
+                - Retain
+                - SoftDelete
+                - HardDelete
+                type: string
               driftPolicy:
                 default: Report
-                description: "What to do when another client registers a newer version. Report (default): report it and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4 or newer). Ignore: accept the newer version."
+                description: "What to do when another client registers a newer version. Report (default): report it and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4 or newer). Ignore: accept the newer version. Revert also registers a deleted version again."
                 enum:
                 - Report
                 - Revert
                 - Ignore
                 type: string
+              metadata:
+                description: >-
+                  Data contract metadata (Confluent). Unset parts are inherited from the latest
+                  version; {} clears all.
+                properties:
+                  properties:
+                    additionalProperties:
+                      maxLength: 4096
+                      type: string
+                    description: Free-form properties, such as owner.
+                    maxProperties: 256
+                    type: object
+                  sensitive:
+                    description: The names of sensitive properties.
+                    items:
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    type: array
+                  tags:
+                    additionalProperties:
+                      items:
+                        maxLength: 256
+                        type: string
+                      maxItems: 64
+                      type: array
+                    description: Tags by field path.
+                    maxProperties: 256
+                    type: object
+                type: object
               normalize:
                 description: "Whether the registry normalizes the text before it stores it. Unset: the registry's configuration decides."
                 type: boolean
+              override:
+                description: >-
+                  Permits one incompatible change. The Compatible condition of a rejected Schema
+                  has the block to paste.
+                properties:
+                  fingerprint:
+                    description: The fingerprint of the new schema.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  reason:
+                    description: Why the change is safe. Recorded in status and in an event.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  replacesFingerprint:
+                    description: The fingerprint of the latest version.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                required:
+                - fingerprint
+                - reason
+                - replacesFingerprint
+                type: object
               references:
                 description: Other schemas that the text uses, at most 100. List direct references only.
                 items:
@@ -183,9 +249,10 @@ spec:
                 properties:
                   kind:
                     default: SchemaRegistry
-                    description: "The kind of the registry resource. Default: SchemaRegistry."
+                    description: SchemaRegistry (default) or ClusterSchemaRegistry.
                     enum:
                     - SchemaRegistry
+                    - ClusterSchemaRegistry
                     type: string
                   name:
                     default: default
@@ -194,6 +261,231 @@ spec:
                     minLength: 1
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     type: string
+                type: object
+              ruleSet:
+                description: >-
+                  Data contract rules (Confluent Enterprise and Cloud). Unset parts are inherited
+                  from the latest version; {} clears all.
+                properties:
+                  domainRules:
+                    description: Rules that validate or transform records.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  encodingRules:
+                    description: Rules that apply to the serialized payload.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  migrationRules:
+                    description: Rules that convert records between versions.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
                 type: object
               schema:
                 description: >-
@@ -238,10 +530,47 @@ spec:
                 - PROTOBUF
                 type: string
               subject:
-                description: "The subject, such as orders-value. Immutable. Unset: the name of this resource."
+                description: "The subject, such as orders-value. Immutable. Unset: from subjectNaming, or else the name of this resource."
                 maxLength: 1024
                 minLength: 1
                 type: string
+              subjectNaming:
+                description: Derives the subject from a topic or the record name. Immutable.
+                properties:
+                  record:
+                    description: "The full record name. Unset: the name of the Avro type, of the first Protobuf message, or the JSON Schema title."
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  role:
+                    default: VALUE
+                    description: VALUE (default) or KEY.
+                    enum:
+                    - KEY
+                    - VALUE
+                    type: string
+                  strategy:
+                    default: TOPIC_NAME
+                    description: >-
+                      TOPIC_NAME (default) gives topic-value or topic-key. RECORD_NAME gives the
+                      record name, and TOPIC_RECORD_NAME gives topic-record.
+                    enum:
+                    - TOPIC_NAME
+                    - RECORD_NAME
+                    - TOPIC_RECORD_NAME
+                    type: string
+                  topic:
+                    description: The Kafka topic.
+                    maxLength: 249
+                    minLength: 1
+                    pattern: ^[-._a-zA-Z0-9]+$
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: >-
+                    topic is required for TOPIC_NAME and TOPIC_RECORD_NAME, and not allowed for
+                    RECORD_NAME
+                  rule: has(self.topic) == (self.strategy != 'RECORD_NAME')
             type: object
             x-kubernetes-validations:
             - message: registryRef is immutable; create another Schema for another registry
@@ -250,6 +579,12 @@ spec:
               rule: >-
                 has(self.subject) == has(oldSelf.subject) && (!has(self.subject) ||
                 self.subject == oldSelf.subject)
+            - message: set at most one of subject and subjectNaming
+              rule: "!has(self.subject) || !has(self.subjectNaming)"
+            - message: subjectNaming is immutable; create another Schema for another subject
+              rule: >-
+                has(self.subjectNaming) == has(oldSelf.subjectNaming) &&
+                (!has(self.subjectNaming) || self.subjectNaming == oldSelf.subjectNaming)
             - message: set exactly one of schema and schemaFrom
               rule: has(self.schema) != has(self.schemaFrom)
           status:
@@ -568,6 +903,47 @@ spec:
                   status was restored from a backup.
                 maxLength: 64
                 type: string
+              override:
+                description: The override that is in progress or was last used.
+                properties:
+                  fingerprint:
+                    description: The fingerprint of the new schema.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  inherited:
+                    description: Whether that level was inherited.
+                    type: boolean
+                  reason:
+                    description: Why the change is safe. Recorded in status and in an event.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
+                  replacesFingerprint:
+                    description: The fingerprint of the latest version.
+                    maxLength: 128
+                    minLength: 1
+                    type: string
+                  restoreLevel:
+                    description: The level to restore. Present only while the subject's level may be NONE.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  version:
+                    description: The version that it registered. Absent while it is in progress.
+                    format: int64
+                    type: integer
+                required:
+                - fingerprint
+                - reason
+                - replacesFingerprint
+                type: object
               plan:
                 description: "The pending change, if the registry has management: Observe."
                 maxLength: 1024

@@ -57,6 +57,12 @@ spec:
           spec:
             description: The configuration of one subject.
             properties:
+              alias:
+                description: >-
+                  Makes this subject another name for the given one. An empty string removes the
+                  alias.
+                maxLength: 1024
+                type: string
               compatibility:
                 description: "The compatibility level. BACKWARD: the new version can read data written with the latest. FORWARD: the latest can read data written with the new version. FULL: both. BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE, FULL_TRANSITIVE: the same against every version. NONE: no check. Unset: not managed."
                 enum:
@@ -68,6 +74,544 @@ spec:
                 - FULL
                 - FULL_TRANSITIVE
                 type: string
+              compatibilityGroup:
+                description: >-
+                  A metadata property; only versions with the same value are compared. An empty
+                  string removes it.
+                maxLength: 256
+                type: string
+              compatibilityPolicy:
+                description: STRICT, or LENIENT to accept new optional properties in an open JSON Schema.
+                enum:
+                - STRICT
+                - LENIENT
+                type: string
+              defaultMetadata:
+                description: Metadata that a new version gets unless it sets its own.
+                properties:
+                  properties:
+                    additionalProperties:
+                      maxLength: 4096
+                      type: string
+                    description: Free-form properties, such as owner.
+                    maxProperties: 256
+                    type: object
+                  sensitive:
+                    description: The names of sensitive properties.
+                    items:
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    type: array
+                  tags:
+                    additionalProperties:
+                      items:
+                        maxLength: 256
+                        type: string
+                      maxItems: 64
+                      type: array
+                    description: Tags by field path.
+                    maxProperties: 256
+                    type: object
+                type: object
+              defaultRuleSet:
+                description: Rules that a new version gets unless it sets its own.
+                properties:
+                  domainRules:
+                    description: Rules that validate or transform records.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  encodingRules:
+                    description: Rules that apply to the serialized payload.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  migrationRules:
+                    description: Rules that convert records between versions.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
+              deletionPolicy:
+                description: >-
+                  The effect of deleting this resource. Retain (default) keeps the settings.
+                  Reset restores the inherited value of each setting that still has the declared one.
+                enum:
+                - Retain
+                - Reset
+                type: string
+              mode:
+                description: >-
+                  READWRITE, READONLY, READONLY_OVERRIDE or IMPORT. Like all settings, it is not
+                  managed if unset.
+                enum:
+                - READWRITE
+                - READONLY
+                - READONLY_OVERRIDE
+                - IMPORT
+                - FORWARD
+                type: string
+              normalize:
+                description: Whether schemas are normalized on registration and lookup.
+                type: boolean
+              overrideMetadata:
+                description: Metadata that takes precedence over a new version's.
+                properties:
+                  properties:
+                    additionalProperties:
+                      maxLength: 4096
+                      type: string
+                    description: Free-form properties, such as owner.
+                    maxProperties: 256
+                    type: object
+                  sensitive:
+                    description: The names of sensitive properties.
+                    items:
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    maxItems: 256
+                    type: array
+                  tags:
+                    additionalProperties:
+                      items:
+                        maxLength: 256
+                        type: string
+                      maxItems: 64
+                      type: array
+                    description: Tags by field path.
+                    maxProperties: 256
+                    type: object
+                type: object
+              overrideRuleSet:
+                description: Rules that take precedence over a new version's.
+                properties:
+                  domainRules:
+                    description: Rules that validate or transform records.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  encodingRules:
+                    description: Rules that apply to the serialized payload.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                  migrationRules:
+                    description: Rules that convert records between versions.
+                    items:
+                      description: One rule of a data contract.
+                      properties:
+                        disabled:
+                          description: Whether clients skip the rule.
+                          type: boolean
+                        doc:
+                          description: A description.
+                          maxLength: 4096
+                          type: string
+                        expr:
+                          description: The expression.
+                          maxLength: 16384
+                          type: string
+                        kind:
+                          description: CONDITION or TRANSFORM.
+                          enum:
+                          - CONDITION
+                          - TRANSFORM
+                          type: string
+                        mode:
+                          description: WRITE, READ or WRITEREAD; for a migration, UPGRADE, DOWNGRADE or UPDOWN.
+                          enum:
+                          - UPGRADE
+                          - DOWNGRADE
+                          - UPDOWN
+                          - WRITE
+                          - READ
+                          - WRITEREAD
+                          type: string
+                        name:
+                          description: The unique name of the rule.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                        onFailure:
+                          description: The action on failure, such as ERROR or DLQ.
+                          maxLength: 64
+                          type: string
+                        onSuccess:
+                          description: The action on success.
+                          maxLength: 64
+                          type: string
+                        params:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: Parameters of the executor.
+                          maxProperties: 256
+                          type: object
+                        tags:
+                          description: The field tags that the rule applies to.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                        type:
+                          description: The executor, such as CEL, CEL_FIELD, JSONATA or ENCRYPT.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - kind
+                      - mode
+                      - name
+                      - type
+                      type: object
+                    maxItems: 64
+                    type: array
+                type: object
               registryRef:
                 default:
                   kind: SchemaRegistry
@@ -76,9 +620,10 @@ spec:
                 properties:
                   kind:
                     default: SchemaRegistry
-                    description: "The kind of the registry resource. Default: SchemaRegistry."
+                    description: SchemaRegistry (default) or ClusterSchemaRegistry.
                     enum:
                     - SchemaRegistry
+                    - ClusterSchemaRegistry
                     type: string
                   name:
                     default: default
@@ -93,6 +638,12 @@ spec:
                 maxLength: 1024
                 minLength: 1
                 type: string
+              validateFields:
+                description: Whether the registry rejects the use of reserved fields.
+                type: boolean
+              validateRules:
+                description: Whether the registry validates data contract rules.
+                type: boolean
             type: object
             x-kubernetes-validations:
             - message: registryRef is immutable; create another SubjectConfig for another registry

@@ -34,7 +34,7 @@ impl Adviser<'_> {
         if !self.change.promises(direction) {
             return;
         }
-        let (name, names, version) = (of.name, super::quoted_list(names), &self.version);
+        let (name, names, version) = (of.name, crate::compat::advice::protobuf::quoted_list(names), &self.version);
         let (code, message, remedy) = match direction {
             Direction::Backward => (
                 Code::EnumDefaultHides,

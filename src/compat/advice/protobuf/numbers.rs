@@ -154,7 +154,7 @@ impl Adviser<'_> {
 
     /// Reports several renumbered members at once, typically all those after an inserted one.
     fn numbers_changed(&mut self, of: &ParentType<'_>, names: &[&str]) {
-        let (names, owner, old) = (super::quoted_list(names), of.describe(), &self.version);
+        let (names, owner, old) = (crate::compat::advice::protobuf::quoted_list(names), of.describe(), &self.version);
         let message =
             format!("{names} of {owner} were renumbered; their values written with {old} are misread or lost");
         let remedy = format!("keep the numbers from {old} and give additions unused numbers");

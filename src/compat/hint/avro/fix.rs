@@ -161,7 +161,7 @@ impl SchemaEditor<'_, '_> {
         self.add_item(self.source.record_of(subject)?.get("fields")?, &self.old[was.span()])
     }
 
-    /// Restores a type that the hint can describe in full. [`super::revert`] handles other types.
+    /// Restores a type that the hint can describe in full. [`crate::compat::hint::avro::revert`] handles other types.
     fn restore_type(&self, subject: &Element, was: &Json) -> Option<String> {
         let with_type = self
             .replaced(self.source.type_of(subject)?.span(), &self.old[was.span()])

@@ -6,7 +6,7 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::operands::Operands;
 use crate::compat::model::rule::avro::Rule;
 
-/// Describes the fix for a finding. Covers only edits that [`super::fix`] can apply, so that hints can be verified.
+/// Describes the fix for a finding. Covers only edits that [`crate::compat::hint::avro::fix`] can apply, so that hints can be verified.
 pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String> {
     let Finding { rule, facts: operands, .. } = difference;
     let subject = &difference.facts.subject;

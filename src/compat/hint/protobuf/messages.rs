@@ -5,7 +5,7 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::protobuf::Rule;
 
-/// Describes the fix for a finding, if there is one. [`super::fix`] applies it.
+/// Describes the fix for a finding, if there is one. [`crate::compat::hint::protobuf::fix`] applies it.
 pub(crate) fn hint(difference: &Finding, direction: Direction) -> Option<String> {
     use Direction::{Backward, Forward};
     let Operands { subject, reader, writer } = &difference.facts;

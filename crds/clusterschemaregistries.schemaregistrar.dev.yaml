@@ -1,0 +1,675 @@
+# Generated from src/api by: UPDATE_CRDS=1 cargo test --test pure
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: clusterschemaregistries.schemaregistrar.dev
+spec:
+  group: schemaregistrar.dev
+  names:
+    categories:
+    - registrar
+    kind: ClusterSchemaRegistry
+    plural: clusterschemaregistries
+    shortNames:
+    - rcregistry
+    singular: clusterschemaregistry
+  scope: Cluster
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: Ready
+      type: string
+    - jsonPath: .status.implementation.name
+      name: Implementation
+      type: string
+    - jsonPath: .status.implementation.version
+      name: Version
+      type: string
+    - jsonPath: .status.compatibility
+      name: Level
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .spec.urls[0]
+      name: URL
+      priority: 1
+      type: string
+    - jsonPath: .spec.management
+      name: Management
+      priority: 1
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].message
+      name: Message
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: >-
+          A connection to one Kafka schema registry, shared by the namespaces in
+          spec.access. Its Secrets are in the operator's namespace.
+        properties:
+          spec:
+            description: >-
+              A connection to one Kafka Schema Registry. Schemas and SubjectConfigs of the
+              same namespace name it in registryRef.
+            properties:
+              access:
+                description: "The namespaces that may use this registry, and their permissions. One rule must permit everything that a resource declares. Unset: nobody for a ClusterSchemaRegistry, and no restriction for a SchemaRegistry."
+                items:
+                  description: Grants some namespaces the right to manage some subjects.
+                  properties:
+                    allow:
+                      description: The values that those resources may declare.
+                      properties:
+                        deletionPolicies:
+                          description: "The permitted deletion policies besides Retain. Unset: SoftDelete and Reset."
+                          items:
+                            enum:
+                            - Retain
+                            - SoftDelete
+                            - HardDelete
+                            - Reset
+                            type: string
+                          maxItems: 4
+                          type: array
+                        levels:
+                          description: "The permitted compatibility levels. compatibilityGroup and LENIENT weaken the check, and need NONE here. Unset: all."
+                          items:
+                            enum:
+                            - NONE
+                            - BACKWARD
+                            - BACKWARD_TRANSITIVE
+                            - FORWARD
+                            - FORWARD_TRANSITIVE
+                            - FULL
+                            - FULL_TRANSITIVE
+                            type: string
+                          maxItems: 7
+                          type: array
+                        modes:
+                          description: "The permitted subject modes. Unset: none."
+                          items:
+                            enum:
+                            - READWRITE
+                            - READONLY
+                            - READONLY_OVERRIDE
+                            - IMPORT
+                            - FORWARD
+                            type: string
+                          maxItems: 5
+                          type: array
+                        override:
+                          description: "Whether a Schema may use spec.override. Unset: no."
+                          type: boolean
+                      type: object
+                    namespaceSelector:
+                      description: The namespaces that the rule applies to. An empty selector matches all.
+                      properties:
+                        matchExpressions:
+                          description: Further requirements, all of which must hold.
+                          items:
+                            description: A requirement on one label.
+                            properties:
+                              key:
+                                description: The label key.
+                                maxLength: 317
+                                type: string
+                              operator:
+                                description: In, NotIn, Exists or DoesNotExist.
+                                enum:
+                                - In
+                                - NotIn
+                                - Exists
+                                - DoesNotExist
+                                type: string
+                              values:
+                                description: The values for In and NotIn.
+                                items:
+                                  maxLength: 63
+                                  minLength: 1
+                                  type: string
+                                maxItems: 256
+                                type: array
+                            required:
+                            - key
+                            - operator
+                            type: object
+                          maxItems: 16
+                          type: array
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 4096
+                            type: string
+                          description: >-
+                            Labels that the namespace must have. Use kubernetes.io/metadata.name to select
+                            by name.
+                          maxProperties: 256
+                          type: object
+                      type: object
+                    resources:
+                      description: "The kinds that the rule grants: Schema, SubjectConfig. Unset: both."
+                      items:
+                        enum:
+                        - Schema
+                        - SubjectConfig
+                        type: string
+                      maxItems: 2
+                      type: array
+                    subjects:
+                      description: "Subject patterns, with an asterisk for any text and ? for one character. They are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."
+                      items:
+                        maxLength: 1024
+                        minLength: 1
+                        type: string
+                      maxItems: 64
+                      type: array
+                  required:
+                  - namespaceSelector
+                  type: object
+                maxItems: 256
+                type: array
+              auth:
+                description: "Credentials: at most one of basic, bearer and oauth2. Secrets used for auth, headers or a client certificate must be in this namespace and have the label schemaregistrar.dev/credentials: \"true\"."
+                properties:
+                  basic:
+                    description: HTTP basic authentication. On Confluent Cloud, the API key and secret.
+                    properties:
+                      passwordKey:
+                        default: password
+                        description: "The key of the password. Default: password."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      secretRef:
+                        description: The Secret with the user name and password.
+                        properties:
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      usernameKey:
+                        default: username
+                        description: "The key of the user name. Default: username."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                    required:
+                    - secretRef
+                    type: object
+                  bearer:
+                    description: A static bearer token.
+                    properties:
+                      secretRef:
+                        description: The Secret with the token.
+                        properties:
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                      tokenKey:
+                        default: token
+                        description: "The key of the token. Default: token."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                    required:
+                    - secretRef
+                    type: object
+                  oauth2:
+                    description: The OAuth2 client credentials grant. Tokens are renewed before they expire.
+                    properties:
+                      clientIdRef:
+                        description: The Secret key with the client id.
+                        properties:
+                          key:
+                            description: The key that holds the value.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - key
+                        - name
+                        type: object
+                      clientSecretRef:
+                        description: The Secret key with the client secret.
+                        properties:
+                          key:
+                            description: The key that holds the value.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            type: string
+                          name:
+                            description: The name of the object, in the namespace of this resource.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - key
+                        - name
+                        type: object
+                      identityPoolId:
+                        description: >-
+                          The identity pool on Confluent Cloud, such as pool-abcd. Sent as the header
+                          Confluent-Identity-Pool-Id.
+                        maxLength: 256
+                        minLength: 1
+                        type: string
+                      logicalCluster:
+                        description: >-
+                          The registry's cluster id on Confluent Cloud, such as lsrc-abc123. Sent as the
+                          header target-sr-cluster.
+                        maxLength: 256
+                        minLength: 1
+                        type: string
+                      scopes:
+                        description: The scopes to request.
+                        items:
+                          description: One OAuth2 scope.
+                          maxLength: 512
+                          minLength: 1
+                          type: string
+                        maxItems: 32
+                        type: array
+                      tokenUrl:
+                        description: The token endpoint of the identity provider.
+                        maxLength: 2048
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: tokenUrl must be an http:// or https:// URL without a user, password or fragment
+                          rule: self.matches(r'^(?i:https?)://[^/?#@\s]+([/?][^#\s]*)?$')
+                    required:
+                    - clientIdRef
+                    - clientSecretRef
+                    - tokenUrl
+                    type: object
+                type: object
+                x-kubernetes-validations:
+                - message: set at most one of basic, bearer and oauth2
+                  rule: "(has(self.basic) ? 1 : 0) + (has(self.bearer) ? 1 : 0) + (has(self.oauth2) ? 1 : 0) <= 1"
+              context:
+                description: >-
+                  The schema context of every subject of this connection, such as staging.
+                  Immutable.
+                maxLength: 200
+                minLength: 1
+                pattern: ^\.?[A-Za-z0-9_][-.A-Za-z0-9_]*$
+                type: string
+              driftCheckSeconds:
+                default: 600
+                description: >-
+                  Seconds between drift checks of a converged subject, with 10% jitter. Default
+                  600, 5 to 86,400.
+                format: int32
+                maximum: 86400
+                minimum: 5
+                type: integer
+              global:
+                description: >-
+                  Settings of the whole registry, or of spec.context if that is set. Unset fields
+                  are not managed.
+                properties:
+                  compatibility:
+                    description: The level of subjects that have none of their own.
+                    enum:
+                    - NONE
+                    - BACKWARD
+                    - BACKWARD_TRANSITIVE
+                    - FORWARD
+                    - FORWARD_TRANSITIVE
+                    - FULL
+                    - FULL_TRANSITIVE
+                    type: string
+                  mode:
+                    description: The mode of subjects that have none of their own.
+                    enum:
+                    - READWRITE
+                    - READONLY
+                    - READONLY_OVERRIDE
+                    - IMPORT
+                    - FORWARD
+                    type: string
+                  normalize:
+                    description: Whether schemas are normalized on registration and lookup (Confluent).
+                    type: boolean
+                type: object
+              headers:
+                description: Extra headers for every registry request, at most 16.
+                items:
+                  description: A header that is sent with every registry request.
+                  properties:
+                    name:
+                      description: The name of the header, such as X-Registry-GroupId.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                    secretKeyRef:
+                      description: The Secret key with the value.
+                      properties:
+                        key:
+                          description: The key that holds the value.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[-._a-zA-Z0-9]+$
+                          type: string
+                        name:
+                          description: The name of the object, in the namespace of this resource.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                      required:
+                      - key
+                      - name
+                      type: object
+                    value:
+                      description: A literal value, visible to everyone who can read this resource.
+                      maxLength: 4096
+                      type: string
+                  required:
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of value and secretKeyRef
+                    rule: has(self.value) != has(self.secretKeyRef)
+                maxItems: 16
+                type: array
+              identity:
+                description: "The name by which subject ownership identifies this registry. Set it if two registries report the same cluster id, to the same value on all resources for one registry. Unset: the cluster id, or else the URL."
+                maxLength: 253
+                minLength: 1
+                type: string
+              implementation:
+                default: Auto
+                description: "The registry product: Auto, Confluent, Karapace, Redpanda or Apicurio. Auto (default) detects it. Set it if a gateway prevents detection."
+                enum:
+                - Auto
+                - Confluent
+                - Karapace
+                - Redpanda
+                - Apicurio
+                type: string
+              limits:
+                default:
+                  maxInFlight: 16
+                  requestsPerSecond: 100
+                  timeoutSeconds: 15
+                description: The load that the operator may put on the registry.
+                properties:
+                  maxInFlight:
+                    default: 16
+                    description: The maximum number of subjects reconciled concurrently. Default 16, 1 to 1,024.
+                    format: int32
+                    maximum: 1024
+                    minimum: 1
+                    type: integer
+                  requestsPerSecond:
+                    default: 100
+                    description: The maximum average request rate. Default 100, 1 to 100,000.
+                    format: int32
+                    maximum: 100000
+                    minimum: 1
+                    type: integer
+                  timeoutSeconds:
+                    default: 15
+                    description: The timeout of one request, in seconds. Default 15, 1 to 120.
+                    format: int32
+                    maximum: 120
+                    minimum: 1
+                    type: integer
+                type: object
+              management:
+                default: Full
+                description: "Whether the operator writes to the registry. Full (default): it applies the resources. Observe: it only reports planned changes, in the column PLAN (-o wide)."
+                enum:
+                - Full
+                - Observe
+                type: string
+              role:
+                description: >-
+                  Primary (default) or Replica. A replica is fed by another system and never
+                  written to; a Schema is Ready once its version has arrived.
+                enum:
+                - Primary
+                - Replica
+                type: string
+              tls:
+                description: TLS settings for https:// URLs.
+                properties:
+                  caRef:
+                    description: "The PEM certificates to trust for the registry. Unset: the system's CA bundle."
+                    properties:
+                      key:
+                        default: ca.crt
+                        description: "The key of the certificates. Default: ca.crt."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      kind:
+                        default: Secret
+                        description: Secret (default) or ConfigMap.
+                        enum:
+                        - Secret
+                        - ConfigMap
+                        type: string
+                      name:
+                        description: The name of the object, in the namespace of this resource.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  clientCertificateRef:
+                    description: A Secret with tls.crt and tls.key, for mutual TLS.
+                    properties:
+                      name:
+                        description: The name of the object, in the namespace of this resource.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - name
+                    type: object
+                  insecureSkipVerify:
+                    default: false
+                    description: "Accept any certificate from the registry. For testing only; reported as the condition Insecure. Default: false."
+                    type: boolean
+                  serverName:
+                    description: "The name that the registry's certificate must have. Unset: the host of the URL."
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                type: object
+              urls:
+                description: >-
+                  1 to 8 base URLs of one registry, such as http://registry.kafka:8081. When one
+                  fails, the next is used. A path prefix is kept, as in
+                  http://apicurio:8080/apis/ccompat/v7. A user or password in the URL is rejected.
+                items:
+                  description: "A base URL: http or https, host, port and path."
+                  maxLength: 2048
+                  minLength: 1
+                  type: string
+                  x-kubernetes-validations:
+                  - message: >-
+                      a URL must start with http:// or https:// and a host, such as
+                      http://registry.kafka:8081
+                    rule: self.matches(r'^(?i:https?)://[^/?#\s]')
+                  - message: a URL must not contain a user or password; use spec.auth
+                    rule: "!self.contains('@')"
+                  - message: >-
+                      a URL must not contain a query, fragment or whitespace; use the registry's base
+                      URL
+                    rule: "!self.matches(r'[?#\\s]')"
+                  - message: not a valid URL; expected a form like http://registry.kafka:8081
+                    rule: isURL(self) && url(self).getHostname() != ''
+                  - message: the port must be a number from 1 to 65535
+                    rule: "!isURL(self) || url(self).getPort() == '' || (url(self).getPort().size() <= 5 && int(url(self).getPort()) >= 1 && int(url(self).getPort()) <= 65535)"
+                  - message: >-
+                      a URL must not contain a context; remove everything from /contexts/ on, and set
+                      spec.context
+                    rule: "!self.matches(r'(?i)/contexts/([.:]|%2e|%3a)')"
+                maxItems: 8
+                minItems: 1
+                type: array
+              verdict:
+                default: Auto
+                description: "The checks that a change must pass. Auto (default): the registry's, and the operator's if it knows the registry's rules. Both: the operator's too, even for an unrecognised release. Registry: only the registry's; the operator just explains."
+                enum:
+                - Auto
+                - Both
+                - Registry
+                type: string
+            required:
+            - urls
+            type: object
+            x-kubernetes-validations:
+            - message: >-
+                context is immutable, because changing it would move every subject; create
+                another registry resource
+              rule: >-
+                has(self.context) == has(oldSelf.context) && (!has(self.context) ||
+                self.context == oldSelf.context)
+          status:
+            default:
+              observedGeneration: -1
+            description: The observed state of the registry.
+            properties:
+              compatibility:
+                description: The compatibility level of subjects that have none of their own.
+                enum:
+                - NONE
+                - BACKWARD
+                - BACKWARD_TRANSITIVE
+                - FORWARD
+                - FORWARD_TRANSITIVE
+                - FULL
+                - FULL_TRANSITIVE
+                type: string
+              conditions:
+                description: >-
+                  Ready is always present after the first connection attempt. Stalled (a user has
+                  to act) and Reconciling (in progress) are present while true.
+                items:
+                  description: One aspect of the resource's state.
+                  properties:
+                    lastTransitionTime:
+                      description: When the status last changed.
+                      format: date-time
+                      maxLength: 64
+                      type: string
+                    message:
+                      description: A one-line explanation, with the action to take.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: The generation of the resource that the condition describes.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: The machine-readable reason for the status.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: True, False or Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: The condition type, such as Ready, Compatible, Stalled, Reconciling or Drifted.
+                      maxLength: 316
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              identity:
+                description: >-
+                  Identifies the registry across resources. It is spec.identity, else its cluster
+                  id, else its URL.
+                maxLength: 2048
+                type: string
+              implementation:
+                description: The detected registry product.
+                properties:
+                  name:
+                    description: "The product: Confluent, Karapace, Redpanda, Apicurio or Unknown."
+                    maxLength: 64
+                    type: string
+                  profile:
+                    description: The rule set that the operator's compatibility check uses.
+                    maxLength: 64
+                    type: string
+                  version:
+                    description: The release, if the registry reports it.
+                    maxLength: 128
+                    type: string
+                required:
+                - name
+                type: object
+              mode:
+                description: The mode of subjects that have none of their own.
+                enum:
+                - READWRITE
+                - READONLY
+                - READONLY_OVERRIDE
+                - IMPORT
+                - FORWARD
+                type: string
+              observedGeneration:
+                description: The generation that the status describes; -1 before the first reconcile.
+                format: int64
+                type: integer
+            type: object
+        required:
+        - spec
+        title: ClusterSchemaRegistry
+        type: object
+    served: true
+    storage: true
+    subresources:
+      status: {}

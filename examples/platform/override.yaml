@@ -1,0 +1,13 @@
+# One breaking change. Copy both fingerprints from the Compatible condition of the rejection.
+# The block has no effect on any other change.
+apiVersion: schemaregistrar.dev/v1alpha1
+kind: Schema
+metadata:
+  name: quotes-value
+spec:
+  override:
+    fingerprint: "2:sha256:NEW"
+    replacesFingerprint: "2:sha256:LATEST"
+    reason: The topic is empty and has no consumers yet.
+  schema: |
+    {"type": "record", "namespace": "shop", "name": "Quote", "fields": [{"name": "id", "type": "long"}]}

@@ -1,0 +1,133 @@
+//! Evaluates a registry's access rules. Pure.
+
+use std::collections::BTreeMap;
+
+use wildmatch::WildMatch;
+
+use crate::api::{AccessRule, AnyDeletionPolicy, LabelOperator, Level, ManagedKind, Mode, NamespaceSelector};
+
+pub type Labels = BTreeMap<String, String>;
+
+/// The permissions that a resource needs.
+#[derive(Clone, Debug, Default)]
+pub struct Request {
+    pub kind: ManagedKind,
+    /// Its subject and the target of an alias, without the default context.
+    pub subjects: Vec<String>,
+    pub level: Option<Level>,
+    /// A declared setting that lets changes bypass the level.
+    pub weakens_check: Option<&'static str>,
+    pub mode: Option<Mode>,
+    pub deletion: AnyDeletionPolicy,
+    pub overrides: bool,
+}
+
+/// Why no rule permits a request. A later variant is a closer match.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Denied {
+    Namespace,
+    Subject(String),
+    Value(String),
+}
+
+/// Succeeds if one rule permits the whole request. Subject patterns are relative to `context`.
+pub fn check(rules: &[AccessRule], context: Option<&str>, labels: &Labels, request: &Request) -> Result<(), Denied> {
+    let mut closest = Denied::Namespace;
+    for rule in rules.iter().filter(|rule| selects(&rule.namespace_selector, labels)) {
+        let has_kind = rule.resources.as_ref().is_none_or(|kinds| kinds.contains(&request.kind));
+        let outside = request.subjects.iter().find(|subject| !has_kind || !covers(rule, context, subject));
+        match outside.cloned().map(Denied::Subject).or_else(|| forbidden_value(rule, request).map(Denied::Value)) {
+            Some(denied) => closest = closest.max(denied),
+            None => return Ok(()),
+        }
+    }
+    Err(closest)
+}
+
+fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
+    selector.match_labels.iter().flatten().all(|(key, value)| labels.get(key) == Some(value))
+        && selector.match_expressions.iter().flatten().all(|it| {
+            let value = labels.get(&it.key);
+            let is_listed = it.values.iter().flatten().any(|listed| Some(listed) == value);
+            match it.operator {
+                LabelOperator::In => is_listed,
+                LabelOperator::NotIn => !is_listed,
+                LabelOperator::Exists => value.is_some(),
+                LabelOperator::DoesNotExist => value.is_none(),
+            }
+        })
+}
+
+/// A wildcard reaches into another context only if the pattern starts with one.
+fn covers(rule: &AccessRule, context: Option<&str>, subject: &str) -> bool {
+    let relative = match context {
+        Some(context) => subject.strip_prefix(&format!(":.{context}:")),
+        None => Some(subject).filter(|it| !it.starts_with(":.")),
+    };
+    let matches = |pattern: &String| {
+        let name = if pattern.starts_with(":.") { Some(subject) } else { relative };
+        name.is_some_and(|name| WildMatch::new(pattern).matches(name))
+    };
+    rule.subjects.as_ref().map_or(relative.is_some(), |patterns| patterns.iter().any(matches))
+}
+
+fn forbidden_value(rule: &AccessRule, request: &Request) -> Option<String> {
+    let allow = rule.allow.clone().unwrap_or_default();
+    let allows_level = |level: &Level| allow.levels.as_ref().is_none_or(|levels| levels.contains(level));
+    let allows_deletion = match &allow.deletion_policies {
+        Some(policies) => request.deletion == AnyDeletionPolicy::Retain || policies.contains(&request.deletion),
+        None => request.deletion != AnyDeletionPolicy::HardDelete,
+    };
+    [
+        request.level.filter(|level| !allows_level(level)).map(|level| format!("compatibility: {level}")),
+        request.weakens_check.filter(|_| !allows_level(&Level::None)).map(str::to_owned),
+        request
+            .mode
+            .filter(|mode| !allow.modes.iter().flatten().any(|it| it == mode))
+            .map(|mode| format!("mode: {mode}")),
+        (!allows_deletion).then(|| format!("deletionPolicy: {:?}", request.deletion)),
+        (request.overrides && allow.overrides != Some(true)).then(|| "spec.override".to_owned()),
+    ]
+    .into_iter()
+    .flatten()
+    .next()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn value(text: &str) -> Option<Denied> {
+        Some(Denied::Value(text.into()))
+    }
+
+    fn subject(text: &str) -> Option<Denied> {
+        Some(Denied::Subject(text.into()))
+    }
+
+    #[rstest::rstest]
+    #[case::everything(json!({}), |_: &mut Request| {}, None)]
+    #[case::label(json!({"namespaceSelector": {"matchLabels": {"team": "x"}}}), |_: &mut Request| {}, Some(Denied::Namespace))]
+    #[case::expression(json!({"namespaceSelector": {"matchExpressions": [{"key": "team", "operator": "NotIn", "values": ["shop"]}]}}), |_: &mut Request| {}, Some(Denied::Namespace))]
+    #[case::pattern(json!({"subjects": ["x", "shop.*"]}), |_: &mut Request| {}, None)]
+    #[case::no_patterns(json!({"subjects": []}), |_: &mut Request| {}, subject("shop.a"))]
+    #[case::kind(json!({"resources": ["SubjectConfig"]}), |_: &mut Request| {}, subject("shop.a"))]
+    #[case::alias(json!({"subjects": ["shop.*"]}), |it: &mut Request| it.subjects.push("bank".into()), subject("bank"))]
+    #[case::context(json!({"subjects": ["*"]}), |it: &mut Request| it.subjects.push(":.p:a".into()), subject(":.p:a"))]
+    #[case::named_context(json!({"subjects": ["*", ":.p:*"]}), |it: &mut Request| it.subjects.push(":.p:a".into()), None)]
+    #[case::level(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.level = Some(Level::None), value("compatibility: NONE"))]
+    #[case::group(json!({"allow": {"levels": ["FULL"]}}), |it: &mut Request| it.weakens_check = Some("g"), value("g"))]
+    #[case::mode(json!({}), |it: &mut Request| it.mode = Some(Mode::Import), value("mode: IMPORT"))]
+    #[case::soft(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::SoftDelete, None)]
+    #[case::hard(json!({}), |it: &mut Request| it.deletion = AnyDeletionPolicy::HardDelete, value("deletionPolicy: HardDelete"))]
+    #[case::overrides(json!({}), |it: &mut Request| it.overrides = true, value("spec.override"))]
+    fn a_rule_decides(#[case] mut rule: Value, #[case] edit: fn(&mut Request), #[case] expected: Option<Denied>) {
+        rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
+        let mut request = Request { subjects: vec!["shop.a".into()], ..Request::default() };
+        edit(&mut request);
+        let labels = Labels::from([("team".into(), "shop".into())]);
+        assert_eq!(check(&[serde_json::from_value(rule).unwrap()], None, &labels, &request).err(), expected);
+    }
+}

@@ -1,0 +1,111 @@
+//! Derives the subject of a resource. Pure.
+
+use kube::ResourceExt;
+
+use crate::api::{NamingStrategy, RecordRole, Schema, SchemaRegistrySpec, SchemaType, SubjectConfig};
+use crate::schema::Subject;
+use crate::schema::json_text::Json;
+use crate::schema::protobuf::{Body, outline};
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NamingError {
+    #[error(
+        "cannot derive a record name: the schema needs a named Avro type, a Protobuf message or a JSON Schema title; correct it, or set subjectNaming.record"
+    )]
+    NoRecordName,
+    #[error("subject {subject:?} is outside the registry's context {context:?}; remove its context prefix")]
+    OtherContext { subject: String, context: String },
+    #[error(
+        "this edit would move the Schema from subject {from:?} to {to:?}; restore the record name or context, or create another Schema for the new subject"
+    )]
+    Moved { from: String, to: String },
+}
+
+/// The context of a connection, without its leading dot.
+pub fn context_of(spec: &SchemaRegistrySpec) -> Option<&str> {
+    spec.context.as_deref().map(|it| it.trim_start_matches('.'))
+}
+
+pub fn config_subject(config: &SubjectConfig, context: Option<&str>) -> Result<String, NamingError> {
+    in_context(config.spec.subject.clone().unwrap_or_else(|| config.name_any()), context)
+}
+
+/// `text` is only read for a record name.
+pub fn schema_subject(schema: &Schema, text: &str, context: Option<&str>) -> Result<String, NamingError> {
+    let spec = &schema.spec;
+    let Some(naming) = &spec.subject_naming else {
+        return in_context(spec.subject.clone().unwrap_or_else(|| schema.name_any()), context);
+    };
+    let topic = naming.topic.as_deref().unwrap_or_default();
+    let record =
+        || naming.record.clone().or_else(|| record_name(spec.schema_type, text)).ok_or(NamingError::NoRecordName);
+    let name = match (naming.strategy, naming.role) {
+        (NamingStrategy::TopicName, RecordRole::Key) => format!("{topic}-key"),
+        (NamingStrategy::TopicName, RecordRole::Value) => format!("{topic}-value"),
+        (NamingStrategy::RecordName, _) => record()?,
+        (NamingStrategy::TopicRecordName, _) => format!("{topic}-{}", record()?),
+    };
+    in_context(name, context)
+}
+
+/// The name that Confluent's serializers use.
+pub fn record_name(schema_type: SchemaType, text: &str) -> Option<String> {
+    let text = text.trim_start_matches('\u{feff}');
+    let qualified = |space: &str, name: &str| {
+        if space.is_empty() || name.contains('.') {
+            name.trim_start_matches('.').to_owned()
+        } else {
+            format!("{space}.{name}")
+        }
+    };
+    match schema_type {
+        SchemaType::Avro => {
+            let root = Json::read(text).ok()?;
+            Some(qualified(root.get_text("namespace").unwrap_or_default(), root.get_text("name")?))
+        }
+        SchemaType::Json => Json::read(text).ok()?.get_text("title").map(str::to_owned),
+        SchemaType::Protobuf => {
+            let schema = outline(text).ok()?;
+            let first =
+                schema.main().types.iter().map(|id| schema.get(*id)).find(|it| matches!(it.body, Body::Message(_)))?;
+            Some(qualified(&schema.main().package, &first.name))
+        }
+    }
+}
+
+fn in_context(name: String, context: Option<&str>) -> Result<String, NamingError> {
+    // An invalid name is reported when it is parsed.
+    let (Some(context), Ok(subject)) = (context, Subject::parse(&name)) else { return Ok(name) };
+    match subject.context() {
+        Some(own) if own == context => Ok(name),
+        None if !name.starts_with(":.") => Ok(format!(":.{context}:{name}")),
+        _ => Err(NamingError::OtherContext { subject: name, context: context.to_owned() }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case(SchemaType::Avro, r#"{"name": "A", "namespace": "n"}"#, Some("n.A"))]
+    #[case(SchemaType::Avro, r#"{"name": "m.A", "namespace": "n"}"#, Some("m.A"))]
+    #[case(SchemaType::Avro, r#""string""#, None)]
+    #[case(SchemaType::Json, r#"{"title": "A b"}"#, Some("A b"))]
+    #[case(SchemaType::Json, "{}", None)]
+    #[case(SchemaType::Protobuf, "package p; enum E { X = 0; } message A { message B {} } message C {}", Some("p.A"))]
+    fn the_record_name(#[case] schema_type: SchemaType, #[case] text: &str, #[case] expected: Option<&str>) {
+        assert_eq!(record_name(schema_type, text).as_deref(), expected);
+    }
+
+    #[rstest]
+    #[case("a", Some(":.c:a"))]
+    #[case(":.c:a", Some(":.c:a"))]
+    #[case(":.d:a", None)]
+    #[case(":.:a", None)]
+    fn a_subject_cannot_leave_its_context(#[case] name: &str, #[case] expected: Option<&str>) {
+        assert_eq!(in_context(name.into(), Some("c")).ok().as_deref(), expected);
+    }
+}

@@ -1,0 +1,203 @@
+//! Requests that change settings or delete a subject, and the reads that they depend on.
+
+use std::collections::BTreeSet;
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::base_url::segment;
+use super::calls::Endpoint;
+use super::client::Client;
+use super::error::RegistryError;
+use super::reply::Reply;
+use super::settings::Settings;
+use super::subjects::successful;
+use super::transport::versions_path;
+use crate::schema::{Subject, Version};
+
+/// The key of the level in [`Settings`].
+pub const LEVEL: &str = "compatibility";
+/// The key of the mode in [`Settings`].
+pub const MODE: &str = "mode";
+/// The search for referrers stops after this many.
+const MAX_REFERRERS: usize = 5;
+
+/// The owner of a group of settings.
+#[derive(Clone, Copy, Debug)]
+pub enum Scope<'a> {
+    Global,
+    Context(&'a str),
+    Subject(&'a Subject),
+}
+
+/// The two routes that store settings.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    Config,
+    Mode,
+}
+
+/// The registry's decision on a write.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Written {
+    Done,
+    /// The subject or setting does not exist.
+    Absent,
+    /// Another schema references the subject.
+    Referenced,
+    Rejected(String),
+}
+
+impl Client {
+    async fn settings_request(
+        &self,
+        method: &'static str,
+        section: Section,
+        scope: Scope<'_>,
+        query: &str,
+        body: Option<Value>,
+    ) -> Result<Reply, RegistryError> {
+        let [root, template] = match section {
+            Section::Config => ["/config", "/config/{subject}"],
+            Section::Mode => ["/mode", "/mode/{subject}"],
+        };
+        let name = match scope {
+            Scope::Global => return self.request(Endpoint(method, root), root, query, body).await,
+            Scope::Context(context) => format!(":.{context}:"),
+            Scope::Subject(subject) => subject.to_string(),
+        };
+        self.request(Endpoint(method, template), &format!("{root}/{}", segment(&name)), query, body).await
+    }
+
+    /// A scope's own settings or, with `inherit`, its effective ones. Empty if there are none.
+    pub(crate) async fn read_settings(
+        &self,
+        section: Section,
+        scope: Scope<'_>,
+        inherit: bool,
+    ) -> Result<Settings, RegistryError> {
+        let reply = self
+            .settings_request(
+                "GET",
+                section,
+                scope,
+                if inherit { crate::registry::config::EFFECTIVE } else { "" },
+                None,
+            )
+            .await?;
+        if reply.is_not_found() || reply.is_missing_route() || reply.status == 204 {
+            return Ok(Settings::new());
+        }
+        let mut settings: Settings = successful(&reply)?;
+        if let Some(level) = settings.remove("compatibilityLevel") {
+            settings.insert(LEVEL.to_owned(), level);
+        }
+        settings.retain(|_, value| !value.is_null());
+        Ok(settings)
+    }
+
+    /// Merges settings into a scope. Null removes one.
+    pub(crate) async fn put_settings(
+        &self,
+        section: Section,
+        scope: Scope<'_>,
+        settings: &Settings,
+    ) -> Result<Written, RegistryError> {
+        // Without force, IMPORT permanently deletes the scope's soft-deleted versions.
+        let query = if settings.get(MODE).is_some_and(|mode| mode == "IMPORT") { "force=true" } else { "" };
+        written(&self.settings_request("PUT", section, scope, query, Some(json!(settings))).await?)
+    }
+
+    pub(crate) async fn delete_settings(&self, section: Section, scope: Scope<'_>) -> Result<Written, RegistryError> {
+        written(&self.settings_request("DELETE", section, scope, "", None).await?)
+    }
+
+    /// A permanent delete needs a soft delete first.
+    pub(crate) async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Written, RegistryError> {
+        let (path, query) =
+            (format!("/subjects/{}", segment(subject.as_str())), if permanent { "permanent=true" } else { "" });
+        let result = written(&self.request(Endpoint("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
+        if result != Written::Referenced
+            || permanent
+            || self.implementation() != super::server_info::Implementation::Apicurio
+        {
+            return Ok(result);
+        }
+        // On Apicurio a soft-deleted referrer blocks deleting the subject, but not its versions.
+        for version in self.versions(subject).await? {
+            let endpoint = Endpoint("DELETE", "/subjects/{subject}/versions/{version}");
+            let result = written(&self.request(endpoint, &format!("{path}/versions/{version}"), "", None).await?)?;
+            if result != Written::Done {
+                return Ok(result);
+            }
+        }
+        Ok(Written::Done)
+    }
+
+    /// The highest version number, including soft-deleted versions.
+    pub(crate) async fn highest_version(&self, subject: &Subject) -> Result<Option<i64>, RegistryError> {
+        let all = self.list("/subjects/{subject}/versions", &versions_path(subject, None), "deleted=true").await?;
+        Ok(all.into_iter().max())
+    }
+
+    /// The first few other subjects with a live version that references this one.
+    pub(crate) async fn referrers(&self, subject: &Subject) -> Result<BTreeSet<String>, RegistryError> {
+        #[derive(Deserialize)]
+        struct Use {
+            subject: String,
+            version: i64,
+        }
+        let context =
+            subject.context().map(|it| format!("subject={}", segment(&format!(":.{it}:")))).unwrap_or_default();
+        let mut found = BTreeSet::new();
+        for version in self.versions(subject).await? {
+            let path = versions_path(subject, Some(&format!("{version}/referencedby")));
+            for id in self.list::<i64>("/subjects/{subject}/versions/{version}/referencedby", &path, "").await? {
+                for it in self
+                    .list::<Use>("/schemas/ids/{id}/versions", &format!("/schemas/ids/{id}/versions"), &context)
+                    .await?
+                {
+                    let (Ok(user), Some(version)) = (Subject::parse(&it.subject), Version::new(it.version)) else {
+                        continue;
+                    };
+                    // Some registries also list soft-deleted referrers.
+                    if it.subject != subject.without_default_context()
+                        && self.version(&user, version).await?.is_some_and(|it| !it.references.is_empty())
+                    {
+                        found.insert(it.subject);
+                    }
+                    if found.len() == MAX_REFERRERS {
+                        return Ok(found);
+                    }
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// Empty if the subject or the route does not exist.
+    pub(super) async fn list<T: serde::de::DeserializeOwned>(
+        &self,
+        template: &'static str,
+        path: &str,
+        query: &str,
+    ) -> Result<Vec<T>, RegistryError> {
+        let reply = self.request(Endpoint("GET", template), path, query, None).await?;
+        match reply.status {
+            200 => reply.list(),
+            404 | 405 => Ok(Vec::new()),
+            _ => Err(reply.error()),
+        }
+    }
+}
+
+fn written(reply: &Reply) -> Result<Written, RegistryError> {
+    match (reply.status, reply.code()) {
+        (200..300, _) => Ok(Written::Done),
+        (_, Some(40401 | 40404 | 40408 | 40409)) => Ok(Written::Absent),
+        (_, Some(42206)) => Ok(Written::Referenced),
+        (400 | 404 | 405 | 409 | 422, _) => Ok(Written::Rejected(reply.summary())),
+        _ if reply.is_candidate_failure() => Ok(Written::Rejected(reply.summary())),
+        _ => Err(reply.write_error()),
+    }
+}

@@ -1,0 +1,71 @@
+//! A ClusterSchemaRegistry and its access rules.
+
+use serde_json::{Value, json};
+
+use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use super::stage::{Stage, with_spec};
+use super::world::{World, shared_registry};
+
+fn shared(fields: Value) -> Value {
+    let reference = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});
+    with_spec(json!({"spec": reference}), fields)["spec"].take()
+}
+
+#[tokio::test]
+async fn rules_decide_who_manages_a_subject_and_how() {
+    let (world, url) = (World::start("cluster-access").await, shared_registry().await.url());
+    world.restart_operator_with(&[], &[("POD_NAMESPACE", "platform")]).await;
+    let (platform, shop, other) = tokio::join!(
+        Stage::bare(&world, "platform", &url),
+        Stage::bare(&world, "shop", &url),
+        Stage::bare(&world, "other", &url)
+    );
+    platform.apply_secret("key", json!({"key": "value"})).await;
+    let grant = async |allow: Value| {
+        let rule =
+            json!({"namespaceSelector": {"matchLabels": {"team": "shop"}}, "subjects": ["shop.*"], "allow": allow});
+        let headers = json!([{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]);
+        platform
+            .kubectl_apply(&[platform.resource(
+                "ClusterSchemaRegistry",
+                "main",
+                json!({"urls": [url], "headers": headers, "access": [rule]}),
+            )])
+            .await;
+    };
+    grant(json!({"levels": ["FULL"]})).await;
+    platform.kubectl("wait --for=condition=Ready rcregistry/main --timeout=90s").await;
+
+    // An older claim through a namespace's own connection neither writes nor owns.
+    other.connect(json!({"identity": "another"})).await;
+    other.apply_schema("orders", WITH_CURRENCY, json!({"subject": "shop.orders"})).await;
+    other.until_schema_is("orders", "False", "AccessDenied").await;
+    other.connect(json!({"global": {"compatibility": "FULL"}})).await;
+    other.until_registry_is("default", "False", "AccessDenied").await;
+
+    shop.apply_schema("orders", V1, shared(json!({}))).await;
+    shop.until_message("Schema", "orders", "admit this namespace").await;
+    shop.kubectl("label namespace shop team=shop").await;
+    shop.until_version("orders", 1).await;
+    shop.apply_schema("bank", V1, shared(json!({"subject": "access-bank"}))).await;
+    shop.until_schema_is("bank", "False", "AccessDenied").await;
+    shop.apply(&with_spec(shop.config("frozen", "FULL"), shared(json!({"mode": "READONLY"})))).await;
+    shop.until_message("SubjectConfig", "frozen", "does not allow mode: READONLY").await;
+
+    for (fields, what) in [
+        (json!({"deletionPolicy": "HardDelete"}), "deletionPolicy: HardDelete"),
+        (json!({"override": {"fingerprint": "a", "replacesFingerprint": "b", "reason": "c"}}), "spec.override"),
+        (json!({"compatibility": "NONE"}), "compatibility: NONE"),
+    ] {
+        shop.apply_schema("orders", WITH_COUPON, shared(fields)).await;
+        shop.until_message("Schema", "orders", &format!("does not allow {what}")).await;
+    }
+    assert_eq!(shop.registry.versions("shop.orders").await, [1]);
+    grant(json!({})).await;
+    shop.until_version("orders", 2).await;
+
+    shop.kubectl("label namespace shop team-").await;
+    shop.until_message("Schema", "orders", "this namespace").await;
+    assert!(shop.registry.versions("access-bank").await.is_empty());
+    tokio::join!(platform.end(), shop.end(), other.end());
+}
