@@ -6,7 +6,7 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
@@ -26,6 +26,10 @@ test-oauth:
 ## test-release: the tests of optimised code, from one build: resource limits, and the image
 test-release:
 	cargo test --locked --no-fail-fast --release --test bombs --test image
+
+## test-long: the export and adoption of 2,000 subjects
+test-long:
+	cargo test --locked --test commands -- --ignored
 
 ## test-random: the generated tests with a new seed, which is printed; CI keeps its seed fixed
 test-random:
@@ -70,9 +74,10 @@ servers:
 $(DENY):
 	env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(CACHE)/cargo-deny-$(DENY_VERSION)
 
-## bench: the compatibility engine, then the convergence of 1,000 Schemas against a plain HTTP loop
+## bench: the compatibility engine, `check`, and the convergence of 1,000 Schemas against a plain HTTP loop
 bench:
 	cargo bench --locked --bench engine
+	cargo bench --locked --bench check
 	cargo bench --locked --bench converge
 
 # Minutes for each target of `make fuzz`.

@@ -3,7 +3,7 @@
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:
-  name: invoices-value
+  name: receipts-value
 spec:
   metadata:
     properties: {owner: billing}
@@ -11,4 +11,4 @@ spec:
     domainRules:
       - {name: hasId, kind: CONDITION, mode: WRITE, type: CEL, expr: "size(message.id) > 0"}
   schema: |
-    {"type": "record", "namespace": "shop", "name": "Invoice", "fields": [{"name": "id", "type": "string"}]}
+    {"type": "record", "namespace": "shop", "name": "Receipt", "fields": [{"name": "id", "type": "string"}]}

@@ -1,8 +1,20 @@
 //! The command line.
 
 mod compare;
+mod connect;
+mod counterexample;
+mod error;
+mod explain;
+mod export;
+mod files;
+mod generate;
+mod history;
+mod input;
 mod operator;
 mod output;
+mod report;
+mod review;
+mod values;
 
 use std::net::SocketAddr;
 use std::process::ExitCode;
@@ -26,6 +38,28 @@ enum Command {
     Run(RunArguments),
     /// Checks two schemas for compatibility, without a registry.
     Compare(compare::CompareArguments),
+    /// Validates resources, and checks them against a registry, a directory or a git revision.
+    #[command(after_help = "Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
+    Check(review::ReviewArguments),
+    /// Shows what the operator would do in a registry. Never writes.
+    #[command(after_help = "Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
+    Plan(review::ReviewArguments),
+    /// Turns .avsc, .proto and .json files into Schema resources.
+    Generate(generate::GenerateArguments),
+    /// Writes a registry's subjects as resources.
+    #[command(after_help = "Exit codes: 0 done, 1 some subjects were skipped, 2 error.")]
+    Export(export::ExportArguments),
+    /// Shows which versions of a subject or file can read each other.
+    History(history::HistoryArguments),
+    /// Explains a rule, an advice code or a reason.
+    Explain {
+        /// The code, or "levels" for how to choose a level.
+        code: String,
+    },
+    /// Prints a shell completion script.
+    Completions { shell: clap_complete::Shell },
+    #[command(hide = true)]
+    Counterexample,
     /// Prints the CustomResourceDefinitions as YAML.
     Crd,
 }
@@ -49,11 +83,35 @@ pub struct RunArguments {
 
 /// Runs the selected command.
 pub fn main(arguments: Arguments) -> ExitCode {
-    match arguments.command {
-        Command::Run(arguments) => operator::run(&arguments),
-        Command::Compare(arguments) => compare::run(&arguments),
-        Command::Crd => print_crds(),
-    }
+    let print = |text: String| Ok(output::print(&text).map(|()| 0)?);
+    let result = match arguments.command {
+        Command::Run(arguments) => return operator::run(&arguments),
+        Command::Compare(arguments) => return compare::run(&arguments),
+        Command::Crd => return print_crds(),
+        Command::Check(arguments) => review::run(&arguments, false),
+        Command::Plan(arguments) => review::run(&arguments, true),
+        Command::Generate(arguments) => generate::run(&arguments),
+        Command::Export(arguments) => connect::block_on(export::run(&arguments)),
+        Command::History(arguments) => connect::block_on(history::run(&arguments)),
+        Command::Explain { code } => explain::explain(&code).and_then(print),
+        Command::Completions { shell } => print(completions(shell)),
+        Command::Counterexample => print(counterexample::run()),
+    };
+    ExitCode::from(result.unwrap_or_else(|error| {
+        eprintln!("schema-registrar: {}", output::bounded(&error.to_string()));
+        2
+    }))
+}
+
+fn completions(shell: clap_complete::Shell) -> String {
+    let mut script = Vec::new();
+    clap_complete::generate(
+        shell,
+        &mut <Arguments as clap::CommandFactory>::command(),
+        "schema-registrar",
+        &mut script,
+    );
+    String::from_utf8_lossy(&script).into_owned()
 }
 
 fn print_crds() -> ExitCode {

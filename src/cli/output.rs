@@ -66,6 +66,24 @@ pub fn without_controls(text: &str) -> String {
     text.chars().map(|character| if is_upper_control(character) { '·' } else { character }).collect()
 }
 
+/// Escapes the control characters that JSON allows but a terminal would interpret.
+pub fn escape_json(json: &str) -> String {
+    let mut text = String::with_capacity(json.len());
+    for character in json.chars() {
+        match character {
+            '\n' => text.push('\n'),
+            character if character.is_control() => text.push_str(&format!("\\u{:04x}", u32::from(character))),
+            character => text.push(character),
+        }
+    }
+    text
+}
+
+/// A progress bar on standard error. Hidden unless that is a terminal.
+pub fn progress(steps: usize) -> indicatif::ProgressBar {
+    indicatif::ProgressBar::new(steps as u64).with_finish(indicatif::ProgressFinish::AndClear)
+}
+
 fn is_upper_control(character: char) -> bool {
     matches!(character, '\u{80}'..='\u{9f}')
 }
@@ -74,6 +92,8 @@ fn visible(character: char) -> char {
     match character {
         // Bidirectional overrides.
         '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => '\u{fffd}',
+        // Not allowed in XML.
+        '\u{fffe}' | '\u{ffff}' => '\u{fffd}',
         character if character.is_control() => '\u{fffd}',
         character => character,
     }

@@ -75,6 +75,10 @@ impl Location {
 
 impl std::fmt::Display for Location {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        // The command line names its objects after their flags.
+        if self.name.starts_with("--") {
+            return write!(f, "the value of {}", self.name);
+        }
         write!(f, "key {:?} of {} {:?}", self.key, self.kind, self.name)
     }
 }

@@ -33,6 +33,8 @@ pub enum RunMode {
 pub struct Env {
     pub resources: Arc<dyn Resources>,
     pub mode: RunMode,
+    /// Whether a Schema without `lastApplied` counts as having registered the latest version.
+    pub assumes_ownership: bool,
     pub connections: Connections,
     pub schema_claims: Mutex<Ownership>,
     pub config_claims: Mutex<Ownership>,
@@ -48,6 +50,7 @@ impl Env {
             resources,
             mode,
             connections,
+            assumes_ownership: false,
             schema_claims: Mutex::default(),
             config_claims: Mutex::default(),
             dependencies: Mutex::default(),
@@ -109,6 +112,9 @@ impl Env {
     where
         K: Resource<DynamicType = ()> + Clone + 'static,
     {
+        if self.mode == RunMode::OneShot {
+            return true;
+        }
         let Some(now) = current else { return false };
         let (meta, then) = (now.meta(), object.meta());
         let is_same = meta.uid == then.uid && meta.generation == then.generation && meta.deletion_timestamp.is_none();

@@ -11,6 +11,7 @@ use super::env::Env;
 use super::error::RegistryFailure;
 use super::hold::Evidence;
 use super::object::{ObjectKey, is_paused};
+use super::version_cache::PLANNED_ID;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
 use crate::schema::{CanonicalForm, SchemaId, Version};
 
@@ -44,7 +45,7 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
         let (source, epoch) =
             sources.get(&(if is_shared { "" } else { namespace }, &*schema.spec.registry_ref.name))?;
         let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;
-        Some((status.last_applied.as_ref()?.id, schema, *source))
+        Some((status.last_applied.as_ref().filter(|it| it.id != PLANNED_ID.0)?.id, schema, *source))
     });
     let mut recorded: Vec<_> = recorded.collect();
     let mut lost = 0;

@@ -53,11 +53,8 @@ impl Resources for MemoryStore {
         Vec::new()
     }
 
-    fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>> {
-        Some(Arc::new(NamespaceInfo {
-            labels: [("kubernetes.io/metadata.name".to_owned(), name.to_owned())].into(),
-            is_terminating: false,
-        }))
+    fn namespace(&self, _: &str) -> Option<Arc<NamespaceInfo>> {
+        None
     }
 
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {

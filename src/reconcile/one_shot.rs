@@ -1,10 +1,13 @@
 //! Plans manifests against a registry once, without an API server and without writing.
 
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
+use futures::{StreamExt, stream};
 
 use super::connection::Connection;
+use super::credentials::{self, Objects};
 use super::env::{Env, RunMode};
 use super::error::RegistryFailure;
 use super::input_error::InputError;
@@ -12,21 +15,28 @@ use super::manifests::{MemoryStore, store};
 use super::object::{ObjectKey, key_of};
 use super::ownership::{Claimant, Ownership};
 use super::pool::Connections;
+use super::schema::decision::Plan;
+use super::schema::drive::Outcome;
+use super::schema::evaluate::Work;
 use super::state::ObjectState;
-use super::{credentials, schema, subject_config};
-use crate::api::{Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig};
+use super::version_cache::PLANNED_ID;
+use super::{schema, subject_config};
+use crate::api::{LastApplied, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition};
 use crate::sync::lock;
 
 pub use super::manifests::Manifests;
 
+const CONCURRENCY: usize = 16;
+
 /// The resources in their input order, each with the status that `management: Observe` would give it.
-#[derive(Debug)]
 #[non_exhaustive]
 pub struct Planned {
     /// The SubjectConfigs.
     pub configs: Vec<SubjectConfig>,
     /// The Schemas.
     pub schemas: Vec<Schema>,
+    /// The inputs of the comparison of each changed Schema.
+    pub(crate) compared: HashMap<ObjectKey, Arc<Work>>,
 }
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
@@ -40,6 +50,25 @@ pub struct Duplicate {
 
 /// Plans every resource. A Schema without `lastApplied` is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
+    plan_with(manifests, Objects::new(), true, &|| {}).await
+}
+
+/// The environment of a dry run, whose connections use `secrets`.
+pub(crate) fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
+    Env::new(
+        objects,
+        Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets)),
+        RunMode::OneShot,
+    )
+}
+
+/// [`plan`] with credentials. Calls `progress` after each resource.
+pub(crate) async fn plan_with(
+    manifests: Manifests,
+    secrets: Objects,
+    assumes_ownership: bool,
+    progress: &(dyn Fn() + Sync),
+) -> Result<Planned, Duplicate> {
     let Manifests { mut registries, mut configs, mut schemas, mut config_maps } = manifests;
     let all = (registries.iter_mut().map(|it| &mut it.metadata))
         .chain(configs.iter_mut().map(|it| &mut it.metadata))
@@ -48,7 +77,7 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
     all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
     let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
-    let env = Arc::new(Env::new(objects.clone(), Connections::new(false, probe), RunMode::OneShot));
+    let env = Arc::new(Env { assumes_ownership, ..environment(objects.clone(), secrets) });
     for mut registry in registries {
         registry.spec.management = Management::Observe;
         store(&objects.registries, registry.clone());
@@ -72,32 +101,65 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
         store(&objects.schemas, schema.clone());
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
-    for config in &mut configs {
-        let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
-        config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
-        store(&objects.configs, config.clone());
-    }
-    plan_schemas(&mut schemas, &objects, &env).await;
-    Ok(Planned { configs, schemas })
+    stream::iter(&mut configs)
+        .for_each_concurrent(CONCURRENCY, async |config| {
+            let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
+            config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
+            store(&objects.configs, config.clone());
+            progress();
+        })
+        .await;
+    let compared = plan_schemas(&mut schemas, &objects, &env, progress).await;
+    Ok(Planned { configs, schemas, compared })
 }
 
-/// Repeats the Schemas that wait for another one, until a pass makes no progress.
-async fn plan_schemas(schemas: &mut [Schema], objects: &MemoryStore, env: &Arc<Env>) {
-    let mut waiting: Vec<&mut Schema> = schemas.iter_mut().collect();
-    loop {
-        let count = waiting.len();
-        for schema in std::mem::take(&mut waiting) {
-            let outcome = schema::drive::drive(schema, env, &mut ObjectState::default()).await;
+/// Repeats the Schemas that wait for another one. Adopting a version and following a reference take a pass each, so it
+/// stops after two passes without progress.
+async fn plan_schemas(
+    schemas: &mut [Schema],
+    objects: &MemoryStore,
+    env: &Arc<Env>,
+    progress: &(dyn Fn() + Sync),
+) -> HashMap<ObjectKey, Arc<Work>> {
+    let (mut waiting, mut compared, mut idle): (Vec<&mut Schema>, _, _) =
+        (schemas.iter_mut().collect(), HashMap::new(), 0);
+    while idle < 2 {
+        idle += 1;
+        let drive = |schema| async move {
+            let schema: &mut Schema = schema;
+            (schema::drive::drive(schema, env, &mut ObjectState::default()).await, schema)
+        };
+        let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
+        while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::status::status(&outcome.observed, &outcome.plan, &outcome.before);
-            store(&objects.schemas, schema.clone());
-            if matches!(outcome.observed.inputs.error, Some(InputError::NotReady { .. })) {
+            store(&objects.schemas, as_applied(schema.clone(), &outcome));
+            compared.extend(outcome.compared.map(|it| (key_of(schema), it)));
+            let inputs = &outcome.observed.inputs;
+            if inputs.is_following()
+                || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
+            {
                 waiting.push(schema);
+            } else {
+                idle = 0;
+                progress();
             }
         }
-        if waiting.len() == count {
-            return;
+    }
+    compared
+}
+
+/// A Schema as its dependents would see it once its plan is carried out.
+fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
+    if let (Plan::Planned(_) | Plan::PlannedLevel(_), Some(status)) = (&outcome.plan, &mut schema.status) {
+        status.conditions.retain(|it| it.type_ == condition::READY);
+        status.conditions.iter_mut().for_each(|it| it.status = "True".into());
+        if let Some(fingerprint) = status.candidate.take() {
+            let version = schema::drive::next_version(&outcome.observed).number();
+            status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
+            status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();
         }
     }
+    schema
 }
 
 fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
@@ -111,9 +173,9 @@ fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env:
     Ok(())
 }
 
-/// Probes a new connection once. Secrets are not available, so a registry that names one reports it as missing.
-fn probe(connection: Arc<Connection>, spec: SchemaRegistrySpec) -> BoxFuture<'static, ()> {
-    connection.set_credentials(credentials::build(&spec, &Default::default()).map_err(|error| RegistryFailure {
+/// Probes a new connection once.
+fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
+    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| RegistryFailure {
         reason: Reason::InvalidCredentials,
         message: format!("registry {:?}: {error}", connection.registry.name),
         passes: false,

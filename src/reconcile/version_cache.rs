@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use crate::registry::Stored;
-use crate::schema::{Subject, Version};
+use crate::schema::{SchemaId, Subject, Version};
 use crate::sync::lock;
 
 /// A version number is reused after a permanent delete, so entries must expire.
@@ -16,19 +16,36 @@ const MAX_BYTES: usize = 8 << 20;
 
 type Entries = HashMap<(Subject, Version), (Instant, Stored)>;
 
-/// The entries, and the bytes of text added since they were last cleared.
-#[derive(Default)]
-pub struct VersionCache(Mutex<(Entries, usize)>);
+/// The id of a version that a dry run would register.
+pub const PLANNED_ID: SchemaId = SchemaId(-1);
+
+#[derive(Debug, Default)]
+pub struct VersionCache {
+    /// The entries, and the bytes of text added since they were last cleared.
+    read: Mutex<(Entries, usize)>,
+    planned: Mutex<HashMap<String, Stored>>,
+}
 
 impl VersionCache {
+    pub fn plan(&self, stored: Stored) {
+        lock(&self.planned).insert(stored.subject.clone(), stored);
+    }
+
+    pub fn planned(&self, subject: &Subject) -> Option<Stored> {
+        lock(&self.planned).get(subject.without_default_context()).cloned()
+    }
+
     pub fn get(&self, subject: &Subject, version: Version) -> Option<Stored> {
-        let (entries, _) = &*lock(&self.0);
+        if let Some(planned) = self.planned(subject).filter(|it| it.version == version) {
+            return Some(planned);
+        }
+        let (entries, _) = &*lock(&self.read);
         let (read_at, stored) = entries.get(&(subject.clone(), version))?;
         (read_at.elapsed() < MAX_AGE).then(|| stored.clone())
     }
 
     pub fn insert(&self, subject: &Subject, stored: &Stored) {
-        let (entries, bytes) = &mut *lock(&self.0);
+        let (entries, bytes) = &mut *lock(&self.read);
         if *bytes > MAX_BYTES {
             (*entries, *bytes) = Default::default();
         }

@@ -119,7 +119,7 @@ impl Client {
         let result = written(&self.request(Endpoint("DELETE", "/subjects/{subject}"), &path, query, None).await?)?;
         if result != Written::Referenced
             || permanent
-            || self.implementation() != super::server_info::Implementation::Apicurio
+            || self.implementation() != crate::registry::server_info::Implementation::Apicurio
         {
             return Ok(result);
         }

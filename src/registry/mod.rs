@@ -16,6 +16,7 @@ mod diagnosis;
 mod error;
 mod failover;
 mod limits;
+mod listing;
 pub(crate) mod network;
 pub(crate) mod oauth;
 mod probe;

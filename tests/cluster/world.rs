@@ -93,10 +93,11 @@ impl World {
     pub fn assert_nothing_forbidden(&self) {
         let asked = self.asked_by_operator().split_off(self.excused.load(Ordering::SeqCst));
         // On a slow machine an event may be emitted in a terminating namespace, which forbids creation.
-        let is_late = |entry: &AuditEntry| entry.namespace == "going" && entry.resource == "events";
-        let mut forbidden: Vec<_> = asked.into_iter().filter(|entry| entry.code == 403 && !is_late(entry)).collect();
-        // A terminating namespace rejects events with 403 too.
-        forbidden.retain(|it| it.resource != "events" || !it.namespace.starts_with("delete-"));
+        let is_late = |entry: &AuditEntry| {
+            (entry.namespace == "going" || entry.namespace.starts_with("delete-")) && entry.resource == "events"
+        };
+        let forbidden: Vec<_> = asked.into_iter().filter(|entry| entry.code == 403 && !is_late(entry)).collect();
+
         assert!(forbidden.is_empty(), "the operator asked for what it may not: {forbidden:#?}");
     }
 

@@ -23,11 +23,13 @@ pub mod operator;
 pub mod pki;
 pub mod process;
 pub mod programs;
+pub mod python;
 pub mod registry;
 pub mod scratch;
 pub mod security;
 pub mod tools;
 pub mod wait;
+pub mod workspace;
 
 pub use apiserver::ApiServer;
 pub use audit::AuditEntry;

@@ -22,7 +22,7 @@ fn page() -> String {
 
 /// The first column, without backticks, of the table whose header starts with `head`. Empty if there is no such table.
 fn first_cells(head: &str) -> BTreeSet<String> {
-    let page = page();
+    let page = page() + include_str!("../../docs/reasons.md");
     let table = page.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();
     let rows = table.lines().skip(2).take_while(|line| line.starts_with('|'));
     let cells = rows.map(|row| row.split('|').nth(1).expect("a row has cells").trim().trim_matches('`').to_owned());

@@ -60,7 +60,7 @@ async fn two_manifests_for_one_subject_are_both_named() {
     let fake = Fake::start(Flavour::Confluent).await;
     let mut input = manifests(&fake);
     input.schemas.extend(["a", "b"].map(|name| resource(name, json!({"subject": "orders", "schema": BARGE}))));
-    assert!(plan(input).await.unwrap_err().to_string().contains(r#""shop/a" and "shop/b""#));
+    assert!(plan(input).await.err().unwrap().to_string().contains(r#""shop/a" and "shop/b""#));
 }
 
 #[tokio::test]

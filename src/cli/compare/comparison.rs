@@ -1,8 +1,8 @@
 //! Assesses two schemas and locates the findings in their files. No IO.
 
-use super::input::Source;
-use super::pinpoint::{self, Location};
 use crate::api::{Level, SchemaType};
+use crate::cli::input::pinpoint::{self, Location};
+use crate::cli::input::source::Source;
 use crate::compat::advice::{self, Advice, Reply};
 use crate::compat::assess::{Assessed, Assessment, Detail, Request, Versions, assess};
 use crate::compat::explain::locate::{Located, Side, locate_all};
@@ -58,6 +58,7 @@ pub struct Comparison {
     pub advice: Vec<(Advice, Option<Location>)>,
     /// Why a direction could not be compared.
     pub reason: Option<String>,
+    pub counterexamples: Vec<String>,
 }
 
 /// A finding with its message, hint and location.
@@ -147,6 +148,7 @@ pub fn compare(old: &Source, new: &Source, terms: &Terms<'_>) -> Result<Comparis
         differences,
         advice,
         reason: failure,
+        counterexamples: Vec::new(),
     })
 }
 

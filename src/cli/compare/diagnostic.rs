@@ -5,8 +5,8 @@ use std::ops::Range;
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::comparison::Reported;
-use super::input::Source;
-use super::pinpoint::Location;
+use crate::cli::input::pinpoint::Location;
+use crate::cli::input::source::Source;
 use crate::cli::output::{Terminal, bounded, without_controls};
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Located, Side};

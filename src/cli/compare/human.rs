@@ -7,8 +7,8 @@ use annotate_snippets::renderer::{AnsiColor, Style};
 
 use super::comparison::{Comparison, Reported, Terms};
 use super::diagnostic::Display;
-use super::input::Source;
 use crate::api::Level;
+use crate::cli::input::source::Source;
 use crate::cli::output::{Terminal, bounded};
 use crate::compat::advice::Code;
 use crate::compat::explain::locate::Side;
@@ -37,6 +37,7 @@ impl Report<'_> {
         let display = Display::new(self.old, self.new, self.terminal);
         let mut parts = vec![self.verdict()];
         parts.extend(self.differences(&display));
+        parts.extend(self.comparison.counterexamples.iter().map(|it| format!("Example: {}", bounded(it))));
         parts.extend(self.left_out());
         parts.push(self.levels());
         parts.extend(self.comparison.order.map(|order| format!("Upgrade order: {}.", upgrade_order(order))));

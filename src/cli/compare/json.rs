@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::comparison::{Comparison, Reported, Terms};
-use super::input::Source;
-use super::pinpoint::Location;
-use super::position::Lines;
 use super::verdict::{self, VerdictName};
 use crate::api::{Level, SchemaType};
-use crate::cli::output::bounded;
+use crate::cli::input::pinpoint::Location;
+use crate::cli::input::position::Lines;
+use crate::cli::input::source::Source;
+use crate::cli::output::{bounded, escape_json};
 use crate::compat::advice::{Advice, Code};
 use crate::compat::explain::locate::Side;
 use crate::compat::model::direction::UpgradeOrder;
@@ -84,20 +84,7 @@ pub fn render(comparison: &Comparison, old: &Source, new: &Source, terms: &Terms
     };
     // Serializing strings and numbers cannot fail.
     let text = serde_json::to_string_pretty(&report).unwrap_or_default();
-    escaped(&text) + "\n"
-}
-
-/// Escapes the control characters that JSON allows but a terminal would interpret.
-fn escaped(json: &str) -> String {
-    let mut text = String::with_capacity(json.len());
-    for character in json.chars() {
-        match character {
-            '\n' => text.push('\n'),
-            character if character.is_control() => text.push_str(&format!("\\u{:04x}", u32::from(character))),
-            character => text.push(character),
-        }
-    }
-    text
+    escape_json(&text) + "\n"
 }
 
 fn differences<'a>(comparison: &'a Comparison, old: &'a Source, new: &'a Source) -> Vec<Finding<'a>> {

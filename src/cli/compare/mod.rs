@@ -4,14 +4,9 @@ mod batch;
 mod comparison;
 mod diagnostic;
 mod human;
-mod input;
 mod json;
-mod manifest;
 mod object;
 mod pair;
-mod pinpoint;
-mod position;
-mod unwrap;
 mod verdict;
 
 use std::path::{Path, PathBuf};
@@ -19,12 +14,19 @@ use std::process::ExitCode;
 
 use clap::ValueEnum;
 
+use super::counterexample::{Party, Searches};
+use super::input::imports::{Ambiguous, Index, Plain, normalize};
+use super::input::project::Project;
+use super::input::source::{self, Files, NamedFile, Source};
+use super::input::tree::{Selection, plain_files};
 use super::output::{self, Terminal, bounded};
+use super::values;
 use crate::api::{Level, SchemaType};
+use crate::compat::advice::Code;
+use crate::compat::model::levels::directions;
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Answer;
 use comparison::{Comparison, Terms};
-use input::{Files, NamedFile};
 
 /// The arguments of `compare`.
 #[derive(Debug, clap::Args)]
@@ -41,18 +43,18 @@ pub struct CompareArguments {
     #[arg(required_unless_present = "batch")]
     new: Option<PathBuf>,
     /// AVRO, JSON or PROTOBUF. Default: inferred from the file names (.avsc, .json, .proto).
-    #[arg(long = "type", value_name = "TYPE", value_parser = schema_type)]
+    #[arg(long = "type", value_name = "TYPE", value_parser = values::schema_type)]
     schema_type: Option<SchemaType>,
     /// The level that NEW must pass: NONE, BACKWARD, FORWARD, FULL, or one of them with _TRANSITIVE. Default: the level
     /// that NEW's manifest declares, or else BACKWARD.
-    #[arg(long, value_parser = level)]
+    #[arg(long, value_parser = values::level)]
     level: Option<Level>,
     /// The registry rules to apply: confluent-8.3, confluent-7.9, confluent-next, karapace-6, redpanda-25 or
     /// apicurio-3.
-    #[arg(long, default_value = "confluent-8.3", value_parser = profile)]
+    #[arg(long, default_value = "confluent-8.3", value_parser = values::profile)]
     profile: &'static Profile,
     /// STRICT, or LENIENT to let JSON Schemas open and close their content models.
-    #[arg(long, default_value = "STRICT", value_parser = policy)]
+    #[arg(long, default_value = "STRICT", value_parser = values::policy)]
     policy: Policy,
     /// A schema that both reference as NAME (an import, $ref or full name). List dependencies first.
     #[arg(long = "reference", value_name = "NAME=FILE")]
@@ -63,11 +65,14 @@ pub struct CompareArguments {
     /// A reference of NEW only.
     #[arg(long = "new-reference", value_name = "NAME=FILE")]
     new_references: Vec<NamedFile>,
+    /// A directory in which the imports and named types of both schemas are found.
+    #[arg(long, short = 'I', value_name = "DIR", conflicts_with = "batch")]
+    include: Vec<PathBuf>,
     /// Treats the schemas as key schemas, which adds advice on partitioning and compaction.
     #[arg(long)]
     key: bool,
     /// Other registry profiles to check. Warns if their verdict differs.
-    #[arg(long, value_name = "PROFILE", value_delimiter = ',', value_parser = profile)]
+    #[arg(long, value_name = "PROFILE", value_delimiter = ',', value_parser = values::profile)]
     also: Vec<&'static Profile>,
     /// Shows every difference, including those that do not violate the level.
     #[arg(long)]
@@ -106,25 +111,6 @@ enum Output {
     Json,
 }
 
-fn schema_type(word: &str) -> Result<SchemaType, String> {
-    word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
-}
-
-fn level(word: &str) -> Result<Level, String> {
-    let names = Level::ALL.map(|level| level.to_string()).join(", ");
-    word.parse().map_err(|_| format!("unknown level {word:?}; expected one of {names}"))
-}
-
-fn profile(name: &str) -> Result<&'static Profile, String> {
-    let names = crate::compat::model::profile::ALL.map(|profile| profile.name).join(", ");
-    Profile::named(name).ok_or_else(|| format!("unknown profile {name:?}; expected one of {names}"))
-}
-
-fn policy(word: &str) -> Result<Policy, String> {
-    let names = Policy::ALL.map(Policy::spelling).join(", ");
-    Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
-}
-
 /// The exit code for an error or an unknown verdict.
 const EXIT_ERROR: u8 = 2;
 
@@ -147,17 +133,20 @@ fn batch(profile: &Profile) -> Result<ExitCode, Box<dyn std::error::Error>> {
 fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode, Box<dyn std::error::Error>> {
     let with_own = |own| arguments.references.iter().chain(own).collect();
     let references = [with_own(&arguments.old_references), with_own(&arguments.new_references)];
-    let [old, new] = input::read(&Files { schemas, references, schema_type: arguments.schema_type })?;
+    let [mut old, mut new] = source::read(&Files { schemas, references, schema_type: arguments.schema_type })?;
+    add_included(&arguments.include, [&mut old, &mut new])?;
     let CompareArguments { level, profile, policy, key: is_key, ref also, .. } = *arguments;
     if profile.json.is_some_and(|rules| rules.policy(policy) != policy) {
         return Err(format!("{} does not support the policy {}; omit --policy", profile.name, policy.spelling()).into());
     }
     let level = level.or(new.declared.level).unwrap_or(Level::Backward);
     let terms = Terms { level, profile, policy, is_key, also };
-    let comparison = comparison::compare(&old, &new, &terms)?;
+    let mut comparison = comparison::compare(&old, &new, &terms)?;
+
     let text = match arguments.output {
         Output::Json => json::render(&comparison, &old, &new, &terms),
         Output::Human => {
+            comparison.counterexamples = counterexamples(&comparison, &old, &new, level);
             let terminal = Terminal::of_standard_output();
             let (comparison, shows_all) = (&comparison, arguments.all);
             human::Report { comparison, old: &old, new: &new, terms: &terms, shows_all, terminal }.render()
@@ -165,6 +154,64 @@ fn compare(arguments: &CompareArguments, schemas: [&Path; 2]) -> Result<ExitCode
     };
     output::print(&text)?;
     Ok(exit_code(&comparison))
+}
+
+/// Adds the files that each schema needs and that no flag has named.
+fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<dyn std::error::Error>> {
+    if roots.is_empty() {
+        return Ok(());
+    }
+    let tree = Selection::plain(roots, Project::default()).read()?;
+    let files = plain_files(&tree);
+    let index = Index::new(&files);
+    // Relative references in OLD start from NEW's directory.
+    let name = files
+        .iter()
+        .find(|it| it.path == normalize(Path::new(&sources[1].name)))
+        .map(|it| it.name.clone())
+        .unwrap_or_default();
+    for source in sources {
+        let named = std::mem::take(&mut source.referenced);
+        let mut seen = named.iter().map(|it| it.0.clone()).collect();
+        let mut needed = |name: &str, of: &Source| {
+            let all =
+                index.closure(&Plain::new(PathBuf::new(), name.to_owned(), of.schema_type, &of.text), &mut seen)?;
+            Ok::<Vec<_>, Ambiguous>(
+                all.into_iter()
+                    .map(|(name, it)| {
+                        (name, Source::plain(it.path.display().to_string(), it.schema_type, it.text.to_string()))
+                    })
+                    .collect(),
+            )
+        };
+        let mut all = Vec::new();
+        for reference in named {
+            all.extend(needed(&reference.0, &reference.1)?);
+            all.push(reference);
+        }
+        all.extend(needed(&name, source)?);
+        source.referenced = all;
+    }
+    Ok(())
+}
+
+fn counterexamples(comparison: &Comparison, old: &Source, new: &Source, level: Level) -> Vec<String> {
+    if (old.schema_type, new.schema_type) != (SchemaType::Avro, SchemaType::Avro) {
+        return Vec::new();
+    }
+    let (old, new) = (
+        Party::new(comparison::OLD, &old.text, &old.references()),
+        Party::new("the new schema", &new.text, &new.references()),
+    );
+    let mut search = Searches::default();
+    let broken = directions(level)
+        .iter()
+        .filter(|it| comparison.differences.iter().any(|one| one.difference.breaks && one.direction == **it));
+    let mut all: Vec<_> = broken.filter_map(|it| search.failure(&old, &new, *it)).collect();
+    if comparison.advice.iter().any(|it| it.0.code == Code::RenameWithoutAlias) {
+        all.extend(search.lost_value(&old, &new));
+    }
+    all
 }
 
 fn exit_code(comparison: &Comparison) -> ExitCode {

@@ -35,7 +35,7 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
 }
 
 async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
-    let Outcome { before, observed, plan, effect } = drive(schema, &context.env, state).await;
+    let Outcome { before, observed, plan, effect, .. } = drive(schema, &context.env, state).await;
     // The SubjectConfig has to restore a level that was changed externally, and to audit a new version.
     let is_overruled = observed.config == ConfigView::Overruled && plan == Plan::Wait(Wait::Config);
     if is_overruled || effect != apply::Effect::None {

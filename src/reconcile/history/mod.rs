@@ -39,6 +39,8 @@ pub struct Texts {
 pub struct History {
     /// The subject's compatibility policy.
     pub policy: Policy,
+    /// Names for versions that have no number in a registry.
+    labels: BTreeMap<Version, String>,
     versions: Vec<(Version, Result<Resolved, String>)>,
 }
 
@@ -106,7 +108,7 @@ pub async fn read_listed(
         keep_group(&mut versions, group, &settings, metadata);
     }
     let policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
-    Ok(History { policy, versions })
+    Ok(History { policy, versions, labels: BTreeMap::new() })
 }
 
 /// One version, from the cache or the registry. None if it is gone or may not be read.
@@ -178,11 +180,39 @@ impl Resolved {
 }
 
 impl History {
+    /// A history of versions that were not read from a registry.
+    pub(crate) fn from_versions(
+        policy: Policy,
+        versions: impl Iterator<Item = (String, Stored, Vec<Named>)>,
+    ) -> History {
+        let numbered = (1..).filter_map(Version::new).zip(versions);
+        let (labels, versions) = numbered
+            .map(|(version, (label, stored, references))| {
+                ((version, label), (version, Ok(Resolved { stored: Stored { version, ..stored }, references })))
+            })
+            .unzip();
+        History { policy, labels, versions }
+    }
+
+    /// A version's name in messages.
+    pub(crate) fn label(&self, version: Version) -> String {
+        self.labels.get(&version).cloned().unwrap_or_else(|| format!("version {version}"))
+    }
+
+    /// The direct and indirect references of a version.
+    pub(crate) fn references(&self, version: Version) -> &[Named] {
+        self.versions.iter().filter(|it| it.0 == version).flat_map(|it| &it.1).next().map_or(&[], |it| &it.references)
+    }
+
     /// A history without references.
     #[cfg(test)]
     pub fn of(versions: impl IntoIterator<Item = Stored>) -> History {
         let resolved = |stored: Stored| (stored.version, Ok(Resolved { stored, references: Vec::new() }));
-        History { policy: Policy::default(), versions: versions.into_iter().map(resolved).collect() }
+        History {
+            policy: Policy::default(),
+            labels: BTreeMap::new(),
+            versions: versions.into_iter().map(resolved).collect(),
+        }
     }
 
     /// Keeps the versions before `version`.

@@ -9,7 +9,7 @@ use crate::registry::{Stored, StoredReference};
 use crate::schema::{Reference, Subject};
 
 /// The limit on references of one version. The largest known schema has 54.
-const MAX_REFERENCES: usize = 256;
+pub const MAX_REFERENCES: usize = 256;
 
 /// A directly or indirectly referenced version.
 #[derive(Clone, Debug)]

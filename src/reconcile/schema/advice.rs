@@ -97,7 +97,7 @@ Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
     behind.chain(pinned)
 }
 
-fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
+pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
     known.code == advice.code && (known.path.is_none() || known.path == advice.path)
 }
 

@@ -12,7 +12,9 @@ use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::object::key_of;
 use crate::reconcile::state::ObjectState;
+use crate::reconcile::version_cache::PLANNED_ID;
 use crate::reconcile::written::newest;
+use crate::registry::Stored;
 use crate::schema::Version;
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
@@ -56,6 +58,8 @@ pub struct Outcome {
     pub observed: Observed,
     pub plan: Plan,
     pub effect: apply::Effect,
+    /// The inputs of the comparison, in a dry run.
+    pub compared: Option<Arc<evaluate::Work>>,
 }
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
@@ -64,7 +68,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let before = newest(schema.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     state.own.record_rejection(&before);
-    let recovered = overrides::recover(schema, &before, env).await;
+    let recovered = if env.mode == RunMode::OneShot { Ok(()) } else { overrides::recover(schema, &before, env).await };
     let observe::Observation { mut observed, target } = observe::observe(schema, &before, env, state).await;
     observed.inputs.error_age = state.own.input_error_age(observed.inputs.error.as_ref(), tokio::time::Instant::now());
     if env.mode == RunMode::OneShot {
@@ -130,5 +134,29 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     if observed.judged.is_none() {
         state.own.texts.forget();
     }
-    Outcome { before, observed, plan, effect }
+    let target = target.filter(|_| env.mode == RunMode::OneShot);
+    if let (Plan::Planned(_), Some(target)) = (&plan, &target) {
+        publish_planned(&observed, target);
+    }
+    Outcome { before, observed, plan, effect, compared: target.and_then(|it| it.compared.into_inner()) }
+}
+
+/// The number that a pending change is expected to get.
+pub fn next_version(observed: &Observed) -> Version {
+    observed.reading().and_then(|it| Version::new(it.latest.as_ref()?.version.number() + 1)).unwrap_or(Version::FIRST)
+}
+
+/// Lets the other Schemas of a dry run reference this one's next version.
+fn publish_planned(observed: &Observed, target: &target::Target) {
+    let stored = Stored {
+        subject: target.subject.without_default_context().to_owned(),
+        version: next_version(observed),
+        id: PLANNED_ID,
+        schema_type: target.candidate.schema_type,
+        text: target.candidate.text.clone(),
+        references: target.stored_references(),
+        properties: Default::default(),
+    };
+    let (all, identity) = (target.session.env.connections.all(), target.session.connection.identity());
+    all.iter().filter(|it| it.identity() == identity).for_each(|it| it.versions.plan(stored.clone()));
 }

@@ -106,6 +106,10 @@ async fn compare(
         },
         is_key: target.is_key,
     };
+    let work = std::sync::Arc::new(work);
+    if reading == Reading::New {
+        let _ = target.compared.set(work.clone());
+    }
     let mut evaluation = target.session.blocking(move || work.evaluate()).await.unwrap_or_else(unknown);
     evaluation.advice.extend(bump);
     Ok(evaluation)
@@ -170,15 +174,15 @@ pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, 
 }
 
 /// The owned inputs of a comparison on a blocking thread.
-struct Work {
-    schema_type: SchemaType,
-    text: std::sync::Arc<str>,
-    references: Vec<Named>,
-    reading: Reading,
-    history: History,
-    level: Level,
-    profile: &'static Profile,
-    is_key: bool,
+pub struct Work {
+    pub schema_type: SchemaType,
+    pub text: std::sync::Arc<str>,
+    pub references: Vec<Named>,
+    pub reading: Reading,
+    pub history: History,
+    pub level: Level,
+    pub profile: &'static Profile,
+    pub is_key: bool,
 }
 
 impl Versions for History {
@@ -195,13 +199,13 @@ impl Versions for History {
     }
 
     fn name(&self, version: Version) -> String {
-        format!("version {version}")
+        self.label(version)
     }
 }
 
 impl Work {
     /// Assesses the candidate. Where the rules are unknown or inexact, there are findings but no verdict.
-    fn evaluate(&self) -> Evaluation {
+    pub fn evaluate(&self) -> Evaluation {
         let mut evaluation = self.evaluate_with(self.profile);
         if !self.profile.judges(self.schema_type) {
             // This release has no LENIENT policy for hints to suggest.

@@ -5,7 +5,6 @@ use super::observed::{Applied, Observed};
 use super::state::SchemaState;
 use super::target::Target;
 use crate::api::DriftPolicy;
-use crate::reconcile::env::RunMode;
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::registry::Stored;
@@ -60,7 +59,7 @@ pub async fn recover_applied(
     }
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
     if observed.last_applied.is_none()
-        && target.session.env.mode == RunMode::OneShot
+        && target.session.env.assumes_ownership
         && let Some(stored) = target.version(latest).await?
         && let Some(form) = form_in(target, &stored).await
     {

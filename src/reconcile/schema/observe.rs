@@ -165,8 +165,17 @@ pub async fn observe(
         || schema.spec.subject_naming.as_ref().is_some_and(|it| it.role == RecordRole::Key);
     let contract = crate::reconcile::schema::contract::declared(&schema.spec);
     let candidate = Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize };
-    let mut target =
-        Target { session, contract, is_key, subject, candidate, references: Vec::new(), form, _lock: guard };
+    let mut target = Target {
+        session,
+        contract,
+        is_key,
+        subject,
+        candidate,
+        references: Vec::new(),
+        form,
+        compared: Default::default(),
+        _lock: guard,
+    };
     if let Err(unresolved) = resolve::resolve(&mut observed, &mut target, &before.references, age).await {
         match unresolved {
             Unresolved::Input(error) => observed.inputs.error = Some(error),

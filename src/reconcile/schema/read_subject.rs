@@ -127,7 +127,8 @@ pub async fn reading(
         applied_is_there,
         level: level.unwrap_or(UNKNOWN_LEVEL),
         level_is_known: level.is_some(),
-        can_check: !(has_references && server.implementation == Implementation::Apicurio),
+        can_check: !(has_references && server.implementation == Implementation::Apicurio
+            || target.has_planned_reference()),
         mode,
         can_make_latest: capabilities.make_latest,
         one_type_a_subject: capabilities.one_type_a_subject,
@@ -219,6 +220,9 @@ async fn sameness(
 ) -> Result<(Sameness, Option<Version>), RegistryFailure> {
     if was_registered_as(observed, latest, stored_as) {
         return Ok((Sameness::SameToRegistry, None));
+    }
+    if target.has_planned_reference() {
+        return Ok((Sameness::Other, None));
     }
     let normalize = target.candidate.normalize.unwrap_or(false);
     // A registry that stored one form can miss a lookup of the other.

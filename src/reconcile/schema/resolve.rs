@@ -142,7 +142,10 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
     let missing =
         || InputError::VersionNotFound { reference: reference.clone(), subject: declared.subject.clone(), version };
     let subject = Subject::parse(&target.subject.qualify(&declared.subject)).map_err(|_| missing())?;
+    let planned =
+        connection.versions.planned(&subject).filter(|it| version.is_none_or(|number| number == it.version.number()));
     let result = match version {
+        _ if planned.is_some() => Ok(planned),
         Some(number) => connection.client.version(&subject, Version::new(number).ok_or_else(missing)?).await,
         None => connection.client.latest(&subject).await,
     };

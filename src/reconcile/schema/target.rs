@@ -7,6 +7,7 @@ use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{self, Named, Unresolved};
 use crate::reconcile::session::Session;
 use crate::reconcile::subject_lock::SubjectGuard;
+use crate::reconcile::version_cache::PLANNED_ID;
 use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
 
@@ -22,6 +23,8 @@ pub struct Target {
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
     pub form: Arc<CanonicalForm>,
+    /// The inputs of the first comparison.
+    pub compared: std::sync::OnceLock<Arc<crate::reconcile::schema::evaluate::Work>>,
     /// Excludes other reconciles of the subject.
     pub _lock: SubjectGuard,
 }
@@ -45,6 +48,11 @@ impl Target {
         self.session.server.implementation == Implementation::Apicurio
             && self.candidate.schema_type == SchemaType::Json
             && (uses("2019-09") || uses("2020-12"))
+    }
+
+    /// Whether it references a version that a dry run only planned. The registry can neither look it up nor check it.
+    pub fn has_planned_reference(&self) -> bool {
+        self.references.iter().any(|it| it.id == PLANNED_ID.0)
     }
 
     pub fn submission(&self) -> Submission<'_> {

@@ -51,7 +51,7 @@ pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static 
     })
 }
 
-fn is_schema(document: &Value) -> bool {
+pub fn is_schema(document: &Value) -> bool {
     let Some(object) =
         document.as_object().filter(|_| !(document["apiVersion"].is_string() && document["kind"].is_string()))
     else {

@@ -62,8 +62,8 @@ pub enum InputError {
         /// From 1, in characters.
         column: usize,
     },
-    #[error("{file}: larger than the limit of {MAX_MIB} MiB")]
-    TooLarge { file: String },
+    #[error("{file}: larger than the limit of {mib} MiB")]
+    TooLarge { file: String, mib: u64 },
     #[error("{file}: the file is blank; add the schema text")]
     Blank { file: String },
     #[error("{file}: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF")]
@@ -109,6 +109,11 @@ impl FromStr for NamedFile {
 }
 
 impl Source {
+    /// A schema that is the whole of its file.
+    pub fn plain(name: String, schema_type: SchemaType, text: String) -> Source {
+        Source { name, schema_type, text, referenced: Vec::new(), declared: Declared::default(), manifest_file: None }
+    }
+
     pub fn references(&self) -> Vec<Reference<'_>> {
         self.referenced.iter().map(|(name, source)| Reference { name, text: &source.text }).collect()
     }
@@ -202,37 +207,39 @@ fn source(file: &Path, schema_type: SchemaType, text: Text, references: &[&Named
     })
 }
 
-fn extension(file: &Path) -> String {
+pub fn extension(file: &Path) -> String {
     file.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
 }
 
-fn is_standard_input(file: &Path) -> bool {
+pub fn is_standard_input(file: &Path) -> bool {
     file.as_os_str() == "-"
 }
 
-fn shown(file: &Path) -> String {
+pub fn shown(file: &Path) -> String {
     if is_standard_input(file) { "<stdin>".to_owned() } else { file.display().to_string() }
 }
 
-/// Reads and decodes a file, stopping at the size limit.
 fn text(file: &Path) -> Result<String, InputError> {
-    const MAX_BYTES: u64 = MAX_MIB << 20;
+    Some(read_text(file, MAX_MIB)?)
+        .filter(|text| !text.trim().is_empty())
+        .ok_or_else(|| InputError::Blank { file: shown(file) })
+}
+
+/// Reads and decodes a file, stopping at the size limit.
+pub fn read_text(file: &Path, mib: u64) -> Result<String, InputError> {
+    let limit = mib << 20;
     let name = || shown(file);
     let mut bytes = Vec::new();
     let read = if is_standard_input(file) {
-        io::stdin().lock().take(MAX_BYTES + 1).read_to_end(&mut bytes)
+        io::stdin().lock().take(limit + 1).read_to_end(&mut bytes)
     } else {
-        File::open(file).and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut bytes))
+        File::open(file).and_then(|file| file.take(limit + 1).read_to_end(&mut bytes))
     };
     read.map_err(|error| InputError::Unreadable { file: name(), error })?;
-    if bytes.len() as u64 > MAX_BYTES {
-        return Err(InputError::TooLarge { file: name() });
+    if bytes.len() as u64 > limit {
+        return Err(InputError::TooLarge { file: name(), mib });
     }
-    let text = decode(&bytes).ok_or_else(|| not_utf8(name(), &bytes))?;
-    if text.trim().is_empty() {
-        return Err(InputError::Blank { file: name() });
-    }
-    Ok(text)
+    decode(&bytes).ok_or_else(|| not_utf8(name(), &bytes))
 }
 
 fn not_utf8(file: String, bytes: &[u8]) -> InputError {

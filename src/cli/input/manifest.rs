@@ -135,11 +135,9 @@ pub fn read(text: &str) -> Result<Manifest, ManifestError> {
 }
 
 impl Lines {
-    /// Finds the `schema: |` block that contains `schema`.
-    fn find(file: &str, schema: &str) -> Option<Lines> {
-        let is_key = |line: &str| {
-            line.trim_start().strip_prefix("schema:").is_some_and(|rest| rest.trim_start().starts_with('|'))
-        };
+    /// Finds the literal block that contains `schema`.
+    pub fn find(file: &str, schema: &str) -> Option<Lines> {
+        let is_key = |line: &str| line.split_once(':').is_some_and(|(_, rest)| rest.contains('|'));
         let mut at = 0;
         for line in file.split_inclusive('\n') {
             at += line.len();

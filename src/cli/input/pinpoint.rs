@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::input::Source;
 use super::position::{Lines, Position};
+use super::source::Source;
 use crate::api::SchemaType;
 use crate::compat::advice::Advice;
 use crate::compat::explain::locate::{Side, locate_all};
@@ -52,6 +52,16 @@ pub fn advice(source: &Source, all: Vec<Advice>) -> Vec<(Advice, Option<Location
             (advice, location)
         })
         .collect()
+}
+
+/// The byte offset of the element that an advice path names.
+pub fn offset(schema_type: SchemaType, text: &str, path: &str) -> Option<usize> {
+    let steps: Vec<&str> = path.split('/').skip(1).collect();
+    if schema_type == SchemaType::Protobuf {
+        in_protobuf(&outline(text).ok()?, &steps)
+    } else {
+        in_json(&Json::read(text).ok()?, &steps)
+    }
 }
 
 fn in_json(root: &Json, steps: &[&str]) -> Option<usize> {

@@ -1,0 +1,7 @@
+- id: schema-registrar
+  name: Check schema compatibility
+  entry: schema-registrar check --against-git HEAD
+  language: rust
+  files: \.(ya?ml|json|avsc|proto)$
+  # References and levels may be in unchanged files.
+  pass_filenames: false

@@ -1,0 +1,34 @@
+name: Schema Registrar check
+description: Rejects incompatible schema changes in a pull request.
+inputs:
+  paths:
+    description: Files or directories, one per line.
+    default: .
+  base:
+    description: The git revision to compare with. Check out with fetch-depth 0.
+    default: ${{ github.event.pull_request.base.sha }}
+  registry:
+    description: A registry URL to check against. Credentials come from SCHEMA_REGISTRAR_* variables.
+  fail-on:
+    description: error or advice.
+    default: error
+runs:
+  using: composite
+  steps:
+    - uses: actions/cache@v4
+      with:
+        path: ~/.schema-registrar
+        key: schema-registrar-${{ runner.os }}-${{ runner.arch }}-${{ github.action_path }}
+    - shell: bash
+      run: |
+        [ -x ~/.schema-registrar/bin/schema-registrar ] || cargo install --locked --path "$GITHUB_ACTION_PATH" --root ~/.schema-registrar
+        echo ~/.schema-registrar/bin >> "$GITHUB_PATH"
+    - shell: bash
+      env:
+        PATHS: ${{ inputs.paths }}
+        BASE: ${{ inputs.base }}
+        REGISTRY: ${{ inputs.registry }}
+        FAIL_ON: ${{ inputs.fail-on }}
+      run: |
+        mapfile -t paths < <(grep . <<< "$PATHS")
+        schema-registrar check -o github --fail-on="$FAIL_ON" ${BASE:+--against-git="$BASE"} ${REGISTRY:+--registry="$REGISTRY"} -- "${paths[@]}"

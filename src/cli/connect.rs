@@ -1,0 +1,137 @@
+//! The flags that describe a registry connection.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use clap::Args;
+use serde_json::json;
+
+use super::error::CliError;
+use super::input::source::read_text;
+use crate::api::{DataKind, SchemaRegistry, SchemaRegistrySpec};
+use crate::reconcile::credentials::{Object, Objects};
+use crate::reconcile::manifests::{MemoryStore, store};
+use crate::reconcile::one_shot;
+use crate::reconcile::session::Session;
+use crate::registry::Priority;
+
+#[derive(Args, Debug)]
+#[command(next_help_heading = "Registry")]
+pub struct RegistryFlags {
+    /// The base URL of the registry. It is only read.
+    #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_REGISTRY", hide_env_values = true)]
+    pub registry: Option<String>,
+    /// The user name, API key or OAuth2 client id.
+    #[arg(long, env = "SCHEMA_REGISTRAR_USERNAME", hide_env_values = true)]
+    username: Option<String>,
+    /// A file with the password or client secret. Default: $SCHEMA_REGISTRAR_PASSWORD.
+    #[arg(long, value_name = "FILE", requires = "username")]
+    password_file: Option<PathBuf>,
+    /// A file with a bearer token. Default: $SCHEMA_REGISTRAR_TOKEN.
+    #[arg(long, value_name = "FILE", conflicts_with = "username")]
+    token_file: Option<PathBuf>,
+    /// Exchanges the user name and password for a token at this endpoint.
+    #[arg(long, value_name = "URL", env = "SCHEMA_REGISTRAR_OAUTH2_TOKEN_URL", requires = "username")]
+    oauth2_token_url: Option<String>,
+    /// An OAuth2 scope to request.
+    #[arg(long, value_name = "SCOPE", requires = "oauth2_token_url")]
+    oauth2_scope: Vec<String>,
+    /// An extra request header.
+    #[arg(long, value_name = "NAME=VALUE")]
+    header: Vec<String>,
+    /// PEM certificates to trust instead of the system's.
+    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_CA_FILE")]
+    ca_file: Option<PathBuf>,
+    /// A PEM client certificate.
+    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_CERT_FILE", requires = "key_file")]
+    cert_file: Option<PathBuf>,
+    /// The client certificate's PEM key.
+    #[arg(long, value_name = "FILE", env = "SCHEMA_REGISTRAR_KEY_FILE", requires = "cert_file")]
+    key_file: Option<PathBuf>,
+    /// Accepts any certificate. For testing only.
+    #[arg(long)]
+    insecure_skip_verify: bool,
+    /// The timeout of one request.
+    #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u8).range(1..=120))]
+    timeout: u8,
+    /// The maximum request rate.
+    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
+    requests_per_second: u16,
+}
+
+/// An open connection, and the credentials for more of them.
+pub struct Remote {
+    pub session: Session,
+    pub secrets: Objects,
+}
+
+pub fn block_on<T>(work: impl Future<Output = Result<T, CliError>>) -> Result<T, CliError> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
+}
+
+impl RegistryFlags {
+    pub async fn connect(&self) -> Result<Remote, CliError> {
+        let (spec, secrets) = self.spec()?;
+        let mut resource = SchemaRegistry::new("--registry", spec);
+        resource.metadata.namespace = Some("default".into());
+        let objects = Arc::new(MemoryStore::default());
+        store(&objects.registries, resource.clone());
+        let env = Arc::new(one_shot::environment(objects, secrets.clone()));
+        let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
+        let opened = tokio::time::timeout(std::time::Duration::from_secs(self.timeout.into()), open).await;
+        let late = |_| {
+            CliError::Usage(format!(
+                "the registry did not respond within {} s; check --registry, or raise --timeout",
+                self.timeout
+            ))
+        };
+        Ok(Remote { session: opened.map_err(late)??, secrets })
+    }
+
+    /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
+    fn spec(&self) -> Result<(SchemaRegistrySpec, Objects), CliError> {
+        let url = self.registry.as_ref().ok_or_else(|| CliError::Usage("this command needs --registry URL".into()))?;
+        crate::registry::BaseUrl::parse(url).map_err(|error| CliError::Usage(format!("--registry: {error}")))?;
+        let headers =
+            self.header.iter().map(|it| it.split_once('=').map(|(name, value)| json!({"name": name, "value": value})));
+        let mut spec = json!({
+            "urls": [url],
+            "management": "Observe",
+            "headers": headers.collect::<Option<Vec<_>>>().ok_or_else(|| CliError::Usage("write --header as NAME=VALUE".into()))?,
+            "tls": {"insecureSkipVerify": self.insecure_skip_verify},
+            "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": self.requests_per_second},
+        });
+        let mut secrets = Objects::new();
+        let mut secret = |flags: &str, data: &[(&str, &str)]| {
+            let data = data.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect();
+            secrets.insert((DataKind::Secret, flags.to_owned()), Object { is_labelled: true, data });
+            json!({"name": flags})
+        };
+        let read = |file: &Option<PathBuf>| file.as_ref().map(|it| read_text(it, 8)).transpose();
+        let variable = |name| std::env::var(name).ok().filter(|it| !it.is_empty());
+        if let Some(user) = self.username.as_ref().filter(|it| !it.is_empty()) {
+            let password = read(&self.password_file)?.or(variable("SCHEMA_REGISTRAR_PASSWORD"));
+            let password = password.ok_or_else(|| {
+                CliError::Usage("--username needs --password-file or SCHEMA_REGISTRAR_PASSWORD".into())
+            })?;
+            let both = secret("--username or --password-file", &[("username", user), ("password", &password)]);
+            let key = |key| json!({"name": both["name"], "key": key});
+            spec["auth"] = match &self.oauth2_token_url {
+                Some(url) => {
+                    json!({"oauth2": {"tokenUrl": url, "clientIdRef": key("username"), "clientSecretRef": key("password"), "scopes": self.oauth2_scope}})
+                }
+                None => json!({"basic": {"secretRef": both}}),
+            };
+        } else if let Some(token) = read(&self.token_file)?.or(variable("SCHEMA_REGISTRAR_TOKEN")) {
+            spec["auth"]["bearer"]["secretRef"] = secret("--token-file", &[("token", &token)]);
+        }
+        if let Some(ca) = read(&self.ca_file)? {
+            spec["tls"]["caRef"] = secret("--ca-file", &[("ca.crt", &ca)]);
+        }
+        if let Some((chain, key)) = read(&self.cert_file)?.zip(read(&self.key_file)?) {
+            spec["tls"]["clientCertificateRef"] =
+                secret("--cert-file or --key-file", &[("tls.crt", &chain), ("tls.key", &key)]);
+        }
+        Ok((serde_json::from_value(spec).map_err(|error| CliError::Usage(error.to_string()))?, secrets))
+    }
+}

@@ -1,0 +1,189 @@
+//! Finds a small record that demonstrates an Avro break with a real decoder, apache-avro.
+//!
+//! The search runs in a child process with a time limit, because that crate recurses without end on some schemas.
+
+use std::io::Write;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use apache_avro::Schema;
+use apache_avro::reader::datum::GenericDatumReader;
+use apache_avro::schema::{NamesRef, ResolvedSchema};
+use apache_avro::types::Value;
+use apache_avro::writer::datum::GenericDatumWriter;
+use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
+
+use crate::compat::model::direction::Direction;
+use crate::reconcile::conditions::one_line;
+use crate::schema::Reference;
+
+const MAX_SEARCHES: usize = 10;
+const MAX_SCHEMA_BYTES: usize = 128 << 10;
+const MAX_NODES: usize = 400;
+const MAX_SHOWN: usize = 300;
+const RECORDS: u64 = 100;
+const TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A writer or reader.
+#[derive(Serialize, Deserialize)]
+pub struct Party {
+    name: String,
+    /// The references, then the schema.
+    texts: Vec<String>,
+}
+
+/// Counts the searches of one command.
+#[derive(Default)]
+pub struct Searches(usize);
+
+impl Searches {
+    /// A record that cannot be decoded in this direction.
+    pub fn failure(&mut self, old: &Party, new: &Party, direction: Direction) -> Option<String> {
+        if direction == Direction::Backward { self.spawn(old, new, false) } else { self.spawn(new, old, false) }
+    }
+
+    /// A record that is decoded without one of its values.
+    pub fn lost_value(&mut self, old: &Party, new: &Party) -> Option<String> {
+        self.spawn(old, new, true)
+    }
+
+    fn spawn(&mut self, writer: &Party, reader: &Party, wants_loss: bool) -> Option<String> {
+        self.0 += 1;
+        // The decoder ignores aliases, and would fail where Java does not.
+        if self.0 > MAX_SEARCHES || reader.texts.iter().any(|it| it.contains("\"aliases\"")) {
+            return None;
+        }
+        let input = serde_json::to_vec(&(writer, reader, wants_loss)).ok().filter(|it| it.len() <= MAX_SCHEMA_BYTES)?;
+        let mut command = Command::new(std::env::current_exe().ok()?);
+        let mut child = command
+            .arg("counterexample")
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()
+            .ok()?;
+        let _ = child.stdin.take().map(|mut it| it.write_all(&input));
+        serde_json::from_slice(&child.wait_with_output().ok()?.stdout).ok()
+    }
+}
+
+/// The child process. Returns a JSON string, or null.
+pub fn run() -> String {
+    let (send, receive) = std::sync::mpsc::channel();
+    let input = serde_json::from_reader(std::io::stdin().lock()).ok();
+    std::thread::spawn(move || {
+        send.send(input.and_then(|(writer, reader, wants_loss)| search(&writer, &reader, wants_loss)))
+    });
+    Json::from(receive.recv_timeout(TIMEOUT).ok().flatten()).to_string()
+}
+
+impl Party {
+    pub fn new(name: &str, text: &str, references: &[Reference<'_>]) -> Party {
+        Party {
+            name: name.to_owned(),
+            texts: references.iter().map(|it| it.text).chain([text]).map(str::to_owned).collect(),
+        }
+    }
+
+    /// Disables logical types, which registries do not compare.
+    fn parse(&self) -> Option<Vec<Schema>> {
+        let key = regex::Regex::new(r#""logicalType"\s*:"#).ok()?;
+        let texts: Vec<_> = self.texts.iter().map(|it| key.replace_all(it, r#""ignored":"#)).collect();
+        let (text, references) = texts.split_last()?;
+        let (schema, mut all) = Schema::parse_str_with_list(text, references).ok()?;
+        all.push(schema);
+        Some(all)
+    }
+}
+
+fn decoder<'a>(writer: &'a [Schema], reader: &'a [Schema]) -> Option<GenericDatumReader<'a>> {
+    let builder = GenericDatumReader::builder(writer.last()?).writer_schemata(writer.iter().collect()).ok()?;
+    builder.reader_schema(reader.last()?).reader_schemata(reader.iter().collect()).ok()?.build().ok()
+}
+
+fn search(writer: &Party, reader: &Party, wants_loss: bool) -> Option<String> {
+    let (from, to) = (writer.parse()?, reader.parse()?);
+    let resolved = ResolvedSchema::try_from(from.iter().collect::<Vec<_>>()).ok()?;
+    let encoder = GenericDatumWriter::builder(from.last()?).schemata(from.iter().collect()).ok()?.build().ok()?;
+    let (control, decoder) = (decoder(&from, &from)?, decoder(&from, &to)?);
+    let attempt = |seed| {
+        let value = Generator { names: resolved.get_names(), rng: fastrand::Rng::with_seed(seed), nodes: MAX_NODES }
+            .value(from.last()?, None)?;
+        let bytes = encoder.write_value_to_vec(value).ok()?;
+        let written = Json::try_from(control.read_value(&mut &bytes[..]).ok()?).ok()?;
+        let result = match (decoder.read_value(&mut &bytes[..]), wants_loss) {
+            (Err(error), false) => format!("fails to decode with {}: {}", reader.name, short(&error)),
+            (Ok(read), true) => {
+                let read = Json::try_from(read).ok()?;
+                format!("is decoded with {} as {}, without {}", reader.name, short(&read), lost(&written, &read)?)
+            }
+            _ => return None,
+        };
+        Some((bytes.len(), format!("{}, written with {}, {result}", short(&written), writer.name)))
+    };
+    (0..RECORDS).filter_map(attempt).min().map(|it| it.1)
+}
+
+fn short(text: &impl ToString) -> String {
+    one_line(&text.to_string(), MAX_SHOWN)
+}
+
+/// The first field whose value is missing from a record that has gained another field.
+fn lost(written: &Json, read: &Json) -> Option<String> {
+    if let (Json::Array(written), Json::Array(read)) = (written, read) {
+        return lost(written.first()?, read.first()?);
+    }
+    let has_gained = read.as_object()?.keys().any(|it| written.get(it).is_none());
+    written.as_object()?.iter().find_map(|(name, value)| match read.get(name) {
+        Some(read) => lost(value, read),
+        None => (has_gained && !value.is_null()).then(|| format!("{name} = {}", short(value))),
+    })
+}
+
+struct Generator<'a> {
+    names: &'a NamesRef<'a>,
+    rng: fastrand::Rng,
+    /// The remaining size budget.
+    nodes: usize,
+}
+
+impl Generator<'_> {
+    fn value(&mut self, schema: &Schema, namespace: Option<&str>) -> Option<Value> {
+        self.nodes = self.nodes.checked_sub(1)?;
+        let (items, number) = (0..self.rng.u8(..2), if self.rng.bool() { 42 } else { 5_000_000_000 });
+        Some(match schema {
+            Schema::Null => Value::Null,
+            Schema::Boolean => Value::Boolean(true),
+            Schema::Int => Value::Int(42),
+            Schema::Long => Value::Long(number),
+            Schema::Float => Value::Float(1.5),
+            Schema::Double => Value::Double(1.5),
+            Schema::Bytes => Value::Bytes(b"a".into()),
+            Schema::String => Value::String("abc".into()),
+            Schema::Fixed(it) if it.size <= MAX_NODES => Value::Fixed(it.size, vec![1; it.size]),
+            Schema::Enum(it) => {
+                self.rng.choice(it.symbols.iter().enumerate()).map(|(at, it)| Value::Enum(at as u32, it.clone()))?
+            }
+            Schema::Array(it) => Value::Array(items.map(|_| self.value(&it.items, namespace)).collect::<Option<_>>()?),
+            Schema::Map(it) => Value::Map(
+                items.map(|_| Some(("key".into(), self.value(&it.types, namespace)?))).collect::<Option<_>>()?,
+            ),
+            Schema::Union(it) => {
+                let (at, branch) = self.rng.choice(it.variants().iter().enumerate())?;
+                Value::Union(at as u32, Box::new(self.value(branch, namespace)?))
+            }
+            Schema::Record(it) => {
+                let namespace = it.name.namespace().or(namespace);
+                Value::Record(
+                    it.fields
+                        .iter()
+                        .map(|it| Some((it.name.clone(), self.value(&it.schema, namespace)?)))
+                        .collect::<Option<_>>()?,
+                )
+            }
+            Schema::Ref { name } => self.value(self.names.get(&*name.fully_qualified_name(namespace))?, namespace)?,
+            _ => return None,
+        })
+    }
+}

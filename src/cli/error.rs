@@ -1,0 +1,44 @@
+//! The errors that end a command with exit code 2.
+
+use std::path::Path;
+
+use super::input::source::InputError;
+use crate::api::Reason;
+use crate::reconcile::error::RegistryFailure;
+
+#[derive(Debug, thiserror::Error)]
+pub enum CliError {
+    #[error(transparent)]
+    Input(#[from] InputError),
+    #[error("{file}: {why}")]
+    File { file: String, why: String },
+    #[error("{}", describe(.0))]
+    Registry(RegistryFailure),
+    #[error("git: {0}")]
+    Git(String),
+    #[error("{0}")]
+    Usage(String),
+    #[error("cannot write the output: {0}")]
+    Output(#[from] std::io::Error),
+}
+
+impl CliError {
+    pub fn file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
+        CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
+    }
+}
+
+impl From<RegistryFailure> for CliError {
+    fn from(failure: RegistryFailure) -> CliError {
+        CliError::Registry(failure)
+    }
+}
+
+/// The operator's messages name Secrets and spec fields; these name flags.
+fn describe(failure: &RegistryFailure) -> String {
+    match failure.reason {
+        Reason::RegistryUnauthorized if !failure.is_of_subject => "the registry rejected the credentials, or needs some; check --username and --password-file, --token-file or --oauth2-token-url".to_owned(),
+        Reason::RegistryUnavailable if !failure.passes => format!("{} (on the command line: --ca-file, --cert-file and --key-file)", failure.message),
+        _ => failure.message.clone(),
+    }
+}

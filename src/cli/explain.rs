@@ -1,0 +1,73 @@
+//! `explain`: prints the manual's entry for a rule, advice code or reason, or its guide to levels.
+
+use wildmatch::WildMatch;
+
+use super::error::CliError;
+use super::input::validate::suggestion;
+use super::output::bounded;
+use crate::api::Level;
+
+const RULES: &str = include_str!("../../docs/compatibility-rules.md");
+const PAGES: [&str; 3] = [include_str!("../../docs/advice.md"), include_str!("../../docs/reasons.md"), RULES];
+
+/// A table row whose first cell names codes, with the table's header.
+struct Row {
+    header: Vec<&'static str>,
+    cells: Vec<&'static str>,
+}
+
+impl Row {
+    fn codes(&self) -> impl Iterator<Item = &'static str> {
+        self.cells[0]
+            .split('`')
+            .skip(1)
+            .step_by(2)
+            .filter(|it| it.starts_with(|c: char| c.is_ascii_uppercase() || c == '*'))
+    }
+}
+
+fn rows() -> Vec<Row> {
+    let cells = |line: &'static str| line.trim_matches('|').split(" |").map(str::trim).collect();
+    let tables = PAGES
+        .iter()
+        .flat_map(|it| it.split("\n\n"))
+        .filter(|it| it.starts_with('|'))
+        .filter_map(|it| it.split_once('\n'));
+    tables
+        .flat_map(|(header, rest)| rest.lines().map(move |line| Row { header: cells(header), cells: cells(line) }))
+        .collect()
+}
+
+pub fn explain(code: &str) -> Result<String, CliError> {
+    if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {
+        return Ok(RULES
+            .split("\n## ")
+            .find_map(|it| it.strip_prefix("Levels\n\n"))
+            .unwrap_or_default()
+            .replace(['`', '*'], ""));
+    }
+    let rows = rows();
+    let Some(row) = rows.iter().find(|row| row.codes().any(|it| WildMatch::new_case_insensitive(it).matches(code)))
+    else {
+        return Err(CliError::Usage(format!(
+            "{code:?} is not a breaking rule, an advice code, a reason or \"levels\"{}",
+            suggestion(code, rows.iter().flat_map(Row::codes))
+        )));
+    };
+    let parts = row.header.iter().zip(&row.cells).skip(1).filter(|it| !it.1.is_empty());
+    Ok(parts.fold(bounded(code) + "\n", |text, (title, cell)| {
+        text + &format!("  {}: {}\n", title.to_lowercase(), cell.replace('`', ""))
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_advice_code_is_explained() {
+        for code in Code::ALL {
+            assert!(explain(code.as_str()).unwrap().contains("what to do: "), "{code}");
+        }
+    }
+}

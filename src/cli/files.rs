@@ -1,0 +1,37 @@
+//! Writes resources to files.
+
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::error::CliError;
+use super::input::source::read_text;
+use super::output::escape_json;
+
+/// YAML that is read back as the same value; otherwise JSON, which is YAML too.
+pub fn yaml(resource: &Value) -> String {
+    let is_exact = |text: &String| {
+        !text.contains(['\u{85}', '\u{2028}', '\u{2029}'])
+            && serde_saphyr::from_str::<Value>(text).is_ok_and(|it| it == *resource)
+    };
+    serde_saphyr::to_string(resource).ok().filter(is_exact).unwrap_or_else(|| escape_json(&format!("{resource:#}\n")))
+}
+
+/// The content of a file, whatever line endings git gave it. None if it does not exist.
+pub fn existing(path: &Path) -> Option<String> {
+    path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default().replace("\r\n", "\n"))
+}
+
+/// Replaces a file atomically.
+pub fn write(path: &Path, text: &str) -> Result<(), CliError> {
+    let temporary = path.with_extension(format!("tmp{}", std::process::id()));
+    let written = path
+        .parent()
+        .map_or(Ok(()), std::fs::create_dir_all)
+        .and_then(|()| std::fs::write(&temporary, text))
+        .and_then(|()| std::fs::rename(&temporary, path));
+    written.map_err(|error| {
+        let _ = std::fs::remove_file(&temporary);
+        CliError::file(path, format!("cannot write it: {error}"))
+    })
+}

@@ -1,0 +1,279 @@
+//! A set of resources with their subjects, texts and references resolved among themselves. No IO.
+
+use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use k8s_openapi::api::core::v1::ConfigMap;
+use serde::Deserialize;
+
+use super::document::Document;
+use super::validate::prune;
+use crate::api::{RegistryRef, Schema, SchemaReference, SchemaRegistry, SubjectConfig};
+use crate::compat::formats::{self, Parsed, Unreadable};
+use crate::compat::model::profile::Profile;
+use crate::reconcile::connection::url_identity;
+use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
+use crate::reconcile::input_error::InputError;
+use crate::reconcile::naming::{config_subject, context_of, schema_subject};
+use crate::reconcile::object::ObjectKey;
+use crate::reconcile::references::pinned_version;
+use crate::reconcile::resources::schema_text;
+use crate::registry::Stored;
+use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
+
+pub struct Resource {
+    pub document: Document,
+    pub key: ObjectKey,
+    pub kind: String,
+    pub object: Object,
+}
+
+pub enum Object {
+    Schema(Box<Schema>),
+    Config(Box<SubjectConfig>),
+    Registry(Box<SchemaRegistry>),
+    ConfigMap(Box<ConfigMap>),
+    Namespace,
+    Invalid(String),
+}
+
+impl Resource {
+    /// None for a kind that does not affect schemas.
+    pub fn new(mut document: Document) -> Option<Rc<Resource>> {
+        let kind = document.text("/kind").to_owned();
+        let namespace = match (&*kind, document.text("/metadata/namespace")) {
+            ("ClusterSchemaRegistry" | "Namespace", _) => "",
+            (_, "") => "default",
+            (_, namespace) => namespace,
+        };
+        let key = ObjectKey { namespace: namespace.to_owned(), name: document.text("/metadata/name").to_owned() };
+        prune(&mut document.value);
+        let value = &document.value;
+        let object = match (&*kind, document.is_ours()) {
+            ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
+            ("Namespace", false) => Ok(Object::Namespace),
+            (_, false) => return None,
+            ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
+            ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
+            _ => Deserialize::deserialize(value).map(Object::Registry),
+        };
+        Some(Rc::new(Resource {
+            object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
+            document,
+            key,
+            kind,
+        }))
+    }
+
+    pub fn schema(&self) -> Option<&Schema> {
+        if let Object::Schema(it) = &self.object { Some(it) } else { None }
+    }
+
+    pub fn config(&self) -> Option<&SubjectConfig> {
+        if let Object::Config(it) = &self.object { Some(it) } else { None }
+    }
+
+    /// The key of the registry resource of a Schema or SubjectConfig.
+    pub fn registry(&self) -> Option<ObjectKey> {
+        let reference: &RegistryRef =
+            self.schema().map(|it| &it.spec.registry_ref).or(self.config().map(|it| &it.spec.registry_ref))?;
+        Some(self.key.registry(reference))
+    }
+}
+
+/// A Schema's text with everything that it references.
+#[derive(Clone)]
+pub struct Snapshot {
+    pub resource: Rc<Resource>,
+    pub stored: Stored,
+    pub references: Vec<Named>,
+}
+
+#[derive(Default)]
+pub struct Catalog {
+    pub resources: Vec<Rc<Resource>>,
+    by_name: HashMap<(String, ObjectKey), Vec<usize>>,
+    by_subject: HashMap<String, Vec<usize>>,
+}
+
+impl Catalog {
+    pub fn new(resources: Vec<Rc<Resource>>) -> Catalog {
+        let mut catalog = Catalog { resources, by_name: HashMap::new(), by_subject: HashMap::new() };
+        for (at, it) in catalog.resources.iter().enumerate() {
+            catalog.by_name.entry((it.kind.clone(), it.key.clone())).or_default().push(at);
+        }
+        for at in 0..catalog.resources.len() {
+            if let Some(Ok(subject)) = catalog.subject(&catalog.resources[at]) {
+                catalog.by_subject.entry(subject).or_default().push(at);
+            }
+        }
+        catalog
+    }
+
+    pub fn named(&self, kind: &str, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
+        self.by_name.get(&(kind.to_owned(), key)).into_iter().flatten().map(|at| &self.resources[*at])
+    }
+
+    /// The resources of a kind for a subject, in any registry.
+    pub fn of_subject<'a>(&'a self, kind: &'a str, subject: &str) -> impl Iterator<Item = &'a Rc<Resource>> + use<'a> {
+        self.by_subject
+            .get(subject)
+            .into_iter()
+            .flatten()
+            .map(|at| &self.resources[*at])
+            .filter(move |it| it.kind == kind)
+    }
+
+    pub fn registry(&self, user: &Resource) -> Option<&SchemaRegistry> {
+        let key = user.registry()?;
+        let found =
+            self.named(if key.is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" }, key).next()?;
+        if let Object::Registry(it) = &found.object { Some(it) } else { None }
+    }
+
+    /// Whether two resources use one registry. None if that depends on a registry resource that is not in the set.
+    pub fn share_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
+        Some(
+            one.registry() == other.registry()
+                || url_identity(&self.registry(one)?.spec) == url_identity(&self.registry(other)?.spec),
+        )
+    }
+
+    /// The subject of a Schema or SubjectConfig.
+    pub fn subject(&self, resource: &Resource) -> Option<Result<String, InputError>> {
+        let context = self.registry(resource).and_then(|it| context_of(&it.spec));
+        let name = match resource.schema() {
+            Some(schema) if schema.spec.subject_naming.is_some() => {
+                schema_subject(schema, &self.text(resource, schema).unwrap_or_default(), context)
+            }
+            Some(schema) => schema_subject(schema, "", context),
+            None => config_subject(resource.config()?, context),
+        };
+        Some(name.map(|it| it.strip_prefix(":.:").unwrap_or(&it).to_owned()).map_err(InputError::Naming))
+    }
+
+    /// The resource and the JSON pointer that hold a Schema's text.
+    pub fn holder<'a>(&'a self, resource: &'a Resource) -> (&'a Resource, String) {
+        let Some(source) =
+            resource.schema().and_then(|it| it.spec.schema_from.as_ref()).map(|it| &it.config_map_key_ref)
+        else {
+            return (resource, "/spec/schema".into());
+        };
+        let found = self.named("ConfigMap", resource.key.sibling(&source.name)).next();
+        found.map_or((resource, "/spec/schemaFrom".into()), |it| (it, format!("/data/{}", source.key)))
+    }
+
+    pub fn text(&self, resource: &Resource, schema: &Schema) -> Result<Arc<str>, InputError> {
+        let Some(source) = &schema.spec.schema_from else {
+            return Ok(schema.spec.schema.trim_start_matches('\u{feff}').into());
+        };
+        let config_map =
+            if let Object::ConfigMap(it) = &self.holder(resource).0.object { Some((**it).clone()) } else { None };
+        Ok(schema_text(config_map, &source.config_map_key_ref)?.0.into())
+    }
+
+    fn stored(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
+        let (text, subject) =
+            (self.text(resource, schema)?, self.subject(resource).and_then(Result::ok).unwrap_or_default());
+        let properties = schema.spec.metadata.as_ref().and_then(|it| it.properties.clone()).unwrap_or_default();
+        Ok(Stored {
+            subject,
+            version: Version::FIRST,
+            id: SchemaId(0),
+            schema_type: schema.spec.schema_type,
+            text,
+            references: Vec::new(),
+            properties,
+        })
+    }
+
+    /// A reference to a subject uses the Schema for that subject in this set. Without one, it is left out.
+    pub fn snapshot(&self, resource: &Rc<Resource>, schema: &Schema) -> Result<Snapshot, InputError> {
+        let mut references = Vec::new();
+        self.collect(resource, schema, &mut Vec::new(), &mut HashSet::new(), &mut references)?;
+        Ok(Snapshot { resource: resource.clone(), stored: self.stored(resource, schema)?, references })
+    }
+
+    fn collect(
+        &self,
+        from: &Resource,
+        schema: &Schema,
+        path: &mut Vec<String>,
+        seen: &mut HashSet<String>,
+        all: &mut Vec<Named>,
+    ) -> Result<(), InputError> {
+        path.push(from.key.name.clone());
+        for reference in &schema.spec.references {
+            let Some((target, inner)) = self.target(from, reference)?.and_then(|it| Some((it, it.schema()?))) else {
+                continue;
+            };
+            if reference.schema_ref.is_some() && path.contains(&target.key.name) {
+                return Err(InputError::Cycle([&path[..], std::slice::from_ref(&target.key.name)].concat()));
+            }
+            let (name, found, expected) = (reference.name.clone(), inner.spec.schema_type, schema.spec.schema_type);
+            if found != expected {
+                return Err(InputError::OtherType { reference: name, found, expected });
+            }
+            if seen.len() < MAX_REFERENCES && seen.insert(name.clone()) {
+                self.collect(target, inner, path, seen, all)?;
+                all.push(Named { name, stored: self.stored(target, inner)? });
+            }
+        }
+        path.pop();
+        Ok(())
+    }
+
+    /// The name of a direct or indirect reference whose text only the registry knows: it is pinned, or not in this set.
+    pub fn external_reference(&self, snapshot: &Snapshot) -> Option<String> {
+        let users = snapshot
+            .references
+            .iter()
+            .flat_map(|it| self.of_subject("Schema", &it.stored.subject))
+            .chain([&snapshot.resource]);
+        let mut all = users.filter_map(|it| it.schema()).flat_map(|it| &it.spec.references);
+        all.find(|it| pinned_version(it).is_some() || snapshot.references.iter().all(|known| known.name != it.name))
+            .map(|it| it.name.clone())
+    }
+
+    fn target(&self, from: &Resource, reference: &SchemaReference) -> Result<Option<&Rc<Resource>>, InputError> {
+        let may_share = |it: &&Rc<Resource>| self.share_registry(from, it) != Some(false);
+        let Some(target) = &reference.schema_ref else {
+            let subject =
+                || Some(Subject::parse(&self.subject(from)?.ok()?).ok()?.qualify(reference.subject.as_ref()?));
+            return Ok(subject().and_then(|it| self.of_subject("Schema", &it).find(may_share)));
+        };
+        let (reference, schema) = (reference.name.clone(), target.name.clone());
+        match self.named("Schema", from.key.sibling(&schema)).next() {
+            Some(found) if may_share(&found) => Ok(Some(found)),
+            Some(_) => Err(InputError::OtherRegistry { reference, schema }),
+            None => Err(InputError::SchemaNotFound { reference, schema }),
+        }
+    }
+}
+
+impl Snapshot {
+    pub fn parse(&self, reading: Reading, profile: &Profile) -> Result<Parsed, Unreadable> {
+        formats::read(self.stored.schema_type, &self.stored.text, &borrowed(&self.references), reading, profile)
+    }
+
+    /// Whether the texts differ only in formatting.
+    pub fn has_same_text(&self, other: &Snapshot) -> bool {
+        is_same(&self.stored, &other.stored)
+    }
+
+    pub fn has_same_references(&self, other: &Snapshot) -> bool {
+        self.references.len() == other.references.len()
+            && self
+                .references
+                .iter()
+                .zip(&other.references)
+                .all(|(a, b)| a.name == b.name && is_same(&a.stored, &b.stored))
+    }
+}
+
+fn is_same(one: &Stored, other: &Stored) -> bool {
+    let form = |it: &Stored| CanonicalForm::read(it.schema_type, &it.text).ok();
+    one.schema_type == other.schema_type
+        && (one.text == other.text || form(one).is_some_and(|it| Some(it) == form(other)))
+}

@@ -1,0 +1,171 @@
+//! Validates a resource against its CRD, as the API server does with strict field validation.
+
+use std::collections::{HashMap, HashSet};
+
+use kube_cel::CompiledSchema;
+use regex::Regex;
+use serde_json::{Value, json};
+
+use crate::api::crds;
+
+pub const API_VERSION: &str = "schemaregistrar.dev/v1alpha1";
+
+/// The JSON pointer of a field, and what is wrong with it.
+pub type Problem = (String, String);
+
+pub struct Validator {
+    /// The schema of each kind's spec, and its compiled CEL rules.
+    kinds: HashMap<String, (Value, CompiledSchema)>,
+    rules: kube_cel::Validator,
+    patterns: HashMap<String, Option<Regex>>,
+}
+
+/// Whether Kubernetes accepts this as an object name.
+pub fn is_object_name(name: &str) -> bool {
+    let is_label = |it: &str| {
+        !it.is_empty()
+            && it.trim_matches('-') == it
+            && it.bytes().all(|c| matches!(c, b'a'..=b'z' | b'0'..=b'9' | b'-'))
+    };
+    name.len() <= 253 && name.split('.').all(is_label)
+}
+
+/// Removes null fields, which the API server treats as unset.
+pub fn prune(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            fields.retain(|_, it| !it.is_null());
+            fields.values_mut().for_each(prune);
+        }
+        Value::Array(items) => items.iter_mut().for_each(prune),
+        _ => {}
+    }
+}
+
+impl Validator {
+    pub fn new() -> Validator {
+        let kinds = crds().into_iter().map(|crd| {
+            let schema = json!(crd.spec.versions)[0]["schema"]["openAPIV3Schema"]["properties"]["spec"].take();
+            let rules = kube_cel::compile_schema(&schema);
+            (crd.spec.names.kind, (schema, rules))
+        });
+        Validator { kinds: kinds.collect(), rules: kube_cel::Validator::new(), patterns: HashMap::new() }
+    }
+
+    pub fn validate(&mut self, resource: &Value) -> Vec<Problem> {
+        let one = |pointer: &str, why: String| vec![(pointer.to_owned(), why)];
+        let kind = resource["kind"].as_str().unwrap_or_default();
+        let Some((schema, rules)) = self.kinds.get(kind) else {
+            return one("/kind", format!("unknown kind {kind:?}{}", suggestion(kind, self.kinds.keys())));
+        };
+        if resource["apiVersion"] != API_VERSION {
+            return one("/apiVersion", format!("must be {API_VERSION}"));
+        }
+        if !resource["metadata"]["name"].as_str().is_some_and(is_object_name) {
+            return one(
+                "/metadata/name",
+                "must be a string of 1 to 253 lower-case letters, digits, hyphens and dots; spec.subject may have others".into(),
+            );
+        }
+        let mut keys = resource.as_object().into_iter().flat_map(|it| it.keys());
+        if let Some(key) = keys.find(|it| !["apiVersion", "kind", "metadata", "spec", "status"].contains(&it.as_str()))
+        {
+            return one(&format!("/{key}"), "unknown field; check its indentation".into());
+        }
+        let spec = kube_cel::apply_defaults(schema, &resource["spec"]);
+        let mut walk = Walk { patterns: &mut self.patterns, problems: Vec::new() };
+        walk.visit(schema, &spec, "/spec");
+        if !walk.problems.is_empty() {
+            return walk.problems;
+        }
+        let failed = self.rules.validate_compiled(rules, &spec, None).err().into_iter().flat_map(|it| it.into_vec());
+        let pointer = |path: &str| {
+            format!("/spec/{}", path.replace(['.', '['], "/").replace(']', "")).trim_end_matches('/').to_owned()
+        };
+        failed.map(|it| (pointer(&it.field_path), it.message)).collect()
+    }
+}
+
+/// `; did you mean …?` for the closest known word, if one is close.
+pub fn suggestion(word: &str, known: impl Iterator<Item = impl AsRef<str>>) -> String {
+    let word: String = word.to_lowercase().chars().take(100).collect();
+    let closest =
+        known.map(|it| (strsim::damerau_levenshtein(&word, &it.as_ref().to_lowercase()), it.as_ref().to_owned())).min();
+    closest.filter(|it| it.0 <= 3).map(|it| format!("; did you mean {}?", it.1)).unwrap_or_default()
+}
+
+/// Covers the keywords that the CRDs use, which tests/pure/crd_rules.rs lists.
+struct Walk<'a> {
+    patterns: &'a mut HashMap<String, Option<Regex>>,
+    problems: Vec<Problem>,
+}
+
+impl Walk<'_> {
+    fn visit(&mut self, schema: &Value, value: &Value, pointer: &str) {
+        if let Some(why) =
+            mismatch(schema, value).or_else(|| out_of_bounds(schema, value)).or_else(|| self.pattern(schema, value))
+        {
+            return self.problems.push((pointer.to_owned(), why));
+        }
+        let missing = strings(&schema["required"]).filter(|name| value.get(name).is_none());
+        self.problems.extend(missing.map(|name| (format!("{pointer}/{name}"), "is required".to_owned())));
+        for (name, field) in value.as_object().into_iter().flatten() {
+            let (pointer, known) =
+                (format!("{pointer}/{name}"), schema["properties"].as_object().into_iter().flat_map(|it| it.keys()));
+            match schema["properties"].get(name).or(schema.get("additionalProperties")) {
+                Some(schema) => self.visit(schema, field, &pointer),
+                None => self.problems.push((pointer, format!("unknown field{}", suggestion(name, known)))),
+            }
+        }
+        let mut seen = HashSet::new();
+        for (at, item) in value.as_array().into_iter().flatten().enumerate() {
+            self.visit(&schema["items"], item, &format!("{pointer}/{at}"));
+            let key = match schema["x-kubernetes-list-type"].as_str() {
+                Some("map") => {
+                    strings(&schema["x-kubernetes-list-map-keys"]).map(|key| item[key].to_string()).collect()
+                }
+                Some("set") => item.to_string(),
+                _ => continue,
+            };
+            self.problems
+                .extend(seen.replace(key).map(|key| (format!("{pointer}/{at}"), format!("{key} is listed twice"))));
+        }
+    }
+
+    fn pattern(&mut self, schema: &Value, value: &Value) -> Option<String> {
+        let pattern = schema["pattern"].as_str()?;
+        let regex = self.patterns.entry(pattern.to_owned()).or_insert_with(|| Regex::new(pattern).ok()).as_ref()?;
+        (!regex.is_match(value.as_str()?)).then(|| format!("must match {pattern}"))
+    }
+}
+
+fn strings(list: &Value) -> impl Iterator<Item = &str> {
+    list.as_array().into_iter().flatten().filter_map(Value::as_str)
+}
+
+fn mismatch(schema: &Value, value: &Value) -> Option<String> {
+    if let Some(words) = schema["enum"].as_array() {
+        return (!words.contains(value))
+            .then(|| format!("must be one of {}", strings(&schema["enum"]).collect::<Vec<_>>().join(", ")));
+    }
+    let (fits, expected) = match schema["type"].as_str() {
+        Some("object") => (value.is_object(), "an object"),
+        Some("array") => (value.is_array(), "a list"),
+        Some("string") => (value.is_string(), "a string; quote it, or write it as a block after |"),
+        Some("integer") => (value.is_i64(), "an integer"),
+        Some("boolean") => (value.is_boolean(), "true or false"),
+        _ => (value.is_i64() || value.is_string(), "an integer or a string"),
+    };
+    (!fits).then(|| format!("must be {expected}"))
+}
+
+fn out_of_bounds(schema: &Value, value: &Value) -> Option<String> {
+    let (size, [min, max], what) = match value {
+        Value::String(it) => (it.chars().count() as f64, ["minLength", "maxLength"], "length"),
+        Value::Array(it) => (it.len() as f64, ["minItems", "maxItems"], "number of items"),
+        Value::Object(it) => (it.len() as f64, ["minProperties", "maxProperties"], "number of keys"),
+        other => (other.as_f64()?, ["minimum", "maximum"], "value"),
+    };
+    let below = schema[min].as_f64().filter(|it| size < *it).map(|it| format!("the {what} must be at least {it}"));
+    below.or_else(|| schema[max].as_f64().filter(|it| size > *it).map(|it| format!("the {what} must be at most {it}")))
+}

@@ -1,0 +1,109 @@
+//! The checks that need neither a registry nor history: CRD validation, subjects, duplicates and access rules.
+
+use std::rc::Rc;
+
+use crate::api::Reason;
+use crate::cli::input::catalog::{Catalog, Object, Resource};
+use crate::cli::input::validate::Validator;
+use crate::cli::report::model::{Action, Entry};
+use crate::reconcile::access::{self, Labels};
+use crate::reconcile::authorize::{Managed as _, denial};
+use crate::reconcile::naming::context_of;
+use crate::reconcile::object::ObjectKey;
+use crate::schema::Subject;
+
+/// Each of our resources with its result so far.
+pub type Checked = Vec<(Rc<Resource>, Entry)>;
+
+pub fn check(catalog: &Catalog) -> Checked {
+    let mut validator = Validator::new();
+    let one = |resource: &Rc<Resource>| {
+        let (document, ObjectKey { namespace, name }) = (&resource.document, resource.key.clone());
+        let subject = catalog.subject(resource).and_then(Result::ok);
+        let mut entry = Entry {
+            kind: resource.kind.clone(),
+            namespace,
+            name,
+            file: document.file().to_owned(),
+            subject,
+            ..Entry::default()
+        };
+        for (pointer, why) in validator.validate(&document.value) {
+            entry.reject(
+                Reason::InvalidResource,
+                format!("{}: {why}", pointer[1..].replace('/', ".")),
+                document.locate(&pointer),
+            );
+        }
+        if entry.action == Action::Valid
+            && let Some((reason, why, pointer)) = problem(catalog, resource)
+        {
+            entry.reject(reason, why, document.locate(pointer));
+        }
+        (resource.clone(), entry)
+    };
+    catalog.resources.iter().filter(|it| it.document.is_ours()).map(one).collect()
+}
+
+fn problem(catalog: &Catalog, resource: &Rc<Resource>) -> Option<(Reason, String, &'static str)> {
+    if let Object::Invalid(why) = &resource.object {
+        return Some((Reason::InvalidResource, why.clone(), "/metadata"));
+    }
+    let is_other = |it: &&Rc<Resource>| !Rc::ptr_eq(it, resource);
+    if let Some(other) = catalog.named(&resource.kind, resource.key.clone()).find(is_other) {
+        let why = format!(
+            "{} defines it too; remove one of them, or check each environment separately",
+            other.document.locate("/metadata/name")
+        );
+        return Some((Reason::InvalidResource, why, "/metadata/name"));
+    }
+    let subject = match catalog
+        .subject(resource)?
+        .map_err(|it| it.to_string())
+        .and_then(|it| Subject::parse(&it).map_err(|it| it.to_string()))
+    {
+        Ok(subject) => subject,
+        Err(why) => return Some((Reason::InvalidSubject, why, "/spec/subject")),
+    };
+    if let Some(other) = catalog
+        .of_subject(&resource.kind, subject.as_str())
+        .filter(is_other)
+        .find(|it| catalog.share_registry(resource, it) == Some(true))
+    {
+        let why = format!(
+            "{} claims subject {:?} too; remove one of them",
+            other.document.locate("/metadata/name"),
+            subject.as_str()
+        );
+        return Some((Reason::SubjectConflict, why, "/spec/subject"));
+    }
+    Some((Reason::AccessDenied, denied(catalog, resource, &subject)?, "/spec"))
+}
+
+/// Needs the registry resource and the Namespace among the input.
+fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<String> {
+    let (spec, name) = (&catalog.registry(resource)?.spec, &resource.key.namespace);
+    let namespace = catalog.named("Namespace", ObjectKey { namespace: String::new(), name: name.clone() }).next()?;
+    let mut labels: Labels =
+        serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).unwrap_or_default();
+    labels.insert("kubernetes.io/metadata.name".into(), name.clone());
+    let mut request =
+        resource.schema().map(|it| it.request(subject)).or_else(|| Some(resource.config()?.request(subject)))?;
+    request.subjects.push(subject.to_string());
+    let denied = access::check(spec.access.as_ref()?, context_of(spec), &labels, &request).err()?;
+    Some(denial(&resource.registry()?, request.kind, denied))
+}
+
+/// The error for an edit that the API server or the operator rejects because it would move the resource.
+pub fn immutable_change(catalog: &Catalog, base: &Catalog, resource: &Resource) -> Option<String> {
+    let old = base.named(&resource.kind, resource.key.clone()).next()?;
+    let (from, to) = (base.subject(old)?.ok()?, catalog.subject(resource)?.ok()?);
+    let is_moved = from != to
+        || old.registry() != resource.registry()
+        || old.document.text("/spec/subject") != resource.document.text("/spec/subject");
+    is_moved.then(|| {
+        format!(
+            "the subject ({from:?}) and registryRef are immutable; restore them, or create a resource with another name"
+        )
+    })
+}

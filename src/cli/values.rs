@@ -1,0 +1,23 @@
+//! Parses the values of flags.
+
+use crate::api::{Level, SchemaType};
+use crate::compat::model::profile::{Policy, Profile};
+
+pub fn schema_type(word: &str) -> Result<SchemaType, String> {
+    word.to_ascii_uppercase().parse().map_err(|_| format!("unknown type {word:?}; expected AVRO, JSON or PROTOBUF"))
+}
+
+pub fn level(word: &str) -> Result<Level, String> {
+    let names = Level::ALL.map(|level| level.to_string()).join(", ");
+    word.parse().map_err(|_| format!("unknown level {word:?}; expected one of {names}"))
+}
+
+pub fn profile(name: &str) -> Result<&'static Profile, String> {
+    let names = crate::compat::model::profile::ALL.map(|profile| profile.name).join(", ");
+    Profile::named(name).ok_or_else(|| format!("unknown profile {name:?}; expected one of {names}"))
+}
+
+pub fn policy(word: &str) -> Result<Policy, String> {
+    let names = Policy::ALL.map(Policy::spelling).join(", ");
+    Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
+}

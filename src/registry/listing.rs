@@ -1,0 +1,67 @@
+//! Lists all subjects of a registry.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::base_url::segment;
+use super::calls::Endpoint;
+use super::client::Client;
+use super::error::RegistryError;
+use super::server_info::Implementation;
+use super::settings::GROUP_HEADER;
+use super::subjects::successful;
+
+/// The largest page that Confluent and Apicurio return.
+const PAGE: usize = 1000;
+/// Stops paging against a registry that never ends the list.
+const MAX_SUBJECTS: usize = 1_000_000;
+
+impl Client {
+    /// The subjects of all contexts, possibly with soft-deleted ones. None if the registry truncates the list.
+    pub(crate) async fn subjects(&self) -> Result<Option<BTreeSet<String>>, RegistryError> {
+        let mut all = BTreeSet::new();
+        while all.len() < MAX_SUBJECTS {
+            let known = all.len();
+            let reply = self
+                .request(Endpoint("GET", "/subjects"), "/subjects", &format!("offset={known}&limit={PAGE}"), None)
+                .await?;
+            if reply.status != 200 {
+                return Err(reply.error());
+            }
+            all.extend(reply.list::<String>()?);
+            if all.len() == known {
+                let is_complete = self.implementation() != Implementation::Apicurio
+                    || self.add_artifacts(&mut all).await?
+                    || known != PAGE;
+                return Ok(is_complete.then_some(all));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Apicurio caps `/subjects`, but its native API pages. Returns false if that API is not reachable.
+    async fn add_artifacts(&self, all: &mut BTreeSet<String>) -> Result<bool, RegistryError> {
+        let channel = self.channel()?;
+        let group = channel.headers.get(GROUP_HEADER).and_then(|it| it.to_str().ok()).unwrap_or("default");
+        let (path, mut offset) = (format!("/../../registry/v3/groups/{}/artifacts", segment(group)), 0);
+        while offset < MAX_SUBJECTS {
+            let reply = self
+                .request(
+                    Endpoint("GET", "/groups/{group}/artifacts"),
+                    &path,
+                    &format!("orderby=artifactId&offset={offset}&limit=500"),
+                    None,
+                )
+                .await?;
+            if offset == 0 && reply.status != 200 {
+                break;
+            }
+            let body: Value = successful(&reply)?;
+            let Some(page) = body["artifacts"].as_array().filter(|it| !it.is_empty()) else { return Ok(true) };
+            offset += page.len();
+            all.extend(page.iter().filter_map(|it| it["artifactId"].as_str().map(str::to_owned)));
+        }
+        Ok(false)
+    }
+}

@@ -1,0 +1,268 @@
+//! The commands against a registry, and their agreement with the operator.
+
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+use serde_json::{Value, json};
+use tokio::sync::OnceCell;
+
+use crate::fake::{Fake, Flavour};
+use crate::harness::workspace::{Workspace, manifest, record};
+use crate::harness::{ApiServer, Auth, Operator, Pki, Registry, Release, Role, Security, Storage, User, chart, until};
+
+struct Servers {
+    api: ApiServer,
+    registry: Registry,
+    _operator: Operator,
+}
+
+async fn servers() -> &'static Servers {
+    static SERVERS: OnceCell<Servers> = OnceCell::const_new();
+    SERVERS
+        .get_or_init(async || {
+            let (api, registry) = tokio::join!(
+                ApiServer::start("commands"),
+                Registry::start("commands", Release::V3_3_3, Storage::Memory)
+            );
+            registry.set_global_level("BACKWARD").await;
+            chart::install(&api).await;
+            Servers { _operator: chart::start_operator(&api).await, api, registry }
+        })
+        .await
+}
+
+impl Servers {
+    fn flags(&self) -> String {
+        format!("--requests-per-second 5000 --timeout 60 --registry {}", self.registry.url())
+    }
+
+    async fn connect(&self, namespace: &str) {
+        self.api.kubectl(&["create", "namespace", namespace], "").await.ok();
+        let spec = json!({"urls": [self.registry.url()], "limits": {"requestsPerSecond": 5000}});
+        let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
+        self.api.kubectl(&["apply", "--server-side", "-n", namespace, "-f-"], &registry.to_string()).await.ok();
+    }
+
+    /// Applies the directory `out`, and waits until exactly `failing` resources are not Ready.
+    async fn apply(&self, it: &Workspace, namespace: &str, failing: usize) {
+        self.api
+            .kubectl(&["apply", "--server-side", "-n", namespace, "-f", &it.0.join("out").to_string_lossy()], "")
+            .await
+            .ok();
+        until("the resources to settle", Duration::from_secs(240), async || {
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            let all: Value = self
+                .api
+                .kubectl(&["get", "rschema,rsubject", "-n", namespace, "-ojson"], "")
+                .await
+                .ok()
+                .parse()
+                .expect("JSON");
+            let reason = |it: &Value| {
+                (it["status"]["observedGeneration"] == it["metadata"]["generation"])
+                    .then(|| it["status"]["conditions"][0]["reason"].clone())
+            };
+            let others: Vec<_> = all["items"]
+                .as_array()
+                .expect("a list")
+                .iter()
+                .filter(|it| reason(it) != Some(json!("InSync")))
+                .collect();
+            let is_settled =
+                others.len() == failing && others.iter().all(|it| reason(it) == Some(json!("Incompatible")));
+            is_settled.then_some(()).ok_or_else(|| {
+                format!("{} are not Ready: {:?}", others.len(), others.first().map(|it| it["status"].to_string()))
+            })
+        })
+        .await;
+    }
+
+    async fn writes(&self, prefix: &str) -> usize {
+        self.registry.requests_so_far().await.iter().filter(|it| it.is_write() && it.path.contains(prefix)).count()
+    }
+}
+
+#[tokio::test]
+async fn check_plan_and_the_operator_agree_on_the_examples() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let flags = servers.flags();
+    for file in ["", "references"]
+        .iter()
+        .flat_map(|it| std::fs::read_dir(format!("{}/examples/{it}", crate::ROOT)).unwrap())
+        .flatten()
+    {
+        if let Ok(text) = std::fs::read_to_string(file.path()) {
+            it.write(
+                &format!("out/{}", file.file_name().display()),
+                text.replace("http://localhost:8081", &servers.registry.url()),
+            );
+        }
+    }
+    it.write(
+        "out/kustomize.yaml",
+        servers.api.kubectl(&["kustomize", &format!("{}/examples/kustomize", crate::ROOT)], "").await.ok(),
+    );
+    for name in ["contract", "deletion", "override"] {
+        it.write(
+            &format!("out/{name}.yaml"),
+            std::fs::read(format!("{}/examples/platform/{name}.yaml", crate::ROOT)).unwrap(),
+        );
+    }
+    it.expect(&format!("check {}/examples/platform", crate::ROOT), 0, "").await;
+    it.expect("check", 0, "").await;
+    it.expect(&format!("check {flags}"), 0, "").await;
+    it.expect(&format!("plan {flags}"), 3, "first version of subject \"refunds-value\"").await;
+    assert_eq!(servers.writes("-value").await, 0);
+    servers.connect("examples").await;
+    servers.apply(&it, "examples", 0).await;
+    it.expect(&format!("plan {flags}"), 0, "unchanged").await;
+
+    it.commit();
+    it.write("out/orders-value.yaml", it.read("out/orders-value.yaml").replacen("\"string\"", "\"boolean\"", 1));
+    for line in
+        ["check --against-git HEAD".to_owned(), format!("check {flags}"), format!("plan --against-git HEAD {flags}")]
+    {
+        assert!(it.expect(&line, 1, "error[TYPE_MISMATCH]").await.contains("1 rejected"));
+    }
+    servers.apply(&it, "examples", 1).await;
+}
+
+#[tokio::test]
+async fn check_validates_as_the_api_server_does() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let fields = [
+        "normalize:",
+        "normalize: yes",
+        "normalize: 'true'",
+        "subject: ''",
+        "subject: 7",
+        "schemaType: avro",
+        "registryRef: {name: A}",
+        "schemaFrom: {configMapKeyRef: {name: a, key: b}}",
+        "subjectNaming: {topic: t}",
+        "subjectNaming: {}",
+        "metadata: {properties: {a: 1}}",
+        "references: [{name: a, subject: s}]",
+        "references: [{name: a, subject: s, version: latest}]",
+        "references: [{name: a, subject: s, version: '1'}]",
+        "references: [{name: a, subject: s, version: 0}]",
+        "references: [{name: a, subject: s, version: 1}, {name: a, subject: t, version: 1}]",
+    ];
+    let registry = |url| {
+        format!(
+            "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SchemaRegistry, metadata: {{name: a}}, spec: {{urls: ['{url}']}}}}"
+        )
+    };
+    let urls = ["http://a:1/b", "https://[::1]", "a:80", "http://u:p@a", "http://a:0"]
+        .map(|url| format!("---\n{}", registry(url)));
+    for text in fields.map(|field| manifest("a", field, "\"int\"")).iter().chain(&urls) {
+        let (theirs, ours) =
+            (servers.api.kubectl(&["create", "--dry-run=server", "-f-"], text).await, it.pipe("check -", text).await);
+        assert_eq!(ours.code, theirs.code, "{text}\n{}{}", ours.stdout, theirs.stderr);
+    }
+}
+
+#[tokio::test]
+async fn two_hundred_proto_files_become_ready() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let file = |at: usize, more: &str| {
+        let used = if at < 10 { vec![0; usize::from(at > 0)] } else { vec![0, 1 + at % 9] };
+        let imports: String = used.iter().map(|it| format!("import \"many/m{it}.proto\";\n")).collect();
+        let fields: String = used.iter().map(|it| format!("  M{it} f{it} = {};\n", it + 2)).collect();
+        it.write(
+            &format!("p/many/m{at}.proto"),
+            format!(
+                "syntax = \"proto3\";\npackage many;\n{imports}message M{at} {{\n  string id = 1;\n{fields}{more}}}\n"
+            ),
+        );
+    };
+    (0..200).for_each(|at| file(at, ""));
+    it.expect("generate p -d out", 0, "up to date: 200").await;
+    it.expect(&format!("plan out {}", servers.flags()), 3, "200 new").await;
+    servers.connect("many").await;
+    servers.apply(&it, "many", 0).await;
+    file(1, "  string note = 20;\n");
+    it.expect(&format!("plan p {}", servers.flags()), 3, "22 changed, 178 unchanged").await;
+}
+
+#[rstest::rstest]
+#[case(40)]
+#[ignore = "make test-long"]
+#[case(2000)]
+#[tokio::test]
+async fn an_exported_registry_is_adopted_without_a_write(#[case] count: usize) {
+    let (servers, it, prefix) = (servers().await, Workspace::new(), format!("export{count}"));
+    let (http, url) = (servers.registry.http(), servers.registry.url());
+    let send = async |request: reqwest::RequestBuilder, body: Value| {
+        request
+            .header("content-type", "application/json")
+            .body(body.to_string())
+            .send()
+            .await
+            .unwrap()
+            .error_for_status()
+            .unwrap();
+    };
+    let register =
+        async |name: String, body| send(http.post(format!("{url}/subjects/{prefix}{name}/versions")), body).await;
+    for fields in ["units:long", "units:long scale:int=0"] {
+        register("-money".into(), json!({"schema": record("shop.Money", fields)})).await;
+    }
+    stream::iter(1..count).for_each_concurrent(4, async |at| {
+        let name = format!("{}{}", ["-a", "-A", "_a", "%2F..%2Fa"][at % 4], at / 4);
+        let money = json!([{"name": "shop.Money", "subject": format!("{prefix}-money"), "version": 1 + at % 2}]);
+        let body = match at % 5 {
+            0 => json!({"schema": record(&format!("R{at}"), "total:shop.Money"), "references": money}),
+            1 => json!({"schemaType": "JSON", "schema": json!({"$schema": "http://json-schema.org/draft-07/schema#", "maxLength": at}).to_string()}),
+            2 => json!({"schemaType": "PROTOBUF", "schema": format!("syntax = \"proto3\";\r\nmessage R{at} {{\tstring id = 1; }} ")}),
+            _ => json!({"schema": record(&format!("R{at}"), "on:string")}),
+        };
+        register(name.clone(), body).await;
+        if at % 10 == 3 {
+            send(http.put(format!("{url}/config/{prefix}{name}")), json!({"compatibility": "FULL"})).await;
+        }
+    }).await;
+    let (before, flags) = (servers.writes(&prefix).await, servers.flags());
+    it.expect(&format!("export -d out --subject {prefix}* {flags}"), 0, &format!("out: {count}.")).await;
+    it.expect(&format!("plan out {flags}"), 0, &format!("{} unchanged", count + count / 10)).await;
+    servers.connect(&prefix).await;
+    servers.apply(&it, &prefix, 0).await;
+    assert_eq!(servers.writes(&prefix).await, before);
+    it.expect(&format!("history {prefix}-money {flags}"), 0, "FULL_TRANSITIVE      satisfied").await;
+}
+
+#[tokio::test]
+async fn contexts_and_settings_are_exported_and_a_base_revision_shows_drift() {
+    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    let register = |subject, fields| {
+        fake.behind("POST", &format!("/subjects/{subject}/versions"), json!({"schema": record("A", fields)}))
+    };
+    let run = async |line, code, part| it.expect(&format!("{line} --registry {}", fake.url()), code, part).await;
+    register("a", "id:int");
+    register(":.c:a", "id:long");
+    fake.behind("PUT", "/config/a", json!({"compatibility": "FULL", "validateFields": true}));
+    run("export -d out", 0, "out: 2.").await;
+    assert!(it.read("out/a.yaml").contains("validateFields: true"));
+    run("plan", 0, "3 unchanged").await;
+    it.commit();
+    register("a", "id:int n:int=0");
+    run("export -d out", 2, "add --force").await;
+    run("plan", 3, "note: assumed").await;
+    run("plan --against-git HEAD", 1, "Drifted").await;
+    assert!(fake.log().iter().all(|it| !it.request.is_write()));
+}
+
+#[tokio::test]
+async fn credentials_and_tls_come_from_files() {
+    let (pki, it) = (Pki::new(), Workspace::new());
+    let auth = Auth::Basic(&[User { name: "ci", password: "s3cret", role: Role::Developer }]);
+    let registry =
+        Registry::start_secured("commands-secured", Security { tls: Some(&pki), client_ca: None, auth }).await;
+    for (name, text) in [("ca", pki.ca()), ("right", "s3cret\n"), ("wrong", "guess"), ("a.avsc", "\"int\"")] {
+        it.write(name, text);
+    }
+    let line = format!("plan --timeout 60 --registry {} --username ci --password-file", registry.url());
+    it.expect(&format!("{line} right"), 2, "--ca-file").await;
+    it.expect(&format!("{line} wrong --ca-file ca"), 2, "rejected the credentials").await;
+    it.expect(&format!("{line} right --ca-file ca"), 3, "1 new").await;
+}

@@ -1,0 +1,84 @@
+//! A git repository in which to run the command line.
+
+use std::process::Command;
+
+use serde_json::{Value, json};
+
+use super::{Output, Scratch, tools};
+
+pub struct Workspace(pub Scratch);
+
+impl Workspace {
+    pub fn new() -> Workspace {
+        let workspace = Workspace(Scratch::new("workspace"));
+        workspace.git("init --quiet");
+        workspace
+    }
+
+    pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
+        let path = self.0.join(name);
+        std::fs::create_dir_all(path.parent().expect("a parent"))
+            .and_then(|()| std::fs::write(&path, content))
+            .expect(name);
+    }
+
+    pub fn read(&self, name: &str) -> String {
+        std::fs::read_to_string(self.0.join(name)).expect(name)
+    }
+
+    pub fn git(&self, line: &str) {
+        let mut git = Command::new("git");
+        git.current_dir(self.0.path()).env("GIT_CONFIG_GLOBAL", "/dev/null").args([
+            "-c",
+            "user.name=test",
+            "-c",
+            "user.email=test@example.com",
+        ]);
+        assert!(git.args(line.split(' ')).status().expect("git starts").success(), "git {line}");
+    }
+
+    pub fn commit(&self) {
+        self.git("add --all");
+        self.git("commit --quiet --allow-empty --message=change");
+    }
+
+    pub async fn pipe(&self, line: &str, stdin: &str) -> Output {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
+        command.current_dir(self.0.path()).args(line.split(' '));
+        tools::run("schema-registrar", command, stdin).await
+    }
+
+    /// Asserts the exit code and a part of the output, and returns the output.
+    pub async fn expect(&self, line: &str, code: i32, part: &str) -> String {
+        let ran = self.pipe(line, "").await;
+        let output = ran.stdout + &ran.stderr;
+        assert!(
+            ran.code == code && output.contains(part),
+            "{line}: expected {code} and {part:?}, got {}:\n{output:.3000}",
+            ran.code
+        );
+        output
+    }
+}
+
+/// An Avro record with one field per line. A field is `name:type`, or `name:type=default`.
+pub fn record(name: &str, fields: &str) -> String {
+    let field = |text: &str| {
+        let parts: Vec<_> = text.split([':', '=']).collect();
+        let mut field = json!({"name": parts[0], "type": parts[1]});
+        parts.get(2).into_iter().for_each(|it| field["default"] = it.parse::<Value>().expect("JSON"));
+        format!("\n  {field}")
+    };
+    format!(
+        "{{\"type\": \"record\", \"name\": \"{name}\", \"fields\": [{}\n]}}\n",
+        fields.split(' ').map(field).collect::<Vec<_>>().join(",")
+    )
+}
+
+/// A Schema whose text starts on line 7. `field` is one more line of its spec.
+pub fn manifest(name: &str, field: &str, text: &str) -> String {
+    let block: String = text.lines().map(|line| format!("    {line}\n")).collect();
+    format!(
+        "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\nmetadata: {{name: {name}}}\nspec:\n  {field}\n  schema: |\n{block}"
+    )
+}
