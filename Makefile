@@ -6,7 +6,7 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
@@ -31,6 +31,10 @@ test-release:
 test-long:
 	cargo test --locked --test commands -- --ignored
 
+## test-soak: 20 minutes of random changes and faults, with flat memory
+test-soak:
+	cargo test --locked --test cluster memory_stays_flat -- --ignored --nocapture
+
 ## test-random: the generated tests with a new seed, which is printed; CI keeps its seed fixed
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
@@ -52,6 +56,7 @@ lint: fmt clippy deny
 
 fmt:
 	cargo fmt --check
+	! gofmt -l tests/harness/go | grep .
 
 # fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
 clippy:
@@ -79,6 +84,10 @@ bench:
 	cargo bench --locked --bench engine
 	cargo bench --locked --bench check
 	cargo bench --locked --bench converge
+
+## bench-scale: memory, CPU, restart and handover with 1,000 and 10,000 Schemas
+bench-scale:
+	cargo bench --locked --bench scale
 
 # Minutes for each target of `make fuzz`.
 MINUTES ?= 10

@@ -25,6 +25,52 @@ log:
 # Allow registry and token URLs with link-local addresses, where cloud metadata services listen.
 allowLinkLocal: false
 
+# One replica reconciles; the others take over and serve the webhook.
+replicaCount: 2
+# Release 0.1.0 takes no lease, so choose RollingUpdate only after upgrading from it.
+strategy: Recreate
+# Without a labelSelector, a constraint selects this release's pods.
+topologySpreadConstraints:
+  - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
+
+# Empty: all namespaces, or the release's with rbac.namespaced.
+watchNamespaces: []
+
+rbac:
+  # Roles instead of a ClusterRole. ClusterSchemaRegistries are then ignored.
+  namespaced: false
+  # Lets the built-in view role read our resources, and edit and admin change Schemas and SubjectConfigs.
+  aggregate: false
+
+webhook:
+  enabled: false
+  # Deny incompatible changes instead of warning.
+  denyIncompatible: false
+  # Ignore or Fail, while no replica responds.
+  failurePolicy: Ignore
+  # A TLS Secret for SERVICE.NAMESPACE.svc, and its CA as PEM. Empty: cert-manager issues one.
+  secretName: ""
+  caBundle: ""
+
+monitoring:
+  # These two need the Prometheus Operator.
+  serviceMonitor: false
+  alerts: false
+  labels: {}
+  # A ConfigMap for Grafana's sidecar.
+  dashboard: false
+
+networkPolicy:
+  enabled: false
+  # The peers that may connect. Empty: all.
+  metricsFrom: []
+  webhookFrom: []
+  # Must allow DNS, the API server and the registries. Empty: not restricted.
+  egress: []
+
+extraArgs: []
+extraVolumes: []
+extraVolumeMounts: []
 # Environment variables of the operator: [{name: HTTPS_PROXY, value: "http://proxy:3128"}]
 extraEnv: []
 

@@ -24,6 +24,14 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
             });
         }
     }
+    // Pruning a CRD deletes all its resources, and runs their deletion policies.
+    let protection = [
+        ("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"),
+        ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
+    ];
+    for crd in &mut all {
+        crd.metadata.annotations = Some(protection.map(|(key, value)| (key.into(), value.into())).into());
+    }
     all.sort_by(|a, b| a.metadata.name.cmp(&b.metadata.name));
     all
 }

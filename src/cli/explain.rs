@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn every_advice_code_is_explained() {
-        for code in Code::ALL {
+        for code in crate::compat::advice::Code::ALL {
             assert!(explain(code.as_str()).unwrap().contains("what to do: "), "{code}");
         }
     }

@@ -79,6 +79,27 @@ pub struct RunArguments {
     /// Allow registry and token URLs with link-local addresses (169.254.0.0/16, fe80::/10).
     #[arg(long, env = "SCHEMA_REGISTRAR_ALLOW_LINK_LOCAL")]
     allow_link_local: bool,
+    /// Watch only these namespaces. Default: all.
+    #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = values::object_name, env = "SCHEMA_REGISTRAR_WATCH_NAMESPACE")]
+    watch_namespace: Vec<String>,
+    /// Ignore ClusterSchemaRegistries and Namespace objects, for an account without cluster rights.
+    #[arg(long, requires = "watch_namespace", env = "SCHEMA_REGISTRAR_NAMESPACED")]
+    namespaced: bool,
+    /// Reconcile only while holding a Lease in $POD_NAMESPACE.
+    #[arg(long, env = "SCHEMA_REGISTRAR_LEADER_ELECT")]
+    leader_elect: bool,
+    /// The name of that Lease.
+    #[arg(long, default_value = "schema-registrar", value_parser = values::object_name, env = "SCHEMA_REGISTRAR_LEASE_NAME")]
+    lease_name: String,
+    /// Serve the validating webhook, with the tls.crt and tls.key in this directory.
+    #[arg(long, value_name = "DIR", env = "SCHEMA_REGISTRAR_WEBHOOK_CERT_DIR")]
+    webhook_cert_dir: Option<std::path::PathBuf>,
+    /// The address of the webhook.
+    #[arg(long, default_value = "[::]:9443", env = "SCHEMA_REGISTRAR_WEBHOOK_LISTEN")]
+    webhook_listen: SocketAddr,
+    /// Make the webhook deny incompatible changes instead of warning.
+    #[arg(long, requires = "webhook_cert_dir", env = "SCHEMA_REGISTRAR_WEBHOOK_DENY_INCOMPATIBLE")]
+    webhook_deny_incompatible: bool,
 }
 
 /// Runs the selected command.

@@ -10,6 +10,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
 use super::RunArguments;
+use crate::controller::webhook::server::{Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::registry::network::PROXY;
 use crate::telemetry::{self, Metrics};
@@ -26,6 +27,8 @@ enum RunError {
     Client(#[from] kube::Error),
     #[error("cannot listen on {address}: {error}")]
     Listen { address: std::net::SocketAddr, error: std::io::Error },
+    #[error("cannot load tls.crt and tls.key from --webhook-cert-dir: {0}")]
+    Certificate(std::io::Error),
     #[error("system error: {0}")]
     System(#[from] std::io::Error),
 }
@@ -47,20 +50,33 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let mut config = kube::Config::infer().await?;
     // Each caller has its own timeout and retries.
     config.default_retry = false;
+    // Longer than a watch, and ends requests on a connection that silently died.
+    (config.read_timeout, config.reset_reader_on_write) =
+        (Some(Duration::from_secs(u64::from(controller::WATCH_SECONDS) + 5)), true);
     config.proxy_url = api_server_proxy(&config.cluster_url);
     let client = Client::try_from(config)?;
-    let listener = TcpListener::bind(arguments.listen)
-        .await
-        .map_err(|error| RunError::Listen { address: arguments.listen, error })?;
+    let listener = bind(arguments.listen).await?;
     let address = listener.local_addr()?;
     let (stop, stopped) = watch::channel(false);
     let (metrics, readiness) = (Arc::new(Metrics::default()), Readiness::default());
     let ready = readiness.clone();
     let server = telemetry::serve(listener, metrics.clone(), move || ready.is_ready(), stopped.clone());
-    let settings = Settings { scopes: vec![Scope::Cluster] };
+    start_webhook(arguments, readiness.clone()).await?;
+    let namespaces: std::collections::BTreeSet<_> = arguments.watch_namespace.iter().cloned().collect();
+    let settings = Settings {
+        scopes: if namespaces.is_empty() {
+            vec![Scope::Cluster]
+        } else {
+            namespaces.into_iter().map(Scope::Namespace).collect()
+        },
+    };
     let scopes = settings.scopes.iter().map(Scope::to_string).collect::<Vec<_>>().join(", ");
     tracing::info!(version = env!("CARGO_PKG_VERSION"), %address, scopes, "starting");
-    let options = Options { allow_link_local: arguments.allow_link_local };
+    let options = Options {
+        allow_link_local: arguments.allow_link_local,
+        lease: arguments.leader_elect.then(|| arguments.lease_name.clone()),
+        is_namespaced: arguments.namespaced,
+    };
     let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -79,6 +95,27 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
         served = work => Ok(served?),
         () = signalled => Ok(()),
     }
+}
+
+/// `[::]` serves both IP families, or only IPv4 on a host without IPv6.
+async fn bind(address: std::net::SocketAddr) -> Result<TcpListener, RunError> {
+    let ipv4 = (std::net::Ipv4Addr::UNSPECIFIED, address.port()).into();
+    let candidates = if address.ip().is_unspecified() { vec![address, ipv4] } else { vec![address] };
+    TcpListener::bind(&candidates[..]).await.map_err(|error| RunError::Listen { address, error })
+}
+
+async fn start_webhook(arguments: &RunArguments, operator: Readiness) -> Result<(), RunError> {
+    let Some(certificates) = arguments.webhook_cert_dir.clone() else { return Ok(()) };
+    tls_config(&certificates).map_err(RunError::Certificate)?;
+    tokio::spawn(
+        Webhook {
+            listener: bind(arguments.webhook_listen).await?,
+            certificates,
+            denies_incompatible: arguments.webhook_deny_incompatible,
+        }
+        .serve(operator),
+    );
+    Ok(())
 }
 
 /// Chooses the proxy as kubectl does; in-cluster access is always direct.

@@ -1,5 +1,6 @@
 //! Parses the values of flags.
 
+use super::input::validate::is_object_name;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::profile::{Policy, Profile};
 
@@ -20,4 +21,8 @@ pub fn profile(name: &str) -> Result<&'static Profile, String> {
 pub fn policy(word: &str) -> Result<Policy, String> {
     let names = Policy::ALL.map(Policy::spelling).join(", ");
     Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
+}
+
+pub fn object_name(name: &str) -> Result<String, &'static str> {
+    is_object_name(name).then(|| name.to_owned()).ok_or("expected lower-case letters, digits and hyphens")
 }

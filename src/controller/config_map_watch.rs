@@ -8,7 +8,7 @@ use kube::runtime::WatchStreamExt;
 use kube::runtime::watcher::{Config, Event, watcher};
 
 use super::context::Context;
-use super::stores::{Scope, WatchBackoff};
+use super::stores::{Scope, WATCH_SECONDS, WatchBackoff};
 use crate::reconcile::dependencies::Dependency;
 use crate::reconcile::object::key_of;
 use crate::sync::lock;
@@ -22,7 +22,9 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
     config_maps.first_use().await;
     let mut events = stream::select_all(scopes.iter().map(|scope| {
         let api = scope.api::<PartialObjectMeta<ConfigMap>>(&context.cluster.client);
-        watcher(api, Config::default().page_size(PAGE_SIZE)).backoff(WatchBackoff::default()).boxed()
+        watcher(api, Config::default().page_size(PAGE_SIZE).timeout(WATCH_SECONDS))
+            .backoff(WatchBackoff::default())
+            .boxed()
     }));
     let users = |key| lock(&context.env.dependencies).users(&Dependency::ConfigMap(key));
     while let Some(event) = events.next().await {

@@ -9,11 +9,12 @@ use super::registry_state::RegistryState;
 use super::triggers::Queue;
 use crate::api::{Reason, condition, find_condition};
 use crate::reconcile::env::Env;
-use crate::reconcile::object::ObjectKey;
+use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::ownership::Ownership;
 use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::state::StateStore;
 use crate::reconcile::subject_config::state::ConfigState;
+use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
 
@@ -25,6 +26,10 @@ pub type Stamp = (Option<String>, Option<i64>);
 pub struct Options {
     /// Whether registries and token endpoints may have link-local addresses.
     pub allow_link_local: bool,
+    /// The name of the Lease, with leader election.
+    pub lease: Option<String>,
+    /// Whether cluster-scoped kinds are ignored.
+    pub is_namespaced: bool,
 }
 
 /// The state that all controllers share.
@@ -35,6 +40,10 @@ pub struct Context {
     pub states: States,
     pub events: Events,
     pub metrics: Arc<Metrics>,
+    /// None without leader election.
+    pub gate: Option<WriteGate>,
+    /// When a watch last failed with 401 or 403.
+    pub rejected_at: Mutex<Option<std::time::Instant>>,
 }
 
 /// The reconcile queue of each kind.
@@ -57,6 +66,21 @@ pub struct States {
 }
 
 impl Context {
+    pub fn is_leader(&self) -> bool {
+        self.gate.as_ref().is_none_or(WriteGate::is_open)
+    }
+
+    /// Whether the API server rejects our credentials. A failing watch retries more often than this expires.
+    pub fn is_rejected(&self) -> bool {
+        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10)
+    }
+
+    pub fn enqueue_everything(&self) {
+        self.queues.registries.enqueue_all(self.cluster.registries.all().iter().map(|it| key_of(&**it)));
+        self.queues.configs.enqueue_all(self.cluster.configs.all().iter().map(|it| key_of(&**it)));
+        self.queues.schemas.enqueue_all(self.cluster.schemas.all().iter().map(|it| key_of(&**it)));
+    }
+
     /// Whether every watch has finished its initial list.
     pub fn is_listed(&self) -> bool {
         self.cluster.registries.is_synced() && self.cluster.configs.is_synced() && self.cluster.schemas.is_synced()

@@ -10,8 +10,10 @@ use kube::runtime::watcher::Event;
 use serde::de::DeserializeOwned;
 
 use super::context::Context;
+use super::lanes::Lane;
 use super::{schema, schema_registry, subject_config, watches};
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 use crate::reconcile::schema::status::is_converged;
 use crate::reconcile::subject_config::readiness;
@@ -20,6 +22,12 @@ use crate::reconcile::subject_config::readiness;
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
+    /// None if its reconciles are not limited.
+    fn lane(&self, context: &Context) -> Option<Lane>;
+
+    /// Enqueues an object if it exists.
+    fn enqueue(context: &Context, key: &ObjectKey) -> bool;
+
     /// Updates indexes and enqueues related objects.
     fn on_event(context: &Context, event: &Event<Guarded<Self>>);
 
@@ -30,6 +38,14 @@ pub trait Kind:
 }
 
 impl Kind for SchemaRegistry {
+    fn lane(&self, _: &Context) -> Option<Lane> {
+        None
+    }
+
+    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
+        context.cluster.registries.get(key).inspect(|_| context.queues.registries.enqueue(key.clone())).is_some()
+    }
+
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_registry(context, event);
     }
@@ -44,6 +60,14 @@ impl Kind for SchemaRegistry {
 }
 
 impl Kind for SubjectConfig {
+    fn lane(&self, context: &Context) -> Option<Lane> {
+        lane(context, key_of(self).registry(&self.spec.registry_ref), readiness::is_converged(self))
+    }
+
+    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
+        context.cluster.configs.get(key).inspect(|_| context.queues.configs.enqueue(key.clone())).is_some()
+    }
+
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_config(context, event);
     }
@@ -63,6 +87,14 @@ impl Kind for SubjectConfig {
 }
 
 impl Kind for Schema {
+    fn lane(&self, context: &Context) -> Option<Lane> {
+        lane(context, key_of(self).registry(&self.spec.registry_ref), is_converged(self))
+    }
+
+    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
+        context.cluster.schemas.get(key).inspect(|_| context.queues.schemas.enqueue(key.clone())).is_some()
+    }
+
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_schema(context, event);
     }
@@ -74,4 +106,11 @@ impl Kind for Schema {
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
         schema::reconcile(self, context).await
     }
+}
+
+/// Wider than the registry's limit, so that status writes overlap with registry requests.
+fn lane(context: &Context, registry: ObjectKey, is_converged: bool) -> Option<Lane> {
+    let width =
+        context.cluster.registries.with(&registry, |it| it.spec.limits.max_in_flight.unsigned_abs() as usize + 32)?;
+    Some(Lane { registry, is_converged, width })
 }

@@ -38,7 +38,7 @@ const PAUSE_POLL: Duration = Duration::from_secs(1);
 
 /// Monitors the registry and its credentials for as long as the connection exists.
 pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context: Arc<Context>) {
-    let mut loader = CredentialLoader::new(&context.cluster.client, &connection, &spec);
+    let mut loader = CredentialLoader::new(&context.cluster, &connection, &spec);
     loader.load().await;
     let rotate = async {
         loop {
@@ -220,7 +220,7 @@ impl Sweep {
     }
 
     async fn tick(&mut self) {
-        if is_registry_paused(&self.connection, &self.context) {
+        if !self.context.is_leader() || is_registry_paused(&self.connection, &self.context) {
             return;
         }
         self.ticks += 1;

@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::Secret;
-use kube::{Client, ResourceExt};
+use kube::ResourceExt;
+
+use super::cluster::Cluster;
+use crate::sync::lock;
 use tokio::time::Instant;
 
 use super::api_reads::{self, ReadError};
@@ -18,7 +21,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Loads the credentials of one connection.
 pub struct CredentialLoader<'a> {
-    client: &'a Client,
+    cluster: &'a Cluster,
     connection: &'a Connection,
     spec: &'a SchemaRegistrySpec,
     /// The data behind the credentials in use.
@@ -27,8 +30,8 @@ pub struct CredentialLoader<'a> {
 }
 
 impl<'a> CredentialLoader<'a> {
-    pub fn new(client: &'a Client, connection: &'a Connection, spec: &'a SchemaRegistrySpec) -> Self {
-        CredentialLoader { client, connection, spec, loaded: None, started: Instant::now() }
+    pub fn new(cluster: &'a Cluster, connection: &'a Connection, spec: &'a SchemaRegistrySpec) -> Self {
+        CredentialLoader { cluster, connection, spec, loaded: None, started: Instant::now() }
     }
 
     /// Returns once the connection has new credentials, or a new error in their place.
@@ -65,13 +68,22 @@ impl<'a> CredentialLoader<'a> {
                 self.loaded = Some(objects);
                 self.connection.set_credentials(Ok(credentials))
             }
+            // A terminating namespace loses its Secrets while finalizers still need them.
+            Err(_)
+                if self.loaded.is_some()
+                    && lock(&self.cluster.namespaces)
+                        .get(&self.connection.registry.namespace)
+                        .is_some_and(|it| it.is_terminating) =>
+            {
+                false
+            }
             Err(error) => {
                 // Another controller may be about to create the Secret.
                 let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
                 let note = match is_missing && self.connection.registry.is_cluster_scoped() {
                     true => format!(
                         " (a ClusterSchemaRegistry uses the operator's namespace, {:?})",
-                        api_reads::own_namespace(self.client)
+                        api_reads::own_namespace(&self.cluster.client)
                     ),
                     false => String::new(),
                 };
@@ -93,17 +105,19 @@ impl<'a> CredentialLoader<'a> {
     async fn read(&self, kind: DataKind, name: &str) -> Result<Option<Object>, ReadError> {
         let registry = &self.connection.registry;
         let namespace = &if registry.is_cluster_scoped() {
-            api_reads::own_namespace(self.client)
+            api_reads::own_namespace(&self.cluster.client)
         } else {
             registry.namespace.clone()
         };
         Ok(match kind {
-            DataKind::Secret => api_reads::get(self.client, namespace, name).await?.map(|secret: Secret| Object {
-                is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
-                data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
-            }),
+            DataKind::Secret => {
+                api_reads::get(&self.cluster.client, namespace, name).await?.map(|secret: Secret| Object {
+                    is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
+                    data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
+                })
+            }
             DataKind::ConfigMap => {
-                let found = api_reads::get(self.client, namespace, name).await?;
+                let found = api_reads::get(&self.cluster.client, namespace, name).await?;
                 found.map(|config_map| Object { is_labelled: false, data: entries(config_map) })
             }
         })

@@ -113,10 +113,24 @@ pub fn object_ref<K: Resource<DynamicType = ()>>(key: &ObjectKey) -> ObjectRef<K
     if key.is_cluster_scoped() { ObjectRef::new(&key.name) } else { ObjectRef::new(&key.name).within(&key.namespace) }
 }
 
+/// Watches are renewed this often, so that a connection that silently died is replaced within a minute.
+pub const WATCH_SECONDS: u32 = 20;
+
 pub type Events<K> = BoxStream<'static, Result<watcher::Event<K>, watcher::Error>>;
 
 pub fn events<K: Resource + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static>(api: Api<K>) -> Events<K> {
-    watcher(api, watcher::Config::default()).backoff(WatchBackoff::default()).boxed()
+    watcher(api, watcher::Config::default().timeout(WATCH_SECONDS)).backoff(WatchBackoff::default()).boxed()
+}
+
+/// The events of a kind that is not watched: an empty list.
+pub fn no_events<K: Send + 'static>() -> Events<K> {
+    futures::stream::iter([Ok(watcher::Event::InitDone)]).chain(futures::stream::pending()).boxed()
+}
+
+/// Whether the API server rejected our credentials or permissions.
+pub fn is_rejection(error: &watcher::Error) -> bool {
+    use watcher::Error::{InitialListFailed, WatchError, WatchFailed, WatchStartFailed};
+    matches!(error, InitialListFailed(kube::Error::Api(status)) | WatchStartFailed(kube::Error::Api(status)) | WatchFailed(kube::Error::Api(status)) | WatchError(status) if matches!(status.code, 401 | 403))
 }
 
 /// Like [`events`], but a kind that is not installed or permitted at start-up counts as empty until it is.
@@ -176,6 +190,7 @@ where
             // Saves memory: the annotation contains a copy of the schema.
             object.meta_mut().managed_fields = None;
             object.annotations_mut().remove("kubectl.kubernetes.io/last-applied-configuration");
+            object.meta_mut().annotations.take_if(|all| all.is_empty());
         })
         .reflect(writer)
         .inspect_ok(move |event| on_event(event))

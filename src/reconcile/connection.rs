@@ -18,10 +18,14 @@ use crate::registry::{
     BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Implementation,
     Permits, RegistryError, ServerInfo,
 };
+use crate::schema::Fingerprint;
 use crate::sync::lock;
 
 /// Enough attempts for the request rate to fall below Confluent Cloud's limits.
 const RATE_LIMIT_RETRIES: u32 = 4;
+
+/// The number, id and fingerprint of each subject's latest version.
+pub type Listing = std::collections::HashMap<String, (i64, i64, Fingerprint)>;
 
 /// A connection to one registry.
 pub struct Connection {
@@ -50,6 +54,10 @@ pub struct Connection {
     pub versions: VersionCache,
     /// Equal for connections that reach the same registry by the same URL.
     pub url_identity: String,
+    /// The result of one bulk read, and its time.
+    pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
+    /// The Schemas with the highest ids, and when to search for them again.
+    pub newest_schemas: Mutex<Option<(Instant, Vec<ObjectKey>)>>,
     declared_identity: Option<String>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
@@ -115,6 +123,8 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             url_identity: url_identity(spec),
+            listing: Default::default(),
+            newest_schemas: Mutex::default(),
             declared_identity: spec.identity.clone(),
             max_in_flight,
             implementation: spec.implementation,
@@ -129,6 +139,19 @@ impl Connection {
             }),
             probed: watch::Sender::new(false),
         })
+    }
+
+    /// A connection in Observe mode that shares this one's client, rate limit and probe.
+    pub async fn read_only(&self) -> Result<Connection, RegistryFailure> {
+        let server = self.server().await?;
+        let copy = Connection {
+            client: self.client.clone(),
+            management: Management::Observe,
+            ..Connection::new(&self.resource, true)?
+        };
+        copy.state().server = Some(server);
+        copy.probed.send_replace(true);
+        Ok(copy)
     }
 
     /// The number of concurrent drift checks: half of the permits.

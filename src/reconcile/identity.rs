@@ -1,8 +1,10 @@
 //! Checks whether a registry still has the versions that Schemas recorded. Reads only.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use kube::ResourceExt;
+use tokio::time::Instant;
 
 use super::conditions::one_line;
 use super::connection::Connection;
@@ -10,13 +12,17 @@ use super::dependencies::subject_of;
 use super::env::Env;
 use super::error::RegistryFailure;
 use super::hold::Evidence;
-use super::object::{ObjectKey, is_paused};
+use super::object::{ObjectKey, is_paused, key_of};
 use super::version_cache::PLANNED_ID;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
 use crate::schema::{CanonicalForm, SchemaId, Version};
+use crate::sync::lock;
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
 pub const CONCLUSIVE: usize = 2;
+/// With more Schemas than this, a scan serves all writes for [`RESCAN`]. One scan per write would be quadratic.
+const ALWAYS_SCANNED: usize = 500;
+const RESCAN: Duration = Duration::from_secs(1);
 
 /// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
 pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
@@ -36,7 +42,11 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
     let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
         .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(env, &it.registry))))
         .collect();
-    let all = env.resources.schemas();
+    let cached = lock(&connection.newest_schemas).clone().filter(|it| Instant::now() < it.0);
+    let all = match &cached {
+        Some((_, keys)) => keys.iter().filter_map(|key| env.resources.schema(key)).collect(),
+        None => env.resources.schemas(),
+    };
     let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
         let is_shared = schema.spec.registry_ref.kind == RegistryKind::ClusterSchemaRegistry;
         // A deletion policy may have removed the version on purpose.
@@ -48,6 +58,19 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
         Some((status.last_applied.as_ref().filter(|it| it.id != PLANNED_ID.0)?.id, schema, *source))
     });
     let mut recorded: Vec<_> = recorded.collect();
+    if cached.is_none() && all.len() > ALWAYS_SCANNED {
+        // The connection's own Schemas stay in the list, in case the other accounts fail.
+        recorded.sort_unstable_by_key(|it| std::cmp::Reverse(it.0));
+        let highest = |is_own| {
+            recorded
+                .iter()
+                .filter(move |it| (it.2.registry == connection.registry) == is_own)
+                .take(8)
+                .map(|it| key_of(it.1))
+        };
+        *lock(&connection.newest_schemas) =
+            Some((Instant::now() + RESCAN, highest(true).chain(highest(false)).collect()));
+    }
     let mut lost = 0;
     let mut checked = 0;
     while checked < CONCLUSIVE

@@ -2,6 +2,7 @@
 
 pub mod access;
 pub mod authorize;
+pub mod bulk;
 pub mod claims;
 pub mod conditions;
 pub mod connection;
@@ -22,6 +23,7 @@ pub mod object;
 pub mod one_shot;
 pub mod ownership;
 pub mod pool;
+pub mod preview;
 pub mod profile;
 pub mod references;
 pub mod resources;

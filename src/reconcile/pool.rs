@@ -27,12 +27,12 @@ struct Entry {
     uid: Option<String>,
     generation: Option<i64>,
     connection: Arc<Connection>,
-    task: tokio::task::AbortHandle,
+    task: Option<tokio::task::AbortHandle>,
 }
 
 impl Drop for Entry {
     fn drop(&mut self) {
-        self.task.abort();
+        self.task.iter().for_each(|task| task.abort());
         self.connection.close();
     }
 }
@@ -43,6 +43,20 @@ impl Connections {
         monitor: impl Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> Connections {
         Connections { open: Mutex::default(), retired: Arc::default(), allow_link_local, monitor: Box::new(monitor) }
+    }
+
+    /// A pool of one existing connection. Any other one fails.
+    pub fn only(connection: Connection) -> Connections {
+        let pool = Connections::new(false, |other, _| Box::pin(async move { other.close() }));
+        let (key, uid) = (connection.registry.clone(), connection.resource.uid());
+        pool.lock()
+            .insert(key, Entry { uid, generation: Some(i64::MAX), connection: Arc::new(connection), task: None });
+        pool
+    }
+
+    /// Closes all connections and stops their monitors.
+    pub fn clear(&self) {
+        self.lock().clear();
     }
 
     /// Returns the resource's connection. A caller with an older generation gets the newer connection.
@@ -59,7 +73,7 @@ impl Connections {
         let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
         let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
         let (uid, generation) = (resource.uid(), resource.metadata.generation);
-        all.insert(key, Entry { uid, generation, connection: connection.clone(), task });
+        all.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });
 
         Ok(connection)
     }

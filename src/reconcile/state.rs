@@ -15,7 +15,7 @@ use crate::api::RECONCILE_ANNOTATION;
 use crate::sync::lock;
 
 /// The state of all objects of one kind. `M` is the kind-specific part.
-pub struct StateStore<M>(Mutex<HashMap<ObjectKey, ObjectState<M>>>);
+pub struct StateStore<M>(Mutex<HashMap<ObjectKey, Box<ObjectState<M>>>>);
 
 /// The state of one object.
 #[derive(Debug, Default)]
@@ -51,18 +51,22 @@ impl<M: Default> StateStore<M> {
         if let Some(mut state) = kept {
             state.is_requested = request.is_some() && state.request != request;
             state.request = request;
-            return state;
+            return *state;
         }
         ObjectState { uid, request, ..ObjectState::default() }
     }
 
     /// Stores the state again, unless the object was deleted.
     pub fn put(&self, key: ObjectKey, state: ObjectState<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
-        self.lock().insert(key.clone(), state);
+        self.lock().insert(key.clone(), Box::new(state));
         // Checked after the insert, so that it cannot race with the delete event.
         if !exists(&key) {
             self.forget(&key);
         }
+    }
+
+    pub fn contains(&self, key: &ObjectKey) -> bool {
+        self.lock().contains_key(key)
     }
 
     pub fn retain(&self, keep: impl Fn(&ObjectKey) -> bool) {
@@ -73,7 +77,7 @@ impl<M: Default> StateStore<M> {
         self.lock().remove(key);
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, ObjectState<M>>> {
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Box<ObjectState<M>>>> {
         lock(&self.0)
     }
 }

@@ -41,25 +41,28 @@ mod tests {
 
     #[tokio::test]
     async fn a_subject_of_a_registry_is_looked_at_by_one_at_a_time() {
-        let turns = SubjectLocks::default();
+        let subject_locks = SubjectLocks::default();
         let orders = Subject::parse("orders").unwrap();
-        let first = turns.acquire("one", &orders).await;
+        let first = subject_locks.acquire("one", &orders).await;
         assert!(
-            turns.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(),
+            subject_locks.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(),
             "the same subject"
         );
-        assert!(turns.acquire("two", &orders).now_or_never().is_some(), "another registry");
-        assert!(turns.acquire("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(), "another subject");
+        assert!(subject_locks.acquire("two", &orders).now_or_never().is_some(), "another registry");
+        assert!(
+            subject_locks.acquire("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(),
+            "another subject"
+        );
         drop(first);
-        assert!(turns.acquire("one", &orders).now_or_never().is_some());
+        assert!(subject_locks.acquire("one", &orders).now_or_never().is_some());
     }
 
     #[tokio::test]
-    async fn turns_that_nobody_has_are_forgotten() {
-        let turns = SubjectLocks::default();
+    async fn unused_locks_are_dropped() {
+        let subject_locks = SubjectLocks::default();
         for number in 0..10_000 {
             subject_locks.acquire("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
         }
-        assert!(lock(&turns.0).len() < 100, "{} are kept", lock(&turns.0).len());
+        assert!(lock(&subject_locks.0).len() < 100, "{} are kept", lock(&subject_locks.0).len());
     }
 }

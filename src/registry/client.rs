@@ -5,10 +5,13 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
+use prometheus_client::metrics::histogram::Histogram;
+
 use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::{CallCounts, Endpoint, Outcome};
 use super::error::RegistryError;
+use super::gate::WriteGate;
 use super::limits::Bucket;
 use super::server_info::{Capabilities, Implementation, Release, ServerInfo};
 use crate::api::{ReferenceStatus, SchemaType};
@@ -92,6 +95,8 @@ pub(super) struct Inner {
     /// The last connection or authentication error of each host, with a more specific message.
     explanations: RwLock<HashMap<String, (RegistryError, String)>>,
     pub bucket: Bucket,
+    pub gate: std::sync::OnceLock<WriteGate>,
+    latency: Histogram,
     pub counts: Arc<CallCounts>,
     pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
     capabilities: RwLock<Capabilities>,
@@ -113,6 +118,8 @@ impl Client {
             config,
             options,
             active_url: AtomicUsize::new(0),
+            gate: Default::default(),
+            latency: Histogram::new([0.005, 0.025, 0.1, 0.25, 1.0, 2.5, 10.0]),
             channel: RwLock::default(),
             explanations: RwLock::default(),
             counts: Arc::default(),
@@ -177,6 +184,16 @@ impl Client {
     /// The known capabilities of the registry.
     pub fn capabilities(&self) -> Capabilities {
         *self.inner.capabilities.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Makes every further write depend on a gate.
+    pub(crate) fn require(&self, gate: WriteGate) {
+        let _ = self.inner.gate.set(gate);
+    }
+
+    /// The duration of requests, in seconds.
+    pub(crate) fn latency(&self) -> &Histogram {
+        &self.inner.latency
     }
 
     /// The request counters.

@@ -92,7 +92,7 @@ pub enum RegistryError {
         problem: Problem,
     },
     /// The subject is an alias of another one (Confluent).
-    #[error("subject {asked} is an alias of {answered} on {host}; use that subject instead, or remove the alias")]
+    #[error("subject \"{}\" is an alias of \"{}\" on {host}; use that subject instead, or remove the alias", asked.trim_matches('"'), answered.trim_matches('"'))]
     AnotherSubject {
         /// The host and port.
         host: String,

@@ -15,6 +15,7 @@ pub(crate) mod contract;
 mod diagnosis;
 mod error;
 mod failover;
+pub(crate) mod gate;
 mod limits;
 mod listing;
 pub(crate) mod network;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::base_url::segment;
-use super::calls::Route;
+use super::calls::{Endpoint, Route};
 use super::client::{Candidate, Client, Placement, Submission};
 use super::error::{Problem, RegistryError};
 use super::reply::Reply;
@@ -64,6 +64,28 @@ impl Client {
     /// The latest version of a subject; none if there is no such subject, or no version that is not deleted.
     pub async fn latest(&self, subject: &Subject) -> Result<Option<Stored>, RegistryError> {
         self.stored(Route::Latest, subject, "latest").await
+    }
+
+    /// One page of the latest versions of a context's subjects. Only Confluent supports this.
+    pub(crate) async fn latest_page(
+        &self,
+        context: Option<&str>,
+        offset: usize,
+        limit: usize,
+    ) -> Result<Vec<Stored>, RegistryError> {
+        let prefix = context.map(|it| format!("&subjectPrefix={}", segment(&format!(":.{it}:")))).unwrap_or_default();
+        let reply = self
+            .request(
+                Endpoint("GET", "/schemas"),
+                "/schemas",
+                &format!("latestOnly=true&offset={offset}&limit={limit}{prefix}"),
+                None,
+            )
+            .await?;
+        if reply.status != 200 {
+            return Err(reply.error());
+        }
+        reply.list()?.into_iter().map(|body| stored(&reply, body)).collect()
     }
 
     /// A version of a subject; none if there is none.

@@ -206,8 +206,15 @@ impl Client {
         channel: &Channel,
         token: Option<&str>,
     ) -> Result<Reply, RegistryError> {
+        // Checked last, after any wait for the rate limit or a token.
+        if call.route.is_write() && self.inner.gate.get().is_some_and(|gate| !gate.is_open()) {
+            let host = host_and_port(url);
+            let error = RegistryError::Unreachable { host: host.clone(), cause: Cause::Other };
+            return Err(self.explained(&host, error, "this replica's leader lease has expired".into()));
+        }
         let started = Instant::now();
         let result = self.exchange(call, url, channel, token).await;
+        self.latency().observe(started.elapsed().as_secs_f64());
         if let Ok(Reply { status: 429, retry_after, .. }) = &result {
             self.inner.bucket.rest(retry_after.unwrap_or(RATE_LIMIT_PAUSE), Instant::now());
             self.inner.bucket.slow_down(Instant::now());

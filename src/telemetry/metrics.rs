@@ -1,7 +1,7 @@
 //! Prometheus metrics. Labels come from bounded sets: kinds, outcomes, routes and registry resource names.
 
 use std::fmt;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use prometheus_client::collector::Collector;
@@ -13,6 +13,7 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
 use prometheus_client::registry::Registry;
 
+use super::state::{OperatorFigures, StateCollector};
 use crate::sync::lock;
 
 /// Buckets from 1 ms to 16 s.
@@ -27,6 +28,8 @@ pub struct Metrics {
     reconcile_seconds: Family<Kind, Histogram>,
     status_writes: Family<Kind, Counter>,
     disagreements: Family<Disagreement, Counter>,
+    rejections: Family<[(&'static str, String); 1], Counter>,
+    state: Arc<StateCollector>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -93,7 +96,18 @@ impl Default for Metrics {
             "Changes rejected by only the registry or only the operator",
             disagreements.clone(),
         );
-        Metrics { registry: Mutex::new(registry), reconciles, reconcile_seconds, status_writes, disagreements }
+        let (rejections, state) = (Family::default(), Arc::new(StateCollector::default()));
+        registry.register("rejections", "Rejected changes, by their first violated rule", rejections.clone());
+        registry.register_collector(Box::new(state.clone()));
+        Metrics {
+            registry: Mutex::new(registry),
+            rejections,
+            state,
+            reconciles,
+            reconcile_seconds,
+            status_writes,
+            disagreements,
+        }
     }
 }
 
@@ -103,6 +117,15 @@ impl Metrics {
         let outcome = if ended_well { "done" } else { "panicked" };
         self.reconciles.get_or_create(&Reconcile { kind: kind.to_owned(), outcome }).inc();
         self.reconcile_seconds.get_or_create(&Kind { kind: kind.to_owned() }).observe(took.as_secs_f64());
+    }
+
+    /// Counts a rejected change.
+    pub fn rejected(&self, rule: &str) {
+        self.rejections.get_or_create(&[("rule", rule.to_owned())]).inc();
+    }
+
+    pub(crate) fn collect_operator(&self, figures: impl Fn() -> OperatorFigures + Send + Sync + 'static) {
+        let _ = self.state.0.set(Box::new(figures));
     }
 
     /// Counts a status write.

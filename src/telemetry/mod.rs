@@ -3,6 +3,7 @@
 mod logs;
 mod metrics;
 mod server;
+pub(crate) mod state;
 
 pub use logs::{DEFAULT_FILTER, LogFormat, start as start_logs};
 pub use metrics::{Metrics, RefusedBy, RegistryFigures};

@@ -24,7 +24,10 @@ pub async fn serve(
         if is_ready() {
             (StatusCode::OK, "ready")
         } else {
-            (StatusCode::SERVICE_UNAVAILABLE, "resources are still being listed")
+            (
+                StatusCode::SERVICE_UNAVAILABLE,
+                "resources are still being listed, or the API server rejects the operator's credentials",
+            )
         }
     };
     let routes = Router::new()

@@ -28,7 +28,11 @@ async fn nothing_is_installed_that_nobody_needs() {
     kinds.sort();
     let definition = "CustomResourceDefinition";
     let others = ["ClusterRole", "ClusterRoleBinding", definition, definition, definition, definition];
-    assert_eq!(kinds, [&others[..], &["Deployment", "Service", "ServiceAccount"]].concat());
+    assert_eq!(
+        kinds,
+        [&others[..], &["Deployment", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount"]]
+            .concat()
+    );
 }
 
 #[tokio::test]
@@ -37,8 +41,9 @@ async fn definitions_are_those_of_the_types_and_stay_when_the_release_goes() {
         rendered(&[]).await.into_iter().filter(|it| it["kind"] == "CustomResourceDefinition").collect();
     found.sort_by_key(|definition| definition["metadata"]["name"].as_str().unwrap().to_owned());
     for (found, wanted) in found.iter_mut().zip(crds()) {
-        let annotations = found["metadata"].as_object_mut().unwrap().remove("annotations");
-        assert_eq!(annotations, Some(json!({"helm.sh/resource-policy": "keep"})));
+        let annotations = found["metadata"]["annotations"].as_object_mut().unwrap();
+        assert_eq!(annotations.remove("helm.sh/resource-policy"), Some(json!("keep")));
+        assert_eq!(annotations["argocd.argoproj.io/sync-options"], "Prune=false,Delete=false");
         assert_eq!(as_numbers(found.take()), as_numbers(serde_json::to_value(wanted).unwrap()));
     }
 }
@@ -84,10 +89,10 @@ async fn the_role_has_exactly_what_the_operator_asks_for() {
 }
 
 #[tokio::test]
-async fn there_are_never_two_operators() {
+async fn replicas_elect_a_leader_and_never_overlap_with_the_previous_release() {
     let documents = rendered(&[]).await;
     let spec = &the("Deployment", &documents)["spec"];
-    assert_eq!(spec["replicas"], 1);
+    assert_eq!((&spec["replicas"], &container(&documents)["args"][4]), (&json!(2), &json!("--leader-elect")));
     assert_eq!(spec["strategy"], json!({"type": "Recreate"}));
 }
 
@@ -96,7 +101,7 @@ async fn the_operator_understands_its_arguments() {
     let documents = rendered(&[]).await;
     let arguments = container(&documents)["args"].as_array().unwrap().iter().map(|it| it.as_str().unwrap());
     let arguments: Vec<&str> = ["schema-registrar"].into_iter().chain(arguments).collect();
-    assert_eq!(arguments[1..3], ["run", "--listen=0.0.0.0:8080"]);
+    assert_eq!(arguments[1..3], ["run", "--listen=[::]:8080"]);
     if let Err(error) = Arguments::try_parse_from(arguments) {
         panic!("{error}");
     }

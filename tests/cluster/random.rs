@@ -193,3 +193,16 @@ async fn run(world: &World, seconds: u64, may_kill: bool, mut after_round: impl 
 async fn random_histories_converge() {
     run(&World::start("cluster-random").await, 120, true, async || {}).await;
 }
+
+#[tokio::test]
+#[ignore = "make test-soak"]
+async fn memory_stays_flat() {
+    let (world, mut samples) = (World::start("cluster-soak").await, Vec::new());
+    world.restart_operator_with(&["--leader-elect"], &[("POD_NAMESPACE", crate::harness::chart::NAME)]).await;
+    run(&world, 1200, false, async || samples.push(world.operator().await.memory() >> 10)).await;
+    println!("resident KiB after each round: {samples:?}");
+    assert!(
+        samples[samples.len() - 1] * 100 <= samples[samples.len() / 2] * 110,
+        "memory grew by more than 10% in the second half"
+    );
+}

@@ -42,7 +42,13 @@ impl Truth {
         self.vetted = record.len();
         written_by_operator(record).for_each(conditions_are_sound);
         new.iter().for_each(|snapshot| speaks_of_itself(snapshot));
-        let judged = harness::kstatus(&new.iter().map(|snapshot| snapshot.without_text()).collect::<Vec<_>>()).await;
+        let objects: Vec<_> = new.iter().map(|snapshot| snapshot.without_text()).collect();
+        let judged = harness::kstatus(&objects).await;
+        let health = harness::argocd::run(&harness::argocd::customization("health", "Schema"), &objects).await;
+        new.iter()
+            .zip(&judged)
+            .zip(health)
+            .for_each(|((snapshot, status), health)| argo_agrees(snapshot, status, &health));
         for (snapshot, status) in new.iter().zip(&judged).filter(|(snapshot, _)| !snapshot.gone) {
             waits_end_when_they_should(snapshot, status);
             if status == "Current" && snapshot.kind == "Schema" && is_plain_in_sync(snapshot) {
@@ -105,6 +111,18 @@ fn speaks_of_itself(snapshot: &Snapshot) {
         reported.is_empty() || asked.is_empty() || reported == asked,
         "the status speaks of another subject: {snapshot}"
     );
+}
+
+fn argo_agrees(snapshot: &Snapshot, kstatus: &str, health: &Value) {
+    let expected = match (snapshot.reason(), kstatus) {
+        (_, "Terminating") => return,
+        ("Paused", _) => "Suspended",
+        ("Planned", _) if snapshot.is_observed() => "Suspended",
+        (_, "Current") => "Healthy",
+        (_, "Failed") => "Degraded",
+        _ => "Progressing",
+    };
+    assert_eq!(health["status"], expected, "Argo CD: {snapshot}");
 }
 
 /// kstatus must report unreconciled objects as InProgress and rejected ones as Failed.

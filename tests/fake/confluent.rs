@@ -79,6 +79,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         (_, ["config", subject]) => config(store, request, subject),
         (_, ["mode"]) => mode(store, request, GLOBAL),
         (_, ["mode", subject]) => mode(store, request, subject),
+        ("GET", ["schemas"]) if request.flag("latestOnly") => Ok(read::all_latest(store, request)),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "PROTOBUF", "AVRO"]))),
         ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what),
         ("GET", ["v1", "metadata", "version"]) => Ok(Answer::ok(json!({"version": "8.3.1", "commitId": "0"}))),

@@ -34,6 +34,16 @@ pub fn kstatus() -> PathBuf {
     Module::read("kstatus", "sigs.k8s.io/cli-utils").built(&["."], "").join("kstatus")
 }
 
+/// Argo CD's Lua interpreter, see `go/lua/main.go`.
+pub fn lua() -> PathBuf {
+    Module::read("lua", "github.com/yuin/gopher-lua").built(&["."], "").join("lua")
+}
+
+/// Flux's apply library, see `go/flux/main.go`.
+pub fn flux() -> PathBuf {
+    Module::read("flux", "github.com/fluxcd/pkg/ssa").built(&["."], "").join("flux")
+}
+
 /// The downloader for Maven repositories, see `go/maven/main.go`.
 pub fn maven() -> PathBuf {
     Module::read("maven", "github.com/google/osv-scalibr").built(&["."], "").join("maven")

@@ -10,6 +10,7 @@
 #![allow(dead_code, unused_imports, clippy::panic)]
 
 pub mod apiserver;
+pub mod argocd;
 pub mod audit;
 pub mod black_hole;
 pub mod cache;

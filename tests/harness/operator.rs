@@ -54,6 +54,21 @@ impl Operator {
         self.process.pid()
     }
 
+    /// The sum of the series whose name and labels contain `part`.
+    pub async fn metric(&self, part: &str) -> f64 {
+        let text = self.metrics().await;
+        text.lines().filter(|it| it.contains(part)).filter_map(|it| it.rsplit(' ').next()?.parse::<f64>().ok()).sum()
+    }
+
+    /// Resident memory in bytes.
+    pub fn memory(&self) -> u64 {
+        self.process.memory("VmRSS:")
+    }
+
+    pub fn signal(&mut self, name: &str) {
+        self.process.signal(name);
+    }
+
     /// SIGKILL.
     pub fn sigkill(&mut self) {
         self.process.kill();

@@ -114,8 +114,13 @@ impl Process {
 
     /// Peak resident memory in bytes.
     pub fn peak_memory(&self) -> u64 {
+        self.memory("VmHWM:")
+    }
+
+    /// A field of `/proc/PID/status`, in bytes.
+    pub fn memory(&self, field: &str) -> u64 {
         let status = self.proc("status");
-        let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).expect("Linux tells the peak");
+        let line = status.lines().find_map(|line| line.strip_prefix(field)).expect(field);
         let kibibytes: u64 = line.trim().trim_end_matches(" kB").parse().expect("the peak is a number");
         kibibytes * 1024
     }

@@ -19,6 +19,8 @@ fn every_server_and_tool_is_in_the_cache() {
         programs::etcd(),
         programs::helm(),
         go::kstatus(),
+        go::lua(),
+        go::flux(),
         go::maven(),
         go::rsakey(),
         go::mtlsproxy(),

@@ -34,7 +34,7 @@ fn definitions() -> BTreeMap<String, String> {
 /// Wraps a CRD in a template that can be disabled and that survives uninstall.
 fn as_template(yaml: &str) -> String {
     assert!(!yaml.contains("{{"), "Helm would take a part of this for an action: {yaml}");
-    let (head, tail) = yaml.split_once("\nmetadata:\n").expect("definitions have metadata");
+    let (head, tail) = yaml.split_once("\nmetadata:\n  annotations:\n").expect("definitions have metadata");
     let annotated = format!("{head}\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n{tail}");
     format!("{NOTICE}{{{{- if .Values.crds.enabled }}}}\n{annotated}{{{{- end }}}}\n")
 }

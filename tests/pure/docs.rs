@@ -104,7 +104,8 @@ fn the_flags_are_those_of_the_command() {
     let page = page();
     for flag in flags {
         let variable = flag.get_env().expect("flags can be set by the environment").to_string_lossy();
-        let default = flag.get_default_values().first().map_or("false".into(), |value| value.to_string_lossy());
+        let unset = if flag.get_action().takes_values() { "unset" } else { "false" };
+        let default = flag.get_default_values().first().map_or(unset.into(), |value| value.to_string_lossy());
         let row = format!("| `--{}` | `{variable}` | `{default}`", flag.get_long().unwrap_or_default());
         assert!(page.contains(&row), "docs/reference.md has no row that begins with {row}");
     }
@@ -115,6 +116,7 @@ fn the_metrics_are_those_that_are_served() {
     let metrics = Metrics::default();
     metrics.looked("Schema", Duration::from_millis(1), true);
     metrics.status_written("Schema");
+    metrics.rejected("TYPE_MISMATCH");
     metrics.disagreed("shop", "default", RefusedBy::Operator);
     let calls = vec![("GET", "/subjects", "success", 1)];
     let figures = RegistryFigures { namespace: "shop".into(), name: "default".into(), is_up: true, calls };

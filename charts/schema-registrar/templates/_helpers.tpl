@@ -46,3 +46,27 @@ helm.sh/chart: {{ include "schema-registrar.cut" (printf "%s-%s" .Chart.Name .Ch
 {{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
 {{- end -}}
 {{- end -}}
+
+{{- define "schema-registrar.metadata" -}}
+name: {{ include "schema-registrar.fullname" . | quote }}
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "schema-registrar.labels" . | nindent 2 }}
+{{- end -}}
+
+{{- define "schema-registrar.subjects" -}}
+subjects:
+- kind: ServiceAccount
+  name: {{ include "schema-registrar.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
+{{- end -}}
+
+{{/* The watched namespaces, separated by commas. Empty means all. */}}
+{{- define "schema-registrar.namespaces" -}}
+{{- join "," (.Values.watchNamespaces | default list) | default (ternary .Release.Namespace "" (eq (.Values.rbac).namespaced true)) -}}
+{{- end -}}
+
+{{/* `helm upgrade --reuse-values` from 0.1.0 leaves newer values unset. */}}
+{{- define "schema-registrar.replicas" -}}
+{{- ternary .Values.replicaCount 2 (hasKey .Values "replicaCount") -}}
+{{- end -}}

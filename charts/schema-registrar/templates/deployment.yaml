@@ -6,10 +6,9 @@ metadata:
   labels:
     {{- include "schema-registrar.labels" . | nindent 4 }}
 spec:
-  # Two operators would write to the same registry: there is one, and it is gone before the next one starts.
-  replicas: 1
+  replicas: {{ include "schema-registrar.replicas" . }}
   strategy:
-    type: Recreate
+    type: {{ .Values.strategy | default "Recreate" }}
   selector:
     matchLabels:
       {{- include "schema-registrar.selector" . | nindent 6 }}
@@ -27,7 +26,6 @@ spec:
     spec:
       serviceAccountName: {{ include "schema-registrar.fullname" . | quote }}
       automountServiceAccountToken: true
-      # Work on a registry that has begun may take 25 s to end.
       terminationGracePeriodSeconds: 30
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -47,11 +45,28 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
         - run
-        - --listen=0.0.0.0:8080
+        - "--listen=[::]:8080"
         - {{ printf "--log-format=%s" .Values.log.format | quote }}
         - {{ printf "--log=%s" .Values.log.filter | quote }}
         {{- if .Values.allowLinkLocal }}
         - --allow-link-local
+        {{- end }}
+        - --leader-elect
+        - --lease-name={{ include "schema-registrar.fullname" . }}
+        {{- with include "schema-registrar.namespaces" . }}
+        - --watch-namespace={{ . }}
+        {{- end }}
+        {{- if (.Values.rbac).namespaced }}
+        - --namespaced
+        {{- end }}
+        {{- if (.Values.webhook).enabled }}
+        - --webhook-cert-dir=/webhook
+        {{- if .Values.webhook.denyIncompatible }}
+        - --webhook-deny-incompatible
+        {{- end }}
+        {{- end }}
+        {{- with .Values.extraArgs }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
         env:
         # The source of events.
@@ -69,6 +84,19 @@ spec:
         ports:
         - name: metrics
           containerPort: 8080
+        {{- $mounts := .Values.extraVolumeMounts | default list }}
+        {{- $volumes := .Values.extraVolumes | default list }}
+        {{- if (.Values.webhook).enabled }}
+        - name: webhook
+          containerPort: 9443
+        {{- $secret := .Values.webhook.secretName | default (printf "%s-webhook" (include "schema-registrar.fullname" .)) }}
+        {{- $mounts = append $mounts (dict "name" "webhook" "mountPath" "/webhook" "readOnly" true) }}
+        {{- $volumes = append $volumes (dict "name" "webhook" "secret" (dict "secretName" $secret)) }}
+        {{- end }}
+        {{- with $mounts }}
+        volumeMounts:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
         livenessProbe:
           httpGet:
             path: /healthz
@@ -85,6 +113,17 @@ spec:
           readOnlyRootFilesystem: true
           capabilities:
             drop: [ALL]
+      {{- with $volumes }}
+      volumes:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+      {{- $own := dict "labelSelector" (dict "matchLabels" (include "schema-registrar.selector" $ | fromYaml)) }}
+      {{- range . }}
+      - {{ ternary . (merge (deepCopy .) $own) (hasKey . "labelSelector") | toJson }}
+      {{- end }}
+      {{- end }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . | quote }}
       {{- end }}

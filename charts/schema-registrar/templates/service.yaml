@@ -16,3 +16,8 @@ spec:
   - name: metrics
     port: {{ .Values.service.port }}
     targetPort: metrics
+  {{- if (.Values.webhook).enabled }}
+  - name: webhook
+    port: 443
+    targetPort: webhook
+  {{- end }}

@@ -22,6 +22,11 @@ use crate::reconcile::written::newest;
 /// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let key = key_of(schema);
+    let is_untouched = !context.states.schemas.contains(&key)
+        && finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
+    if is_untouched && crate::reconcile::bulk::verify(schema, &context.env).await.is_some() {
+        return Action::await_change();
+    }
     let mut state = context.states.schemas.take(&key, &schema.metadata);
     let action = if schema.metadata.deletion_timestamp.is_some() {
         finalizer::finalize(schema, *state.deleting_since.get_or_insert_with(tokio::time::Instant::now), context).await

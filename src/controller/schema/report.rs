@@ -14,7 +14,7 @@ use crate::reconcile::conditions::{Progress, Truth};
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::apply::Effect;
-use crate::reconcile::schema::decision::{Blocked, Change, Plan, Wait};
+use crate::reconcile::schema::decision::{Blocked, Change, Plan, Refused, Wait};
 use crate::reconcile::schema::messages;
 use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistryView};
 use crate::reconcile::schema::state::SchemaState;
@@ -53,6 +53,11 @@ pub async fn report(
                 tracing::warn!(%error, "failed to write the status; retrying");
                 return requeue_with_backoff(state);
             }
+        }
+        if transition.is_some() && matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine)) {
+            // Only the engine's rule names, which are a bounded set.
+            let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
+            context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
         }
         if let Some(refused_by) = disagreement(observed, effect) {
             let namespace = schema.namespace().unwrap_or_default();

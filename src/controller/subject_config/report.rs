@@ -137,6 +137,7 @@ mod tests {
 
     fn observed() -> Observed {
         Observed {
+            settings: Default::default(),
             generation: 1,
             now: Time(Timestamp::UNIX_EPOCH),
             paused_by: None,

@@ -312,7 +312,7 @@ mod tests {
             (stored.version, Ok(Resolved { stored, references: Vec::new() }))
         };
         let numbers = |mut versions: Vec<(Version, Result<Resolved, String>)>| -> Vec<i64> {
-            keep_group(&mut versions, "major", &Settings::new());
+            keep_group(&mut versions, "major", &Settings::new(), None);
             versions.iter().map(|(version, _)| version.number()).collect()
         };
         assert_eq!(numbers(vec![resolved(1, Some("1")), resolved(2, Some("2")), resolved(3, Some("2"))]), [2, 3]);

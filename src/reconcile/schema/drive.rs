@@ -130,6 +130,10 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         observed.inputs.broken_dependents =
             dependents::broken(schema, &observed, target, &mut state.own.dependents).await.ok();
     }
+    // The form is as large as the text. For a ConfigMap it also shows whether the text changed.
+    if matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none() {
+        state.own.form = None;
+    }
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() {
         state.own.texts.forget();

@@ -156,3 +156,11 @@ pub fn lookup(store: &Store, request: &Request, subject: &str) -> Answered {
     }
     Err(Answer::error(404, 40403, "Schema not found"))
 }
+
+pub fn all_latest(store: &Store, request: &Request) -> Answer {
+    let (prefix, number) =
+        (request.param("subjectPrefix").unwrap_or_default(), |key| request.param(key).and_then(|it| it.parse().ok()));
+    let names = store.names(prefix, |name| context(name) == context(prefix) && store.is_live(name));
+    let page = names.iter().skip(number("offset").unwrap_or(0)).take(number("limit").unwrap_or(1000));
+    Answer::ok(page.filter_map(|name| Some(stored(name, store.latest(name)?, true))).collect())
+}

@@ -32,6 +32,9 @@ pub fn beyond_references(step: &Step) -> Option<&'static str> {
 
 /// Whether a step is of a kind that the operator sends to manage settings, contexts, contracts and deletions.
 pub fn is_administration(step: &Step) -> bool {
+    if step.request.path.ends_with("&latestOnly=true") {
+        return true;
+    }
     let fits = |(key, value): (&String, &Value)| match key.as_str() {
         "normalize" | "validateFields" | "validateRules" => value.is_boolean() || value.is_null(),
         "schema" | "schemaType" | "compatibility" | "mode" | "alias" | "compatibilityGroup" => {

@@ -1,0 +1,33 @@
+groups:
+- name: schema-registrar
+  rules:
+  - alert: SchemaRegistrarNoLeader
+    expr: absent(schema_registrar_leader{job="schema-registrar"} == 1)
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: No replica is reconciling; check the pods and their access to the API server.
+  - alert: SchemaRegistrarRegistryDown
+    expr: max by (namespace, name) (schema_registrar_registry_up{job="schema-registrar"}) == 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: The registry is unavailable; describe its resource for the cause.
+  - alert: SchemaRegistrarStalled
+    expr: max by (kind, reason) (schema_registrar_resources{job="schema-registrar",state="stalled"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: Resources need action; schema-registrar explain describes the reason.
+  - alert: SchemaRegistrarNotConverging
+    expr: max by (kind, reason) (schema_registrar_resources{job="schema-registrar",state="reconciling"}) > 0
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: Resources have been waiting for 30 minutes; see kubectl get registrar -A.
+  - alert: SchemaRegistrarPanics
+    expr: sum(increase(schema_registrar_reconciles_total{job="schema-registrar",outcome="panicked"}[10m])) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: Reconciles are panicking; report the operator's log as a bug.

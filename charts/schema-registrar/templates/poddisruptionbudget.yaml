@@ -1,0 +1,12 @@
+{{- if gt (int (include "schema-registrar.replicas" .)) 1 }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "schema-registrar.metadata" . | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      {{- include "schema-registrar.selector" . | nindent 6 }}
+{{- end }}

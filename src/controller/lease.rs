@@ -1,0 +1,110 @@
+//! Leader election with a Lease. Expiry is measured on the local clock, so clock skew does not matter.
+//!
+//! kube-lease-manager does not expose its last renewal, which the write gate needs, and its standby sleeps until the
+//! lease expires even if it was released.
+
+use std::time::Duration;
+
+use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
+use k8s_openapi::jiff::Timestamp;
+use kube::{Api, Client};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+
+use super::api_reads::own_namespace;
+use crate::registry::gate::WriteGate;
+
+/// A standby takes over a lease that has not changed for this long.
+const DURATION: Duration = Duration::from_secs(12);
+/// The leader may write for this long after it began its last successful renewal.
+const VALID: Duration = Duration::from_secs(10);
+const RENEW: Duration = Duration::from_secs(2);
+const POLL: Duration = Duration::from_secs(1);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+pub struct Elector {
+    api: Api<Lease>,
+    name: String,
+    identity: String,
+    /// The lease as last read, and since when it has been so.
+    observed: Option<(Option<LeaseSpec>, Instant)>,
+}
+
+impl Elector {
+    pub fn new(client: &Client, name: &str) -> Elector {
+        let identity = format!("{}_{:016x}", std::env::var("POD_NAME").unwrap_or_default(), fastrand::u64(..));
+        Elector {
+            api: Api::namespaced(client.clone(), &own_namespace(client)),
+            name: name.to_owned(),
+            identity,
+            observed: None,
+        }
+    }
+
+    /// Waits for the lease, calls `on_acquired`, and keeps the gate open. Returns when the lease is lost.
+    pub async fn lead(&mut self, gate: &WriteGate, on_acquired: impl FnOnce()) {
+        let mut deadline = self.next_deadline(Duration::ZERO, None).await;
+        gate.open_until(Some(deadline));
+        tracing::info!(lease = self.name, "became the leader");
+        on_acquired();
+        while let Ok(next) = timeout_at(deadline, self.next_deadline(RENEW, Some(gate))).await
+            && gate.is_open()
+        {
+            deadline = next;
+            gate.open_until(Some(deadline));
+        }
+        tracing::warn!(lease = self.name, "lost the lease; continuing as a standby");
+    }
+
+    async fn next_deadline(&mut self, mut pause: Duration, held: Option<&WriteGate>) -> Instant {
+        loop {
+            sleep(std::mem::replace(&mut pause, POLL)).await;
+            let started = Instant::now();
+            match timeout(REQUEST_TIMEOUT, self.try_acquire()).await {
+                Ok(Ok(true)) => return started + VALID,
+                Ok(Ok(false)) => held.iter().for_each(|gate| gate.open_until(None)),
+                Ok(Err(error)) => {
+                    tracing::warn!(%error, lease = self.name, "cannot acquire or renew the lease; retrying")
+                }
+                Err(_) => tracing::warn!(lease = self.name, "the lease request timed out; retrying"),
+            }
+        }
+    }
+
+    async fn try_acquire(&mut self) -> kube::Result<bool> {
+        let mut lease = self.api.get_opt(&self.name).await?.unwrap_or_default();
+        let is_first_read = self.observed.is_none();
+        self.observed.take_if(|it| it.0 != lease.spec);
+        let since = self.observed.get_or_insert((lease.spec.clone(), Instant::now())).1;
+        let (exists, spec) = (lease.metadata.uid.is_some(), lease.spec.get_or_insert_default());
+        let now = Some(MicroTime(Timestamp::now()));
+        if spec.holder_identity.as_ref() != Some(&self.identity) {
+            // The holder of a deleted lease may still be writing.
+            let is_free = spec.holder_identity.as_ref().is_none_or(String::is_empty) && (exists || is_first_read);
+            if !is_free && since.elapsed() < DURATION {
+                return Ok(false);
+            }
+            (spec.holder_identity, spec.acquire_time) = (Some(self.identity.clone()), now.clone());
+        }
+        (spec.renew_time, spec.lease_duration_seconds) = (now, Some(DURATION.as_secs() as i32));
+        lease.metadata.name = Some(self.name.clone());
+        // The resourceVersion lets only one of two candidates succeed.
+        let params = Default::default();
+        if exists {
+            self.api.replace(&self.name, &params, &lease).await
+        } else {
+            self.api.create(&params, &lease).await
+        }
+        .map(|_| true)
+    }
+
+    /// Lets a standby take over at once. The gate must be closed.
+    pub async fn release(&self) {
+        let release = async {
+            let mut lease = self.api.get(&self.name).await.ok()?;
+            lease.spec.as_mut()?.holder_identity.take_if(|it| *it == self.identity)?;
+            self.api.replace(&self.name, &Default::default(), &lease).await.ok()
+        };
+        let _ = timeout(REQUEST_TIMEOUT, release).await;
+    }
+}

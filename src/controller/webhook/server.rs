@@ -1,0 +1,108 @@
+//! Serves AdmissionReviews over TLS, with limits on size, time and connections.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::Bytes;
+use axum::extract::DefaultBodyLimit;
+use axum::http::{StatusCode, header};
+use hyper_util::rt::TokioIo;
+use hyper_util::service::TowerToHyperService;
+use serde_json::json;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+use super::decision::{Decision, Request, decide};
+use crate::controller::run::Readiness;
+use crate::reconcile::conditions::one_line;
+use crate::registry::tls;
+
+/// Room for an object and its predecessor at etcd's size limit.
+const MAX_BODY: usize = 4 << 20;
+const MAX_CONNECTIONS: usize = 64;
+/// Each connection serves one request.
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(6);
+/// Below the webhook's timeoutSeconds in the chart.
+const DECISION_TIMEOUT: Duration = Duration::from_secs(3);
+
+#[derive(serde::Deserialize)]
+struct Review {
+    request: Request,
+}
+
+pub struct Webhook {
+    pub listener: TcpListener,
+    /// Has tls.crt and tls.key.
+    pub certificates: PathBuf,
+    pub denies_incompatible: bool,
+}
+
+/// Read for each connection, so that a renewed certificate is used at once.
+pub fn tls_config(directory: &Path) -> io::Result<rustls::ServerConfig> {
+    let read = |name| std::fs::read_to_string(directory.join(name));
+    let chain = tls::certificates(&read("tls.crt")?).map_err(io::Error::other)?;
+    let identity = tls::identity(chain, &read("tls.key")?).map_err(io::Error::other)?;
+    Ok(rustls::ServerConfig::builder()
+        .with_no_client_auth()
+        .with_cert_resolver(Arc::new(rustls::sign::SingleCertAndKey::from(identity))))
+}
+
+impl Webhook {
+    /// Never returns.
+    pub async fn serve(self, operator: Readiness) {
+        let handler = move |body: Bytes| async move {
+            let Review { request } =
+                serde_json::from_slice(&body).map_err(|_| (StatusCode::BAD_REQUEST, "expected an AdmissionReview"))?;
+            Ok::<_, (StatusCode, &str)>((
+                [(header::CONTENT_TYPE, "application/json")],
+                respond(&request, &operator, self.denies_incompatible).await,
+            ))
+        };
+        let routes =
+            axum::Router::new().route("/validate", axum::routing::post(handler)).layer(DefaultBodyLimit::max(MAX_BODY));
+        let connections = Arc::new(Semaphore::new(MAX_CONNECTIONS));
+        while let Ok(permit) = connections.clone().acquire_owned().await {
+            match self.listener.accept().await.and_then(|(stream, _)| Ok((stream, tls_config(&self.certificates)?))) {
+                Ok((stream, config)) => {
+                    let served = timeout(CONNECTION_TIMEOUT, serve_one(stream, config, routes.clone()));
+                    tokio::spawn(async move { drop((served.await, permit)) });
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "the webhook cannot accept a connection or load its certificate");
+                    tokio::time::sleep(Duration::from_millis(100)).await;
+                }
+            }
+        }
+    }
+}
+
+async fn serve_one(stream: TcpStream, config: rustls::ServerConfig, routes: axum::Router) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let stream = TokioIo::new(tokio_rustls::TlsAcceptor::from(Arc::new(config)).accept(stream).await?);
+    hyper::server::conn::http1::Builder::new()
+        .keep_alive(false)
+        .serve_connection(stream, TowerToHyperService::new(routes))
+        .await
+        .map_err(io::Error::other)
+}
+
+async fn respond(request: &Request, operator: &Readiness, denies_incompatible: bool) -> String {
+    let decision = match operator.context() {
+        Some(context) => timeout(DECISION_TIMEOUT, decide(request, &context.env, denies_incompatible))
+            .await
+            .unwrap_or_else(|_| Decision::unchecked("the registry did not respond in time")),
+        None => Decision::unchecked("the operator is starting"),
+    };
+    let response = match decision {
+        Decision::Allow(warnings) => {
+            json!({"uid": request.uid, "allowed": true, "warnings": warnings.iter().take(5).map(|it| one_line(it, 700)).collect::<Vec<_>>()})
+        }
+        Decision::Deny(message) => {
+            json!({"uid": request.uid, "allowed": false, "status": {"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)}})
+        }
+    };
+    json!({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response}).to_string()
+}

@@ -1,0 +1,33 @@
+//! Plans one Schema that is not stored yet, among the operator's live resources.
+
+use std::sync::Arc;
+
+use super::env::{Env, RunMode};
+use super::error::RegistryFailure;
+use super::pool::Connections;
+use super::schema::{drive, status};
+use super::state::ObjectState;
+use crate::api::{ManagedKind, Schema, SchemaRegistry, SchemaStatus};
+use crate::schema::Subject;
+use crate::sync::lock;
+
+/// The status that the Schema would get under `management: Observe`.
+pub async fn preview(
+    schema: &Schema,
+    subject: &Subject,
+    registry: &SchemaRegistry,
+    live: &Env,
+) -> Result<SchemaStatus, RegistryFailure> {
+    let connection = live.connect(registry)?.read_only().await?;
+    let env = Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot));
+    for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
+        for key in live.claimants(kind, subject.without_default_context(), &live.identity_of(registry)) {
+            let claim = lock(live.claims(kind)).claimant(&key).cloned();
+            claim.into_iter().for_each(|it| drop(lock(env.claims(kind)).set(it)));
+        }
+    }
+    let own = env.schema_claimant(schema);
+    lock(&env.schema_claims).set(own);
+    let outcome = drive::drive(schema, &env, &mut ObjectState::default()).await;
+    Ok(status::status(&outcome.observed, &outcome.plan, &outcome.before).unwrap_or_default())
+}

@@ -1,0 +1,50 @@
+//! Metrics of the operator's current state, which are collected at each scrape and so leave no stale series.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::OnceLock;
+
+use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric as _};
+use prometheus_client::metrics::MetricType;
+use prometheus_client::metrics::histogram::Histogram;
+
+#[derive(Default)]
+pub struct OperatorFigures {
+    pub is_leader: bool,
+    /// By kind, reason and state.
+    pub resources: BTreeMap<(&'static str, String, &'static str), i64>,
+    /// With the namespace and name of the registry resource.
+    pub latencies: Vec<(String, String, Histogram)>,
+}
+
+#[derive(Default)]
+pub struct StateCollector(pub OnceLock<Box<dyn Fn() -> OperatorFigures + Send + Sync>>);
+
+impl fmt::Debug for StateCollector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("StateCollector")
+    }
+}
+
+impl prometheus_client::collector::Collector for StateCollector {
+    fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
+        let figures = self.0.get().map(|it| it()).unwrap_or_default();
+        encoder
+            .encode_descriptor("leader", "Whether this replica reconciles", None, MetricType::Gauge)?
+            .encode_gauge(&i64::from(figures.is_leader))?;
+        let mut resources =
+            encoder.encode_descriptor("resources", "Resources, by the reason of Ready", None, MetricType::Gauge)?;
+        for ((kind, reason, state), count) in &figures.resources {
+            resources.encode_family(&[("kind", *kind), ("reason", reason), ("state", state)])?.encode_gauge(count)?;
+        }
+        let mut seconds = encoder.encode_descriptor(
+            "registry_request_seconds",
+            "Registry request duration",
+            None,
+            MetricType::Histogram,
+        )?;
+        figures.latencies.iter().try_for_each(|(namespace, name, it)| {
+            it.encode(seconds.encode_family(&[("namespace", &**namespace), ("name", name)])?)
+        })
+    }
+}

@@ -1,0 +1,63 @@
+# Each fault starts at minute 30. Its alert must be silent at first, and fire later.
+rule_files: [../../charts/schema-registrar/files/alerts.yaml]
+tests:
+- interval: 1m
+  input_series:
+  - series: schema_registrar_leader{job="schema-registrar"}
+    values: 1+0x30 0+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarNoLeader}
+  - eval_time: 70m
+    alertname: SchemaRegistrarNoLeader
+    exp_alerts:
+    - exp_labels: {"severity": "critical"}
+      exp_annotations:
+        summary: No replica is reconciling; check the pods and their access to the API server.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_registry_up{job="schema-registrar",namespace="a",name="b"}
+    values: 1+0x30 0+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarRegistryDown}
+  - eval_time: 70m
+    alertname: SchemaRegistrarRegistryDown
+    exp_alerts:
+    - exp_labels: {"severity": "critical", "namespace": "a", "name": "b"}
+      exp_annotations:
+        summary: The registry is unavailable; describe its resource for the cause.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_resources{job="schema-registrar",state="stalled",kind="Schema",reason="Drifted"}
+    values: _x30 1+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarStalled}
+  - eval_time: 70m
+    alertname: SchemaRegistrarStalled
+    exp_alerts:
+    - exp_labels: {"severity": "warning", "kind": "Schema", "reason": "Drifted"}
+      exp_annotations:
+        summary: Resources need action; schema-registrar explain describes the reason.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_resources{job="schema-registrar",state="reconciling",kind="Schema",reason="SubjectMissing"}
+    values: _x30 1+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarNotConverging}
+  - eval_time: 70m
+    alertname: SchemaRegistrarNotConverging
+    exp_alerts:
+    - exp_labels: {"severity": "warning", "kind": "Schema", "reason": "SubjectMissing"}
+      exp_annotations:
+        summary: Resources have been waiting for 30 minutes; see kubectl get registrar -A.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_reconciles_total{job="schema-registrar",outcome="panicked"}
+    values: 0+0x30 1+1x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarPanics}
+  - eval_time: 70m
+    alertname: SchemaRegistrarPanics
+    exp_alerts:
+    - exp_labels: {"severity": "warning"}
+      exp_annotations:
+        summary: Reconciles are panicking; report the operator's log as a bug.

@@ -1,0 +1,17 @@
+//! Running in production: replicas, the webhook, API server faults, restarts, monitoring and GitOps tools.
+
+// Setup failures fail the test.
+#![allow(clippy::panic)]
+
+#[path = "../fake/mod.rs"]
+mod fake;
+#[path = "../harness/mod.rs"]
+mod harness;
+
+mod api_faults;
+mod gitops;
+mod install;
+mod leader;
+mod monitoring;
+mod site;
+mod webhook;

@@ -1,0 +1,108 @@
+//! The real API server calls the webhook, with the chart's configuration.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use serde_json::json;
+
+use crate::fake::Fault;
+use crate::harness::workspace::{manifest, record};
+use crate::harness::{Operator, Pki, Scratch, free_port, until};
+use crate::site::{Site, TIMEOUT};
+
+struct Hooked {
+    site: Site,
+    files: Scratch,
+    pki: Pki,
+    url: String,
+    _operator: Operator,
+}
+
+/// Replaces the certificate as the kubelet does, by renaming a link.
+fn install_certificate(files: &Scratch, pki: &Pki, version: &str) {
+    let identity = pki.server();
+    std::fs::create_dir(files.join(version)).expect("a new directory");
+    files.write(&format!("{version}/tls.crt"), &identity.certificate);
+    files.write(&format!("{version}/tls.key"), &identity.key);
+    std::os::unix::fs::symlink(version, files.join("new"))
+        .and_then(|()| std::fs::rename(files.join("new"), files.join("data")))
+        .expect("a link");
+}
+
+impl Hooked {
+    async fn new(name: &'static str, flags: &[&str]) -> Hooked {
+        let site = Site::new(name, &["--set=webhook.enabled=true,webhook.failurePolicy=Fail,webhook.secretName=a,webhook.caBundle=b,networkPolicy.enabled=true"]).await;
+        let (files, pki, address) = (Scratch::new(name), Pki::new(), format!("127.0.0.1:{}", free_port()));
+        install_certificate(&files, &pki, "1");
+        let operator = site
+            .start(
+                &[&["--webhook-listen", &address, "--webhook-cert-dir", &files.join("data").to_string_lossy()], flags]
+                    .concat(),
+            )
+            .await;
+        // The test cluster has no Service network.
+        let url = format!("https://{address}/validate");
+        let patch = json!([{"op": "replace", "path": "/webhooks/0/clientConfig", "value": {"url": url, "caBundle": BASE64_STANDARD.encode(pki.ca())}}]);
+        site.kubectl(
+            &format!("patch validatingwebhookconfiguration {name}-schema-registrar --type=json -p={patch}"),
+            "",
+        )
+        .await
+        .ok();
+        let hooked = Hooked { site, files, pki, url, _operator: operator };
+        hooked.dry_run("", "id:int", 0, "Warning: would register the first version").await;
+        assert!(hooked.site.fake.backup().subjects.is_empty());
+        hooked.site.apply("a", "id:int").await;
+        hooked.site.until("a", "InSync").await;
+        hooked
+    }
+
+    /// Repeats, because the API server and the operator learn of configuration changes with a delay.
+    async fn dry_run(&self, field: &str, fields: &str, code: i32, part: &str) {
+        until(part, TIMEOUT, async || {
+            let ran =
+                self.site.kubectl("apply --dry-run=server -f-", &manifest("a", field, &record("R", fields))).await;
+            (ran.code == code && ran.stderr.contains(part)).then_some(()).ok_or(ran.stderr)
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn it_denies_warns_and_allows_during_an_outage() {
+    let it = Hooked::new("webhook", &[]).await;
+    it.dry_run("", "id:int n:int", 0, "Warning: Incompatible: ").await;
+    it.dry_run("", "id:strng", 1, "InvalidSchema").await;
+    it.site.connect(json!({"access": [{"namespaceSelector": {}, "allow": {"levels": ["FULL"]}}]})).await;
+    it.dry_run("compatibility: NONE", "id:int", 1, "does not allow compatibility: NONE").await;
+    let config =
+        "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SubjectConfig\nmetadata: {name: a}\nspec: {mode: IMPORT}";
+    assert!(it.site.kubectl("apply -f-", config).await.rejected().contains("does not allow mode"));
+
+    it.site.fake.fail("GET /subjects/{}/versions/latest", usize::MAX, Fault::NeverAnswer);
+    it.dry_run("", "id:int n:int", 0, "not checked: the registry did not respond").await;
+    it.site.fake.stop();
+    it.dry_run("", "id:int n:int", 0, "Warning: not checked").await;
+    assert!(it.site.kubectl("apply -f-", &manifest("b", "", "{")).await.rejected().contains("spec.schema is invalid"));
+    let unchanged = it.site.kubectl("label rschema a b=c", "").await;
+    assert_eq!((unchanged.code, &*unchanged.stderr, it.site.fake.count("POST /subjects/{}/versions")), (0, "", 1));
+}
+
+#[tokio::test]
+async fn it_can_deny_violations_caps_bodies_and_reloads_its_certificate() {
+    let it = Hooked::new("webhook-deny", &["--webhook-deny-incompatible"]).await;
+    it.dry_run("", "id:int n:int", 1, "replacesFingerprint").await;
+    let post = async |pki: &Pki, size| {
+        pki.http()
+            .build()
+            .unwrap()
+            .post(&it.url)
+            .body(vec![b'['; size])
+            .send()
+            .await
+            .ok()
+            .map(|it| it.status().as_u16())
+    };
+    assert_eq!((post(&it.pki, 100_000).await, post(&it.pki, (4 << 20) + 1).await), (Some(400), Some(413)));
+    let renewed = Pki::new();
+    install_certificate(&it.files, &renewed, "2");
+    assert_eq!((post(&it.pki, 1).await, post(&renewed, 1).await), (None, Some(400)));
+}
