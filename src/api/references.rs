@@ -47,7 +47,8 @@ pub struct SchemaReference {
     pub follow: Follow,
 }
 
-/// Not a CEL rule: its estimated cost on an int-or-string in a list exceeds the API server's budget.
+/// The schema of a reference's version. Not a CEL rule: its estimated cost on an int-or-string in a list exceeds the
+/// API server's budget.
 fn version_schema(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "x-kubernetes-int-or-string": true,

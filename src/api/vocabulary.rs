@@ -40,7 +40,7 @@ pub enum Level {
     FullTransitive,
 }
 
-/// Otherwise the type's description replaces that of an optional field.
+/// Removes an enum's description, which would replace that of an optional field.
 pub(super) fn leave_the_description_to_the_field(schema: &mut Schema) {
     schema.remove("description");
 }

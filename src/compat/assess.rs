@@ -20,7 +20,7 @@ const MAX_HINTED_BYTES: usize = 16 << 20;
 
 /// The versions to compare with. They are parsed on demand, because parsed schemas are large.
 pub trait Versions {
-    /// Oldest first.
+    /// The version numbers, oldest first.
     fn numbers(&self) -> Vec<Version>;
     fn text(&self, version: Version) -> Option<&str>;
     fn parse(&self, version: Version, profile: &Profile) -> Option<Past>;

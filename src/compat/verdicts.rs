@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn another_type_is_told_in_words() {
+    fn another_type_is_reported_in_words() {
         let json = formats::read(SchemaType::Json, "{}", &[], Reading::New, &CONFLUENT_8_3);
         let evaluation = evaluate_candidate(&json, &past(&[A]), Level::Full, &CONFLUENT_8_3, Policy::Strict);
         let Verdict::Incompatible(violations) = evaluation.verdict else { panic!("{evaluation:?}") };

@@ -108,7 +108,7 @@ impl Kind for Schema {
     }
 }
 
-/// Wider than the registry's limit, so that status writes overlap with registry requests.
+/// The lane of a registry. It is wider than the registry's limit, so that status writes overlap with registry requests.
 fn lane(context: &Context, registry: ObjectKey, is_converged: bool) -> Option<Lane> {
     let width =
         context.cluster.registries.with(&registry, |it| it.spec.limits.max_in_flight.unsigned_abs() as usize + 32)?;

@@ -14,7 +14,7 @@ use super::stores::optional_events;
 use crate::reconcile::resources::NamespaceInfo;
 use crate::sync::lock;
 
-/// Never returns.
+/// Keeps the namespace cache current. Never returns.
 pub async fn watch(context: &Context) {
     let cluster = &context.cluster;
     let mut events = optional_events(Api::<PartialObjectMeta<Namespace>>::all(cluster.client.clone()));

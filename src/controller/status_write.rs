@@ -192,7 +192,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_api_server_refuses_is_told_in_one_line_with_what_to_do() {
+    fn what_the_api_server_refuses_is_reported_in_one_line_with_what_to_do() {
         let refused = |code: u16, message: &str| {
             let status = Status { code, message: message.into(), ..Status::default() };
             StatusError::Api(kube::Error::Api(Box::new(status))).to_string()

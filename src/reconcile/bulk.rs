@@ -54,7 +54,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     (has_version && status.latest_version == Some(*version) && has_level && is_owner).then_some(())
 }
 
-/// After an error, the subjects that are not listed get a full reconcile.
+/// Reads the latest version of every subject. After an error, the subjects that are not listed get a full reconcile.
 async fn list(connection: &Connection, env: &Env) -> (Instant, Listing) {
     let count = lock(&env.schema_claims).of_registry(&connection.registry).count();
     let (mut all, mut offset, mut limit) = (Listing::new(), 0, PAGE);

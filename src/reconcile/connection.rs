@@ -478,7 +478,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_comes_up_after_its_first_probes_is_not_away() {
+    fn a_registry_that_comes_up_after_its_first_probes_is_not_unavailable() {
         let connection = connection();
         let down = RegistryError::Unreachable { host: "registry:8081".into(), cause: crate::registry::Cause::Refused };
         for _ in 0..3 {
@@ -492,7 +492,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_waits_for_a_first_probe_that_never_ends_is_told_when_the_connection_ends() {
+    fn whoever_waits_for_a_first_probe_that_never_ends_is_reported_when_the_connection_ends() {
         let connection = connection();
         let waiting = connection.server();
         futures::pin_mut!(waiting);

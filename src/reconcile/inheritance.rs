@@ -21,7 +21,8 @@ pub struct Inheritance {
 }
 
 impl Inheritance {
-    /// `copies` is from status. `is_new` means that the resource has not reported a level yet.
+    /// Decides which inherited settings to copy to a subject. `copies` is from status. `is_new` means that the resource
+    /// has not reported a level yet.
     pub(crate) fn of(scopes: Option<Scopes>, copies: Option<&[String]>, is_new: bool) -> Inheritance {
         let Some(Scopes { own, parent }) = scopes else {
             return Inheritance { copies: copies.map(<[_]>::to_vec), ..Inheritance::default() };

@@ -30,7 +30,7 @@ pub fn config_subject(config: &SubjectConfig, context: Option<&str>) -> Result<S
     in_context(config.spec.subject.clone().unwrap_or_else(|| config.name_any()), context)
 }
 
-/// `text` is only read for a record name.
+/// The qualified subject of a Schema. `text` is only read for a record name.
 pub fn schema_subject(schema: &Schema, text: &str, context: Option<&str>) -> Result<String, NamingError> {
     let spec = &schema.spec;
     let Some(naming) = &spec.subject_naming else {

@@ -35,8 +35,8 @@ pub struct Planned {
     pub configs: Vec<SubjectConfig>,
     /// The Schemas.
     pub schemas: Vec<Schema>,
-    /// The inputs of the comparison of each changed Schema.
-    pub(crate) compared: HashMap<ObjectKey, Arc<Work>>,
+    /// The inputs of the comparison of each changed Schema, and whether neither the registry nor the engine gave a verdict.
+    pub(crate) compared: HashMap<ObjectKey, (Arc<Work>, bool)>,
 }
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
@@ -120,7 +120,7 @@ async fn plan_schemas(
     objects: &MemoryStore,
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
-) -> HashMap<ObjectKey, Arc<Work>> {
+) -> HashMap<ObjectKey, (Arc<Work>, bool)> {
     let (mut waiting, mut compared, mut idle): (Vec<&mut Schema>, _, _) =
         (schemas.iter_mut().collect(), HashMap::new(), 0);
     while idle < 2 {
@@ -133,7 +133,8 @@ async fn plan_schemas(
         while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             store(&objects.schemas, as_applied(schema.clone(), &outcome));
-            compared.extend(outcome.compared.map(|it| (key_of(schema), it)));
+            let is_unverified = matches!(outcome.plan, Plan::Planned(_)) && outcome.observed.is_unverified();
+            compared.extend(outcome.compared.map(|it| (key_of(schema), (it, is_unverified))));
             let inputs = &outcome.observed.inputs;
             if inputs.is_following()
                 || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))

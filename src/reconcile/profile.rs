@@ -52,7 +52,7 @@ fn confluent(release: Option<(u32, u32, u32)>) -> Chosen {
     Chosen { profile, is_known }
 }
 
-/// `8.3.1-ccs` is (8, 3, 1).
+/// Parses a release number: `8.3.1-ccs` is (8, 3, 1).
 fn release(version: &str) -> Option<(u32, u32, u32)> {
     let numbers = version.split(|c: char| !c.is_ascii_digit()).map(|part| part.parse().ok());
     let mut numbers = numbers.chain(std::iter::repeat(Some(0)));

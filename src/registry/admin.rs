@@ -175,7 +175,7 @@ impl Client {
         Ok(found)
     }
 
-    /// Empty if the subject or the route does not exist.
+    /// Gets a JSON list. Empty if the subject or the route does not exist.
     pub(super) async fn list<T: serde::de::DeserializeOwned>(
         &self,
         template: &'static str,

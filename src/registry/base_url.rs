@@ -69,7 +69,7 @@ impl BaseUrl {
         format!("{}://{}{}", self.0.scheme(), self.host_and_port(), self.path())
     }
 
-    /// `registry.kafka:8081`, for messages; the port is always there.
+    /// The host and port for messages, such as `registry.kafka:8081`.
     pub fn host_and_port(&self) -> String {
         crate::registry::network::host_and_port(&self.0)
     }
@@ -144,7 +144,7 @@ mod tests {
     #[case::context_in_full("http://registry/contexts/:.s3cret:", BaseUrlError::Context)]
     #[case::context_encoded("http://registry/contexts/%3A.s3cret%3a", BaseUrlError::Context)]
     #[case::bad_port("http://me:s3cret@registry:99999", BaseUrlError::NotAUrl)]
-    fn what_is_no_base_url_is_refused_without_repeating_a_secret(#[case] text: &str, #[case] error: BaseUrlError) {
+    fn what_is_no_base_url_is_rejected_without_repeating_a_secret(#[case] text: &str, #[case] error: BaseUrlError) {
         assert_eq!(BaseUrl::parse(text), Err(error));
         assert!(!error.to_string().contains("s3cret"));
     }

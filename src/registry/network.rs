@@ -81,7 +81,7 @@ impl Resolve for FilteringResolver {
     }
 }
 
-/// `registry.kafka:8081`, for messages.
+/// The host and port for messages, such as `registry.kafka:8081`.
 pub(super) fn host_and_port(url: &Url) -> String {
     let host = url.host_str().unwrap_or_default();
     url.port_or_known_default().map_or_else(|| host.to_owned(), |port| format!("{host}:{port}"))

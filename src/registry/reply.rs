@@ -308,7 +308,7 @@ mod tests {
     #[case::no_message(r#"{"error_code":42201}"#)]
     #[case::blank(r#"{"error_code":42201,"message":" "}"#)]
     #[case::web_page_as_a_message(r#"{"error_code":42201,"message":"<html>secret"}"#)]
-    fn who_says_nothing_is_told_to(#[case] body: &str) {
+    fn who_says_nothing_is_reported_to(#[case] body: &str) {
         let reply = reply(413, body);
         assert_eq!((reply.summary().as_str(), reply.short_message().as_str()), ("status 413 without a message", ""));
         assert_eq!(reply.about_schema(), "status 413 without a message");
@@ -336,7 +336,7 @@ mod tests {
     #[case::a_body_may_be_what_is_wrong(Route::Register, 400, r#"{"error_code":400,"message":"m"}"#, false)]
     #[case::invalid_version(Route::Version, 422, r#"{"error_code":42202,"message":"m"}"#, false)]
     #[case::not_found(Route::Latest, 404, r#"{"error_code":40401,"message":"m"}"#, false)]
-    fn a_refused_name_is_told_from_a_refused_request(
+    fn a_rejected_name_is_told_from_a_rejected_request(
         #[case] route: Route,
         #[case] status: u16,
         #[case] body: &str,

@@ -204,7 +204,7 @@ mod tests {
     #[case::upgraded(Implementation::Confluent, Some("8.4.0"), None, (Implementation::Confluent, Some("8.4.0"), Some("k/r")))]
     #[case::another_one(Implementation::Karapace, Some("6.2.0"), None, (Implementation::Karapace, Some("6.2.0"), None))]
     #[case::another_cluster(Implementation::Confluent, Some("8.3.1"), Some("k/s"), (Implementation::Confluent, Some("8.3.1"), Some("k/s")))]
-    fn what_a_later_probe_is_not_told_stands(
+    fn what_a_later_probe_is_not_reported_stands(
         #[case] implementation: Implementation,
         #[case] version: Option<&str>,
         #[case] cluster_id: Option<&str>,

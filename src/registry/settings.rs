@@ -60,7 +60,8 @@ impl Client {
         Ok(own_level(own))
     }
 
-    /// For a subject without a config. In a context it has the context's level, which `global` does not cover.
+    /// The level for a subject without a config. In a context it has the context's level, which `global` does not
+    /// cover.
     async fn inherited(&self, subject: &Subject, global: &GlobalSettings) -> Result<LevelInForce, RegistryError> {
         let must_ask = subject.context().is_some() || global.level.is_none();
         let level = if must_ask { self.effective_level(subject).await? } else { None };

@@ -88,7 +88,7 @@ mod tests {
     #[case::unknown_type("Invalid schema type XML", "Invalid schema type XML")]
     #[case::no_class_name("v1.2 Error: x", "v1.2 Error: x")]
     #[case::empty("", "")]
-    fn of_a_refused_schema_the_cause_is_kept_and_the_schema_is_not(#[case] message: &str, #[case] cause: &str) {
+    fn of_a_rejected_schema_the_cause_is_kept_and_the_schema_is_not(#[case] message: &str, #[case] cause: &str) {
         assert_eq!(about_schema(message), cause);
     }
 }

@@ -50,7 +50,7 @@ mod tests {
     #[case::broken("{\"type\": object}", None)]
     #[case::words("an order", None)]
     #[case::blank("", None)]
-    fn a_text_is_told_by_what_only_one_format_has(#[case] text: &str, #[case] expected: Option<SchemaType>) {
+    fn a_text_is_reported_by_what_only_one_format_has(#[case] text: &str, #[case] expected: Option<SchemaType>) {
         assert_eq!(looks_like(text), expected);
     }
 

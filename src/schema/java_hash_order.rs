@@ -1,6 +1,6 @@
 //! The order in which Java's hash maps give their keys, which is the order of the registry's differences.
 
-/// `String.hashCode()`, spread.
+/// Java's `String.hashCode()`, with the bit spreading of `HashMap`.
 pub fn hash(key: &str) -> u32 {
     let step = |code: u32, unit: u16| code.wrapping_mul(31).wrapping_add(u32::from(unit));
     let code = if key.is_ascii() {

@@ -205,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_counted_is_told_with_its_labels() {
+    fn what_was_counted_is_reported_with_its_labels() {
         let metrics = Metrics::default();
         metrics.looked("Schema", Duration::from_millis(3), true);
         metrics.status_written("Schema");

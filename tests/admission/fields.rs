@@ -120,7 +120,7 @@ const QUERY: &str = "a URL must not contain a query, fragment or whitespace; use
 #[case("SubjectConfig", json!({"compatibility": "backward"}), r#"spec.compatibility: Unsupported value: "backward""#)]
 #[case("SubjectConfig", json!({"compatibility": ""}), r#"spec.compatibility: Unsupported value: """#)]
 #[tokio::test]
-async fn a_value_is_taken_or_refused(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
+async fn a_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
     assert_answer(create(kind, &spec(kind, &fields)).await, expected);
     assert_answer(change(kind, &least(kind), &spec(kind, &fields)).await, expected);
 }
@@ -150,7 +150,7 @@ async fn a_value_is_taken_or_refused(#[case] kind: &str, #[case] fields: Value, 
 #[case("SubjectConfig", json!({"registryRef": {"name": "-a"}}), NAME)]
 #[case("SubjectConfig", json!({"registryRef": {"name": ""}}), "spec.registryRef.name in body should be at least 1 chars long")]
 #[tokio::test]
-async fn a_lasting_value_is_taken_or_refused(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
+async fn a_lasting_value_is_accepted_or_rejected(#[case] kind: &str, #[case] fields: Value, #[case] expected: &str) {
     assert_answer(create(kind, &spec(kind, &fields)).await, expected);
 }
 

@@ -38,7 +38,7 @@ async fn characters_are_counted_and_not_bytes() {
 }
 
 #[tokio::test]
-async fn one_character_more_is_refused_at_once() {
+async fn one_character_more_is_rejected_at_once() {
     let rejection = apply("too-long", "x".repeat(MOST + 1), &["--server-side"]).await.rejected();
     assert!(rejection.contains("spec.schema: Too long: may not be more than 524288"), "{rejection}");
 }

@@ -50,8 +50,12 @@ async fn definitions() -> Vec<String> {
     of_ours.map(|name| name.trim_start_matches("customresourcedefinition.apiextensions.k8s.io/").to_owned()).collect()
 }
 
-const ALL: [&str; 3] =
-    ["schemaregistries.schemaregistrar.dev", "schemas.schemaregistrar.dev", "subjectconfigs.schemaregistrar.dev"];
+const ALL: [&str; 4] = [
+    "clusterschemaregistries.schemaregistrar.dev",
+    "schemaregistries.schemaregistrar.dev",
+    "schemas.schemaregistrar.dev",
+    "subjectconfigs.schemaregistrar.dev",
+];
 
 /// A single test, because CRDs are cluster-scoped and belong to one release.
 #[tokio::test]

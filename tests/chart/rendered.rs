@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::{chart, container, documents, harness, rendered, the};
 
 #[tokio::test]
-async fn helm_finds_nothing_to_mend() {
+async fn helm_finds_nothing_to_fix() {
     let report = harness::helm_offline(&["lint", "--strict", "--quiet", &chart()]).await.ok();
     assert_eq!(report.trim(), "");
 }

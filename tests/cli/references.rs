@@ -25,7 +25,7 @@ fn a_ref_to_another_file_has_to_be_given() {
 }
 
 #[test]
-fn what_breaks_in_a_reference_is_told_where_the_text_uses_it() {
+fn what_breaks_in_a_reference_is_reported_where_the_text_uses_it() {
     let ran = compare(
         "--old-reference money.proto=money.proto --new-reference money.proto=money-2.proto payments-1.proto payments-1.proto",
     );
@@ -35,7 +35,7 @@ fn what_breaks_in_a_reference_is_told_where_the_text_uses_it() {
 }
 
 #[test]
-fn a_new_version_of_a_reference_alone_is_told() {
+fn a_new_version_of_a_reference_alone_is_reported() {
     let referred = "--old-reference money.proto=money.proto --new-reference money.proto=";
     let reported = |file: &str| compare(&format!("{referred}{file} payments-1.proto payments-1.proto")).stdout;
     let advice = "warning[ReferenceBump]: the text is unchanged, but its reference money.proto changed";

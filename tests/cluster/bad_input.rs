@@ -26,7 +26,7 @@ fn assert_clear(it: &Snapshot, about: &str) {
 }
 
 #[tokio::test]
-async fn a_text_that_is_no_schema_is_told_so() {
+async fn a_text_that_is_no_schema_is_reported() {
     let stage = Stage::new("bad-texts").await;
     let deep_protobuf = "syntax = \"proto3\"; ".to_owned() + &"message M {".repeat(40_000) + &"}".repeat(40_000);
     let deep_json = "[".repeat(100_000) + &"]".repeat(100_000);
@@ -98,7 +98,7 @@ async fn a_subject_of_avro_gets_no_version_that_is_none() {
 }
 
 #[tokio::test]
-async fn a_text_at_the_bound_is_registered_and_one_above_it_is_refused_at_admission() {
+async fn a_text_at_the_bound_is_registered_and_one_above_it_is_rejected_at_admission() {
     let stage = Stage::new("long-texts").await;
     let filled = |length: usize| {
         let around = r#"{"type": "record", "name": "Long", "doc": "", "fields": []}"#;
@@ -142,7 +142,7 @@ async fn subjects_of_any_characters_are_told_apart() {
 }
 
 #[tokio::test]
-async fn a_subject_that_cannot_be_addressed_is_told_so() {
+async fn a_subject_that_cannot_be_addressed_is_reported() {
     let stage = Stage::new("bad-subjects").await;
     let bad =
         [("dots", ".."), ("dot", "."), ("blank", "  "), ("line", "a\nb"), ("nul", "a\u{0}b"), ("reserved", "__GLOBAL")];
@@ -205,7 +205,7 @@ async fn a_server_that_answers_like_no_registry_troubles_only_what_names_it() {
 
 /// Uses a looser CRD, as another release might install.
 #[tokio::test]
-async fn an_object_that_does_not_decode_is_told_so_and_the_rest_goes_on() {
+async fn an_object_that_does_not_decode_is_reported_and_the_rest_goes_on() {
     let world = World::start("cluster-undecodable").await;
     let stage = Stage::bare(&world, "undecodable", &shared_registry().await.url()).await;
     stage.apply(&stage.default_registry()).await;

@@ -63,7 +63,7 @@ async fn an_older_version_of_ours_is_made_the_latest_again() {
 }
 
 #[tokio::test]
-async fn a_foreign_version_is_put_aside_three_times_an_hour_and_then_told() {
+async fn a_foreign_version_is_put_aside_three_times_an_hour_and_then_reported() {
     let (stage, fake) = stage("revert", Flavour::Confluent).await;
     let schema = with(stage.schema("orders", A), "driftPolicy", "Revert");
     stage.apply(&schema).await;
@@ -115,7 +115,7 @@ async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
 }
 
 #[tokio::test]
-async fn a_subject_that_only_a_web_page_is_answered_about_is_told_of_where_the_others_are_not() {
+async fn a_subject_that_only_a_web_page_is_answered_about_is_reported_of_where_the_others_are_not() {
     let (stage, fake) = stage("page", Flavour::Confluent).await;
     orders(&stage, A).await;
     let page = Answer::text(200, "text/html", "<!DOCTYPE html><html><body>Please log in</body></html>");
@@ -186,7 +186,7 @@ async fn a_write_that_was_not_done_is_done_after_ten_seconds_in_which_it_could_h
 
 /// Simulates a Kafka outage: reads are still served from memory.
 #[tokio::test]
-async fn a_registry_whose_store_takes_no_writes_is_told_and_left_alone_more_and_more() {
+async fn a_registry_whose_store_takes_no_writes_is_reported_and_left_alone_more_and_more() {
     let (stage, fake) = stage("no-store", Flavour::Confluent).await;
     orders(&stage, A).await;
     fake.clear_log();
@@ -289,7 +289,7 @@ async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_t
 }
 
 #[tokio::test]
-async fn a_level_under_read_only_is_told_and_set_once_it_is_over() {
+async fn a_level_under_read_only_is_reported_and_set_once_it_is_over() {
     let (stage, fake) = stage("level-readonly", Flavour::Confluent).await;
     orders(&stage, A).await;
     let path = format!("/mode/{}", stage.subject("orders"));
@@ -382,7 +382,7 @@ async fn a_refusal_under_a_level_that_changed_for_all_names_that_level() {
 
 /// Must not wait for the full check that runs on every sixth drift poll.
 #[tokio::test]
-async fn a_version_that_was_in_the_way_and_is_deleted_is_not_told_of_after_the_next_drift_check() {
+async fn a_version_that_was_in_the_way_and_is_deleted_is_not_reported_of_after_the_next_drift_check() {
     let (stage, fake) = stage("in-the-way", Flavour::Confluent).await;
     stage.patch("SchemaRegistry", "default", json!({"spec": {"driftCheckSeconds": 15}})).await;
     stage.until_registry_is("default", "True", "Connected").await;

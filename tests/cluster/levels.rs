@@ -283,7 +283,7 @@ async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive()
 
 /// Release 3.0.9 accepts NONE for a subject but keeps enforcing the global level.
 #[tokio::test]
-async fn a_level_that_the_registry_takes_and_does_not_hold_is_told() {
+async fn a_level_that_the_registry_takes_and_does_not_hold_is_reported() {
     let (world, registry) =
         tokio::join!(shared(), Registry::start("cluster-not-held", Release::V3_0_9, Storage::Memory));
     registry.set_global_level("BACKWARD").await;

@@ -136,7 +136,7 @@ async fn a_new_resource_with_an_old_version_moves_nothing_back() {
 }
 
 #[tokio::test]
-async fn a_rollback_that_the_registry_cannot_make_is_told() {
+async fn a_rollback_that_the_registry_cannot_make_is_reported() {
     let stage = Stage::new("rollback").await;
     for text in [V1, WITH_COUPON] {
         stage.apply(&stage.schema("orders", text)).await;

@@ -41,7 +41,7 @@ async fn a_compatible_change_becomes_the_next_version() {
 }
 
 #[tokio::test]
-async fn an_incompatible_change_is_refused_until_it_is_fixed() {
+async fn an_incompatible_change_is_rejected_until_it_is_fixed() {
     let stage = Stage::new("refused").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -122,7 +122,7 @@ async fn a_level_that_someone_else_changed_is_put_back() {
 }
 
 #[tokio::test]
-async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_refused() {
+async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_rejected() {
     let stage = Stage::new("one-commit").await;
     stage.kubectl_apply(&[stage.schema("orders", V1), stage.config("orders", "FULL")]).await;
     stage.until_schema_is("orders", "True", "InSync").await;
@@ -140,7 +140,7 @@ async fn a_breaking_change_in_one_commit_with_a_looser_level_never_looks_refused
 }
 
 #[tokio::test]
-async fn a_breaking_change_in_one_commit_with_a_stricter_level_is_refused() {
+async fn a_breaking_change_in_one_commit_with_a_stricter_level_is_rejected() {
     let stage = Stage::new("stricter-together").await;
     let names = ["a", "b", "c", "d", "e", "f"];
     // Helm applies in this order: all schemas first.
@@ -217,7 +217,7 @@ async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again
 }
 
 #[tokio::test]
-async fn another_schema_type_is_refused_under_a_level() {
+async fn another_schema_type_is_rejected_under_a_level() {
     let stage = Stage::new("type-change").await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;

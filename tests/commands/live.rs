@@ -183,6 +183,9 @@ async fn two_hundred_proto_files_become_ready() {
     servers.apply(&it, "many", 0).await;
     file(1, "  string note = 20;\n");
     it.expect(&format!("plan p {}", servers.flags()), 3, "22 changed, 178 unchanged").await;
+    it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
+    it.expect(&format!("check p {}", servers.flags()), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]")
+        .await;
 }
 
 #[rstest::rstest]

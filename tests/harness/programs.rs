@@ -60,6 +60,22 @@ pub fn optional(name: &str, package: &str, version: &str) -> Option<PathBuf> {
     })
 }
 
+/// Like [`optional`], for a self-contained tool that only Debian packages. It is unpacked into the cache, not installed.
+pub fn from_debian(name: &str, package: &str) -> Option<PathBuf> {
+    let unpack = |target: &Path| {
+        let mut shell = std::process::Command::new("sh");
+        shell.current_dir(target).args(["-c", r#"apt-get download "$0" && dpkg -x ./*.deb ."#, package]);
+        shell
+            .output()
+            .ok()
+            .filter(|it| it.status.success())
+            .map(drop)
+            .ok_or_else(|| skip(&format!("{name} is not installed, and apt-get cannot download {package}")))
+    };
+    on_path(name)
+        .or_else(|| Some(cache::try_ensure(&format!("debian-{package}"), unpack).ok()?.join("usr/bin").join(name)))
+}
+
 /// Reports that the calling test cannot run on this machine. Panics in CI, where every test must run.
 pub fn skip(reason: &str) {
     let in_ci = env::var("CI").is_ok_and(|value| !matches!(value.as_str(), "" | "0" | "false"));

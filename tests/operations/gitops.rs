@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::harness::{Output, argocd, go, tools};
+use crate::harness::{Output, argocd, go, programs, tools};
 use crate::site::{ROOT, Site};
 
 async fn flux(site: &Site, verb: &str, manifests: &str) -> Output {
@@ -62,5 +62,23 @@ async fn argo_actions_pause_resume_and_reconcile() {
         .ok();
         object = [site.until("a", reason).await];
         assert_eq!(argocd::run(&argocd::customization("health", "Schema"), &object).await[0]["status"], health);
+    }
+}
+
+#[tokio::test]
+async fn the_scripts_pass_luacheck() {
+    let Some(luacheck) = programs::on_path("luacheck") else { return programs::skip("luacheck is not installed") };
+    let actions: Value = serde_saphyr::from_str(&argocd::customization("actions", "Schema")).unwrap();
+    let health = json!(argocd::customization("health", "Schema"));
+    for script in actions["definitions"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| &it["action.lua"])
+        .chain([&actions["discovery.lua"], &health])
+    {
+        let mut command = std::process::Command::new(&luacheck);
+        command.args(["-", "--std", "lua51", "--globals", "obj"]);
+        tools::run("luacheck", command, script.as_str().unwrap()).await.ok();
     }
 }

@@ -7,26 +7,27 @@ use serde_json::{Value, json};
 use crate::harness::{self, Process, Scratch, free_port, programs, tools, until};
 use crate::site::{ROOT, Site, TIMEOUT};
 
-fn program(name: &str) -> Option<Command> {
-    programs::optional(name, "prometheus", "2.34.0").map(Command::new)
-}
-
 #[tokio::test]
 async fn each_alert_fires_after_its_delay() {
-    let Some(mut promtool) = program("promtool") else { return };
+    let Some(mut promtool) = programs::from_debian("promtool", "prometheus").map(Command::new) else { return };
     promtool.args(["test", "rules", &format!("{ROOT}/tests/operations/alerts.yaml")]);
     assert!(tools::run("promtool", promtool, "").await.ok().contains("SUCCESS"));
 }
 
 #[tokio::test]
 async fn every_dashboard_query_has_data() {
-    let Some(mut command) = program("prometheus") else { return };
+    let Some(mut command) = programs::optional("prometheus", "prometheus", "2.34.0").map(Command::new) else { return };
     let site = Site::new("monitoring", &["--set=monitoring.dashboard=true"]).await;
     let (operator, scratch, address) =
         (site.start(&[]).await, Scratch::new("prometheus"), format!("127.0.0.1:{}", free_port()));
     let job = json!({"job_name": "operator", "scrape_interval": "1s", "static_configs": [{"targets": [operator.url().trim_start_matches("http://")]}]});
     scratch.write("prometheus.yml", &json!({"scrape_configs": [job]}).to_string());
-    command.current_dir(scratch.path()).args(["--web.listen-address", &address]);
+    command.current_dir(scratch.path()).args([
+        "--config.file=prometheus.yml",
+        "--storage.tsdb.path=data",
+        "--web.listen-address",
+        &address,
+    ]);
     let _prometheus = Process::start("prometheus", command, &scratch.join("log"));
     for (fields, reason) in [("id:int", "InSync"), ("id:string", "Incompatible")] {
         site.apply("a", fields).await;

@@ -124,7 +124,7 @@ fn every_integer_in_a_spec_has_bounds() {
 }
 
 #[test]
-fn a_default_is_told_in_the_description() {
+fn a_default_is_reported_in_the_description() {
     let reported = |schema: &Value| {
         let description = schema["description"].as_str().unwrap_or_default().to_lowercase();
         description.contains("default")

@@ -42,7 +42,10 @@ async fn the_fake_applies_settings_as_confluent_did() {
 }
 
 /// Scenarios that the fake follows only up to a step, because it does not model something.
-const PARTIAL: [(&str, usize); 9] = [
+const PARTIAL: [(&str, usize); 12] = [
+    ("cfg-metadata-rules", 22),  // Unknown keys in metadata.
+    ("mode-import-subject", 16), // Ids after an import.
+    ("mode-import-existing", 15),
     ("cfg-bad-subject", 0), // Reserved subject names.
     ("cfg-policy", 3),      // Verdicts that depend on a setting.
     ("cfg-reserved", 3),

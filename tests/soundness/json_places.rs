@@ -55,7 +55,7 @@ fn of_path(path: &str) -> Vec<Step> {
 }
 
 #[test]
-fn what_recurs_is_told_where_it_is_met_first() {
+fn what_recurs_is_reported_where_it_is_met_first() {
     let within = of_instance("/parent/qty");
     assert!(is_about_what_recurs("#/properties/qty/oneOf/1", &within));
     assert!(!is_about("#/properties/qty/oneOf/1", &within));

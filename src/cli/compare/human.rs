@@ -150,7 +150,7 @@ impl Report<'_> {
     }
 }
 
-/// In the order of the new text, then of the old one.
+/// The sort key of a finding: its position in the new text, then in the old one.
 fn position(reported: &Reported) -> (bool, bool, usize) {
     match &reported.place {
         Some(place) => (false, place.side == Side::Old, place.span.start),

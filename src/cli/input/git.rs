@@ -72,7 +72,7 @@ impl<'a> Repository<'a> {
         Ok(repository)
     }
 
-    /// Otherwise a file that was moved into the selection would look new.
+    /// Selects the former names of renamed files, which would otherwise look new.
     fn add_former_names(&mut self, subcommand: &str) -> Result<(), CliError> {
         let renames = git(
             &self.top,

@@ -222,7 +222,7 @@ mod tests {
         resource("  schemaType: XML\n  schema: a\n"),
         r#"unknown schemaType "XML"; expected AVRO, JSON or PROTOBUF"#
     )]
-    fn what_is_no_schema_is_told(#[case] file: String, #[case] message: &str) {
+    fn what_is_no_schema_is_reported(#[case] file: String, #[case] message: &str) {
         assert_eq!(read(&file).unwrap_err().to_string(), message);
     }
 }

@@ -63,10 +63,16 @@ pub async fn review(
         configs.into_iter().map(|it| (key_of(&it), it.status.unwrap_or_default())).collect();
     let (mut searches, mut notes) = (Searches::default(), Vec::new());
     for (resource, entry) in checked.iter_mut().filter(|it| it.1.action == Action::Valid) {
-        let work = compared.get(&resource.key).filter(|_| resource.schema().is_some()).map(|it| &**it);
+        let comparison = compared.get(&resource.key).filter(|_| resource.schema().is_some());
+        let work = comparison.map(|it| &*it.0);
         let mut details = Details { catalog, resource, work, entry, searches: &mut searches };
         match &resource.object {
-            Object::Schema(_) => report_schema(schemas.remove(&resource.key).unwrap_or_default(), &mut details),
+            Object::Schema(schema) => {
+                report_schema(schemas.remove(&resource.key).unwrap_or_default(), &mut details);
+                if let (Some((work, true)), None) = (comparison, &schema.spec.breaking_change) {
+                    report_estimate(work, &mut details);
+                }
+            }
             Object::Config(_) => {
                 let status = configs.remove(&resource.key).unwrap_or_default();
                 report_ready(&status.conditions, &mut details);
@@ -179,6 +185,18 @@ fn report_schema(status: SchemaStatus, details: &mut Details<'_>) {
     if status.candidate.is_some() {
         details.add_changes();
         details.add_advice(status.advice);
+    }
+}
+
+/// A change that the registry cannot check in advance must not pass if Confluent's rules reject it.
+fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mut Details<'_>) {
+    let violations = work.evaluate().violations;
+    if !violations.is_empty() {
+        details.entry.summary = format!(
+            "not {} compatible by Confluent's rules; this registry cannot check the change in advance",
+            work.level
+        );
+        details.add_violations(violations);
     }
 }
 

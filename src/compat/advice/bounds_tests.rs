@@ -79,7 +79,7 @@ fn ten_thousand_fields(#[case] schema_type: SchemaType, #[case] old: String, #[c
     r##"{"properties":{"a":{"type":"string"},"n":{"$ref":"#"}}}"##,
     r##"{"properties":{"a":{"type":"string","format":"date"},"n":{"$ref":"#"}}}"##
 )]
-fn what_refers_to_itself_is_told_once(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
+fn what_refers_to_itself_is_reported_once(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
     let collected = Case::of(schema_type, old, new).collected();
     let said: HashSet<&str> = collected.iter().map(|advice| &*advice.message).collect();
     assert!(!collected.is_empty() && collected.len() == said.len() && said.len() <= 2, "{collected:#?}");
@@ -216,7 +216,11 @@ fn json_of_long_name(format: &str) -> String {
 #[case::protobuf_gone(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|_| String::new()))]
 #[case::protobuf_lint(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|at| format!("int32 f{at} = 19000;")))]
 #[case::json(SchemaType::Json, json_of_long_name("date"), json_of_long_name("email"))]
-fn a_long_name_is_not_told_a_thousand_times(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
+fn a_long_name_is_not_reported_a_thousand_times(
+    #[case] schema_type: SchemaType,
+    #[case] old: String,
+    #[case] new: String,
+) {
     let case = Case::of(schema_type, &old, &new);
     for reported in [case.collected(), case.standing(), crate::compat::advice::of_schema(&case.new)] {
         let bytes: usize = reported.iter().map(Measured::bytes).sum();

@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn so_much_is_told_and_no_more() {
+    fn so_much_is_reported_and_no_more() {
         assert_eq!((reported(999, 100), reported(2_000, 100)), (999, 1_000));
         assert_eq!((reported(4, 200_000), reported(1_000, 200_000)), (4, 6));
     }

@@ -99,7 +99,7 @@ impl<'s> Search<'s> {
     }
 }
 
-/// `int`, `record shop.Order`, `fixed Id of 16 bytes`, `null or string`
+/// Names a type for a message, such as `int`, `record shop.Order`, `fixed Id of 16 bytes`, `null or string`.
 fn describe(schema: &Schema, id: TypeId) -> String {
     let kind = schema.kind(id);
     match (kind, kind.names()) {

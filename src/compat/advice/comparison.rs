@@ -77,7 +77,7 @@ impl Compared {
         Some(upgrade_order(self.reads(Direction::Backward)?, self.reads(Direction::Forward)?))
     }
 
-    /// Empty if the comparison failed.
+    /// The findings in one direction. Empty if the comparison failed.
     pub(super) fn differences(&self, direction: Direction) -> &[Finding] {
         match self.result(direction) {
             Ok(all) => all,
@@ -146,7 +146,7 @@ impl Comparison {
 
 pub(super) const BOTH: [Direction; 2] = [Direction::Backward, Direction::Forward];
 
-/// `Code::RegistryFails`.
+/// Warns that the registry's checker would return an error for this change.
 pub(super) fn registry_fails(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     let failed = |direction: &Direction| match compared.result(*direction) {
         Err(Failure::RegistryError(why)) if change.level != Level::None && change.promises(*direction) => Some(why),
@@ -162,7 +162,7 @@ pub(super) fn registry_fails(change: &Change<'_>, compared: &Compared) -> Option
     ))
 }
 
-/// `Code::RegistrySlow`.
+/// Warns that the registry's checker may be very slow on this change.
 pub(super) fn registry_is_slow(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     compared.is_slow.then(|| {
         messages::advice(
@@ -178,7 +178,7 @@ pub(super) fn registry_is_slow(change: &Change<'_>, compared: &Compared) -> Opti
     })
 }
 
-/// `Code::LatestClients`, for an accepted change that needs one side upgraded first.
+/// Warns clients with use.latest.version about a change that needs one side upgraded first.
 pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)) {
         return None;
@@ -208,7 +208,7 @@ pub(super) fn latest_clients(change: &Change<'_>, compared: &Compared) -> Option
     Some(messages::advice(Code::LatestClients, "", message, remedy))
 }
 
-/// `Code::KeySchemaChanged`.
+/// Warns that a new key schema changes the bytes of every key.
 pub(super) fn key_schema_changed(change: &Change<'_>) -> Option<Advice> {
     let old = change.old_name;
     let is_key = change.is_key;

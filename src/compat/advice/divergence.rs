@@ -120,7 +120,7 @@ mod tests {
         Reply::Takes,
         "here has an unknown verdict under FULL, and there would accept it"
     )]
-    fn another_answer_is_told(#[case] ours: Reply, #[case] theirs: Reply, #[case] message: &str) {
+    fn another_answer_is_reported(#[case] ours: Reply, #[case] theirs: Reply, #[case] message: &str) {
         let reported = divergence(Level::Full, ("here", &ours), ("there", &theirs));
         assert_eq!(reported.map(|advice| advice.message).unwrap_or_default(), message);
     }

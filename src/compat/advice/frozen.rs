@@ -51,8 +51,9 @@ fn conflict(level: Level, pairs: &mut Pairs<'_>, old: &Parsed, new: &Parsed) -> 
     if let (Parsed::Avro(old), Parsed::Avro(new)) = (old, new) {
         return if level == Level::BackwardTransitive { None } else { common_writer::conflict(old, new) };
     }
-    let by_new = pairs.broken(new, old).find_map(|one| leaves_no_room(level, &one).map(|one| one.told_by_new()));
-    by_new.or_else(|| pairs.broken(old, new).find_map(|one| leaves_no_room(level, &one).map(|one| one.told_by_old())))
+    let by_new = pairs.broken(new, old).find_map(|one| leaves_no_room(level, &one).map(|one| one.conflict_in_new()));
+    by_new
+        .or_else(|| pairs.broken(old, new).find_map(|one| leaves_no_room(level, &one).map(|one| one.conflict_in_old())))
 }
 
 /// A difference of two versions that no third schema can bridge.
@@ -63,11 +64,11 @@ struct NoRoom<'d> {
 }
 
 impl NoRoom<'_> {
-    fn told_by_new(&self) -> Conflict {
+    fn conflict_in_new(&self) -> Conflict {
         Conflict { subject: self.subject.to_string(), old: self.writer.to_owned(), new: self.reader.to_owned() }
     }
 
-    fn told_by_old(&self) -> Conflict {
+    fn conflict_in_old(&self) -> Conflict {
         Conflict { subject: self.subject.to_string(), old: self.reader.to_owned(), new: self.writer.to_owned() }
     }
 }

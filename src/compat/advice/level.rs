@@ -10,7 +10,7 @@ pub fn of_level(level: Level) -> Vec<Advice> {
     [streams_state(level), Some(upgrade_order(level))].into_iter().flatten().collect()
 }
 
-/// Old records stay in state stores and changelogs for the application's lifetime.
+/// Advice for Kafka Streams. Old records stay in state stores and changelogs for the application's lifetime.
 fn streams_state(level: Level) -> Option<Advice> {
     if !matches!(level, Level::None | Level::Forward | Level::ForwardTransitive) {
         return None;

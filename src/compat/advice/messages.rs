@@ -12,7 +12,7 @@ pub(super) fn advice(code: Code, path: impl Into<String>, message: String, remed
 /// How many names a sentence lists.
 const MAX_LISTED: usize = 5;
 
-/// `a`, `a and b`, `a, b and c`, `a, b, c, d, e and 7 more`.
+/// Joins names for a message: `a`, `a and b`, `a, b and c`, `a, b, c, d, e and 7 more`.
 pub(super) fn listed<S: AsRef<str>>(names: &[S]) -> String {
     // One more name is no longer than "and 1 more".
     let most = if names.len() > MAX_LISTED + 1 { MAX_LISTED } else { names.len() };

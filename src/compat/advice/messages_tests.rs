@@ -272,7 +272,7 @@ fn what_was_renamed_with_another_type_needs_that_too() {
     "",
     "field \"a\" was removed and its default \"a\" is invalid for its type; readers using version 3 may fail on new data"
 )]
-fn so_is_told_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case] message: &str) {
+fn so_is_reported_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case] message: &str) {
     let is_reported = |level| {
         let case = avro(old, new).at(level);
         case.collected().iter().chain(&case.standing()).any(|advice| advice.message == message)
@@ -282,7 +282,7 @@ fn so_is_told_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case
 
 /// The violation's hint already names the alias or the old name.
 #[test]
-fn a_rename_that_is_refused_is_told_once() {
+fn a_rename_that_is_rejected_is_reported_once() {
     let of = |name: &str| format!(r#"{{"name":"{name}","type":"int"}}"#);
     let is_reported = |old: &str, new: &str, level| {
         let collected = avro(&of(old), &of(new)).at(level).collected();
@@ -338,7 +338,7 @@ fn a_transitive_level_has_looked_at_the_versions_before() {
     r#"items of field "a" changed from string to string uuid; all values written with version 3 are now read as string uuid"#,
     "check that all existing values are valid as string uuid"
 )]
-fn so_is_a_logical_type_told(#[case] old: &str, #[case] new: &str, #[case] message: &str, #[case] remedy: &str) {
+fn so_is_a_logical_type_reported(#[case] old: &str, #[case] new: &str, #[case] message: &str, #[case] remedy: &str) {
     let of = |kind: &str| format!(r#"{{"name":"a","type":{kind}}}"#);
     let collected = avro(&of(old), &of(new)).collected();
     let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
@@ -362,7 +362,7 @@ const DECIMAL: &str = r#"{"type":"bytes","logicalType":"decimal","precision":10,
     r#"{"name":"a","type":{"type":"fixed","name":"x.F","size":1}},{"name":"b","type":{"type":"fixed","name":"x.F","size":1}}"#,
     r#"fixed "F" is defined more than once, which clients and registries before Avro 1.12 reject"#,
     r#"define it once and refer to it as "x.F" elsewhere"#)]
-fn so_is_told_what_others_refuse(#[case] fields: &str, #[case] message: &str, #[case] remedy: &str) {
+fn so_is_reported_what_others_refuse(#[case] fields: &str, #[case] message: &str, #[case] remedy: &str) {
     let collected = of_schema(&read(SchemaType::Avro, &record(fields)));
     let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
     assert_eq!(said, [(message, Some(remedy))]);

@@ -32,7 +32,7 @@ impl<'a> Sides<'a> {
         if self.direction == Direction::Backward { backward } else { forward }
     }
 
-    /// `from OLD to NEW`.
+    /// Formats a change as `from OLD to NEW`.
     pub fn change(self, reader: impl Display, writer: impl Display) -> String {
         let (old, new) = self.pick::<(&dyn Display, &dyn Display)>((&writer, &reader), (&reader, &writer));
         format!("from {old} to {new}")

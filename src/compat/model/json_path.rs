@@ -113,7 +113,7 @@ enum Last {
     Inside(Segment, &'static str),
 }
 
-/// `order.id`
+/// The dotted name of a nested property, such as `order.id`.
 fn property_of(mut object: String, property: &str) -> String {
     if !object.is_empty() {
         object.push('.');

@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_told_of_one_version_is_certain_if_another_breaks() {
+    fn what_cannot_be_reported_of_one_version_is_certain_if_another_breaks() {
         let found = breaks();
         let unsupported = || Failure::Unsupported("editions".into());
         let one_breaks = evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {

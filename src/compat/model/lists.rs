@@ -1,6 +1,6 @@
 //! Lists in sentences.
 
-/// `a`, `a and b`, `a, b and c`
+/// Joins names for a message: `a`, `a and b`, `a, b and c`.
 pub(crate) fn listed<S: AsRef<str>>(items: &[S]) -> String {
     let items: Vec<&str> = items.iter().map(AsRef::as_ref).collect();
     match items.split_last() {

@@ -21,7 +21,7 @@ pub(crate) fn likeness(one: &[String], other: &[String]) -> usize {
 /// The shortest abbreviation.
 const SHORTEST: usize = 3;
 
-/// `order` and `id` of `order_id`, `orderId` and `OrderID`.
+/// Splits a name into words: `order_id`, `orderId` and `OrderID` all give `order` and `id`.
 pub(crate) fn describe(name: &str) -> Vec<String> {
     let (mut describe, mut before) = (Vec::<String>::new(), '_');
     for letter in name.chars() {

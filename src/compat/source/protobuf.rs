@@ -67,12 +67,12 @@ pub(crate) fn before_brace(span: &Range<usize>) -> Range<usize> {
     brace..brace
 }
 
-/// `a.M` of `map<string, a.M>`.
+/// The named type in a field's type, such as `a.M` in `map<string, a.M>`.
 pub(crate) fn type_word(type_name: &str) -> &str {
     type_name.trim_end_matches('>').rsplit(' ').next().unwrap_or_default()
 }
 
-/// `M` of `map<string, a.M>`.
+/// The unqualified type name, such as `M` in `map<string, a.M>`.
 pub(crate) fn last_word(type_name: &str) -> &str {
     type_word(type_name).rsplit('.').next().unwrap_or_default()
 }

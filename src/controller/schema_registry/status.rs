@@ -135,7 +135,8 @@ mod tests {
             capabilities: Capabilities::of(Implementation::Confluent, None),
             global: GlobalSettings { level: None, mode: crate::api::Mode::Readwrite },
         };
-        let observed = Observed::Connected { server: Arc::new(server), identity: "http://registry:8081".into() };
+        let observed =
+            Observed::Connected { global: None, server: Arc::new(server), identity: "http://registry:8081".into() };
         let (registry, now) = (SchemaRegistry::new("default", spec), Time(Timestamp::UNIX_EPOCH));
         let status = status(&registry, &observed, &SchemaRegistryStatus::default(), &now);
         assert!(status.implementation.and_then(|shown| shown.version).is_some_and(|version| version.len() <= 128));

@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_has_just_gone_is_not_told_at_once() {
+    fn a_registry_that_has_just_gone_is_not_reported_at_once() {
         let written = |seconds: u64| {
             let missed_for = std::time::Duration::from_secs(seconds);
             let observed = Observed { registry: RegistryView::NotFound { missed_for }, ..observed() };

@@ -40,7 +40,7 @@ pub struct Webhook {
     pub denies_incompatible: bool,
 }
 
-/// Read for each connection, so that a renewed certificate is used at once.
+/// Loads the certificate. Called for each connection, so that a renewed one is used at once.
 pub fn tls_config(directory: &Path) -> io::Result<rustls::ServerConfig> {
     let read = |name| std::fs::read_to_string(directory.join(name));
     let chain = tls::certificates(&read("tls.crt")?).map_err(io::Error::other)?;
@@ -51,7 +51,7 @@ pub fn tls_config(directory: &Path) -> io::Result<rustls::ServerConfig> {
 }
 
 impl Webhook {
-    /// Never returns.
+    /// Accepts connections. Never returns.
     pub async fn serve(self, operator: Readiness) {
         let handler = move |body: Bytes| async move {
             let Review { request } =

@@ -79,7 +79,7 @@ enum Step {
     Give(Named),
 }
 
-/// Reversed, because the steps are popped from a stack.
+/// One read step per reference. Reversed, because the steps are popped from a stack.
 fn steps(subject: &str, references: &[StoredReference]) -> Vec<Step> {
     let read = |reference: &StoredReference| Step::Read { parent: subject.to_owned(), reference: reference.clone() };
     references.iter().rev().map(read).collect()

@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_that_there_is_none_of_is_told() {
+    fn a_code_that_there_is_none_of_is_reported() {
         let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
         let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
         assert_eq!(previous.as_deref(), Some(words));

@@ -210,7 +210,8 @@ async fn register(
     Effect::None
 }
 
-/// Confluent Cloud and Confluent up to 7.1.1 both hide their release. Only the latter answers with the old version's id.
+/// Whether the registry ignored a request to make an old version the latest. Confluent Cloud and Confluent up to 7.1.1
+/// both hide their release. Only the latter answers with the old version's id.
 async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> bool {
     let (Change::Rollback(version) | Change::Revert(version)) = change else { return false };
     let has_id = |stored: Option<Stored>| stored.is_some_and(|stored| stored.id == id);
@@ -343,7 +344,7 @@ fn failure(message: String, target: &Target) -> String {
     }
 }
 
-/// Apicurio detects the format itself and ignores `schemaType`.
+/// Whether the registry fails to detect the format. Apicurio detects the format itself and ignores `schemaType`.
 fn is_unrecognised(target: &Target) -> bool {
     let Candidate { schema_type, text, .. } = &target.candidate;
     let finds_out = target.session.server.implementation == Implementation::Apicurio;

@@ -497,6 +497,10 @@ pub fn planned(observed: &Observed, step: Step) -> String {
             level(observed),
             if is_known_to_pass(observed) { "" } else { ", if the registry then accepts it" }
         ),
+        Change::Next if observed.is_unverified() => format!(
+            "would register the version after {} of subject {subject}, if the registry accepts it",
+            latest_number(observed)
+        ),
         Change::Next => format!("would register the version after {} of subject {subject}", latest_number(observed)),
         Change::Rollback(version) => format!("would make version {version} of subject {subject} the latest again"),
         Change::Revert(version) => {

@@ -401,6 +401,13 @@ impl Observed {
         self.judged.as_ref().filter(|evaluation| evaluation.is_of_candidate && is_same_level)
     }
 
+    /// Whether only the register call can decide: the engine has no verdict, and the registry's check cannot be used.
+    pub(crate) fn is_unverified(&self) -> bool {
+        let is_undecided = self.judged.as_ref().is_some_and(|it| it.answer == EngineAnswer::Unknown)
+            && self.known_level() != Some(Level::None);
+        is_undecided && (self.has_planned_level() || self.reading().is_some_and(|it| !it.can_check))
+    }
+
     /// Whether the level is only planned, because of `management: Observe`.
     pub fn has_planned_level(&self) -> bool {
         self.reading().is_some_and(|reading| reading.level.source == LevelSource::Planned)

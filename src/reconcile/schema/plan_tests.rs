@@ -742,7 +742,7 @@ fn a_paused_status_stays_of_the_generation_that_it_speaks_of() {
 #[case(4, false)]
 #[case(5, true)]
 #[case(30, true)]
-fn a_registry_that_has_just_gone_is_not_told_at_once(#[case] missed_for: u64, #[case] previous: bool) {
+fn a_registry_that_has_just_gone_is_not_reported_at_once(#[case] missed_for: u64, #[case] previous: bool) {
     let observed = given().history([A]).applied(A, 1).registry(missing(missed_for)).observed();
     assert_eq!(status(&observed, &plan(&observed), &SchemaStatus::default()).is_some(), previous);
     let next = Duration::from_secs(missed_for) + until_next_report(Duration::from_secs(missed_for));

@@ -62,7 +62,7 @@ fn violation(item: &str) -> Violation {
     karapace::violation(item)
 }
 
-/// `'RULE', description:'…', additionalInfo:'…'}`, since 7.4.
+/// Parses a Confluent violation of the form `'RULE', description:'…', additionalInfo:'…'}`, since 7.4.
 fn described(fields: &str) -> Violation {
     let (rule, rest) = fields.split_once(", description:").unwrap_or((fields, ""));
     let (description, additional) = rest.split_once(", additionalInfo:").unwrap_or((rest, ""));
@@ -76,7 +76,8 @@ fn described(fields: &str) -> Violation {
     Violation { rule: name(unquoted(rule)), path: quoted_path(description), version: None, message: one_line(&message) }
 }
 
-/// `RULE, location:…, message:…, reader:…, writer:…}`, of the Avro library, before 7.4.
+/// Parses a Confluent violation of the form `RULE, location:…, message:…, reader:…, writer:…}`, of the Avro library,
+/// before 7.4.
 fn of_avro_library(fields: &str) -> Violation {
     let (rule, rest) = fields.split_once(", location:").unwrap_or((fields, ""));
     let (path, rest) = rest.split_once(", message:").unwrap_or((rest, ""));
@@ -84,7 +85,7 @@ fn of_avro_library(fields: &str) -> Violation {
     Violation { rule: name(rule), ..avro::violation(Some(path), message) }
 }
 
-/// `jsonPath='…', type=RULE}` and `fullPath='…', type=RULE}`, before 7.4.
+/// Parses a Confluent violation of the form `jsonPath='…', type=RULE}` and `fullPath='…', type=RULE}`, before 7.4.
 fn of_difference(fields: &str) -> Violation {
     let (path, rule) = fields.split_once(", type=").unwrap_or((fields, ""));
     let path = path.split_once('=').map(|(_, path)| one_line(unquoted(path)));

@@ -50,7 +50,7 @@ impl Rejection {
         Rejection { message: one_line(without_class_name(sentence)), violations }
     }
 
-    /// From the messages of a verbose check; there may be none.
+    /// Builds a rejection from the messages of a verbose check; there may be none.
     pub(super) fn of_check(messages: &[String]) -> Rejection {
         let mut left = MAX_BYTES;
         let bounded = messages.iter().map(|message| bounded(message)).take_while(|message| {

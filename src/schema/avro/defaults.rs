@@ -40,12 +40,12 @@ impl Failure {
 }
 
 impl<'s> Defaults<'s> {
-    /// For a field that is just being read.
+    /// A validator of default values for a field that is just being read.
     pub(super) fn partial(types: &'s [Type], any_branch: bool, steps_left: u32) -> Defaults<'s> {
         Defaults { types, any_branch, copies: None, steps_left, met_record: false }
     }
 
-    /// For a field whose record is copied.
+    /// A validator of default values for a field whose record is copied.
     pub(super) fn of_copies(copies: &'s Copies<'s>) -> Defaults<'s> {
         let (types, steps_left) = (&copies.parser.types, copies.steps_left);
         Defaults { types, any_branch: true, copies: Some(copies), steps_left, met_record: false }

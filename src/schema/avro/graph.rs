@@ -152,7 +152,7 @@ impl Aliases {
         self.0.binary_search_by(|alias| (**alias).cmp(name)).is_ok()
     }
 
-    /// All, sorted.
+    /// All names, sorted.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &str> {
         self.0.iter().map(|alias| &**alias)
     }
@@ -385,7 +385,7 @@ mod tests {
     #[rstest]
     #[case::small(5)]
     #[case::indexed(50)]
-    fn a_repeated_name_is_told_by_its_second_place(#[case] length: usize) {
+    fn a_repeated_name_is_reported_by_its_second_place(#[case] length: usize) {
         let mut names: Vec<String> = (0..length).map(|at| format!("n{at}")).collect();
         names[length - 1] = "n1".to_owned();
         names[3] = "n1".to_owned();

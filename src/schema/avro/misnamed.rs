@@ -32,7 +32,7 @@ fn target_of(word: &str) -> Option<String> {
     })
 }
 
-/// `String`, `Integer`, `bool`, `string?`.
+/// The Avro spelling of a misspelt primitive, such as `String`, `Integer`, `bool`, `string?`.
 fn primitive(word: &str) -> Option<String> {
     if let Some(primitive) = word.strip_suffix('?').and_then(Primitive::from_word) {
         return Some(format!(r#"["null", "{primitive}"]"#));

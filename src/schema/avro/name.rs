@@ -25,17 +25,17 @@ impl Name {
         Name { full: [namespace, ".", short].concat().into(), short: namespace.len() + 1 }
     }
 
-    /// With its namespace.
+    /// The name with its namespace.
     pub fn full(&self) -> &str {
         &self.full
     }
 
-    /// Without its namespace.
+    /// The name without its namespace.
     pub fn short(&self) -> &str {
         &self.full[self.short..]
     }
 
-    /// Empty where it has none.
+    /// The namespace, or an empty string.
     pub fn namespace(&self) -> &str {
         &self.full[..self.short.saturating_sub(1)]
     }

@@ -180,7 +180,7 @@ fn good_defaults(#[case] text: &str) {
 }
 
 #[test]
-fn a_default_that_holds_a_record_around_it_is_refused_once_another_type_is_defined() {
+fn a_default_that_holds_a_record_around_it_is_rejected_once_another_type_is_defined() {
     let around = r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"In","fields":[
         {"name":"n","type":["null","R"]}]},"default":{"n":null}}]}"#;
     let references = [Reference { name: "R", text: around }];
@@ -240,7 +240,7 @@ fn with_1_12_definitions_may_come_later_and_again(#[case] text: &str) {
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#,
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#
 )]
-fn another_definition_of_a_name_is_refused(#[case] one: &str, #[case] other: &str) {
+fn another_definition_of_a_name_is_rejected(#[case] one: &str, #[case] other: &str) {
     let text = format!(r#"[{{"type":"array","items":{one}}},{{"type":"map","values":{other}}}]"#);
     assert!(matches!(read(&text, Reading::Stored, new_rules()), Err(ParseError::Redefined { .. })));
 }
@@ -318,7 +318,7 @@ fn a_default_that_fits_in_too_many_ways_is_left_to_the_registry() {
 }
 
 #[test]
-fn a_mistake_is_told_with_its_place() {
+fn a_mistake_is_reported_with_its_place() {
     let error = read("{\"type\": \"record\",\n \"name\": Order}", Reading::New, new_rules()).unwrap_err();
     assert_eq!(error.to_string(), "the schema is not JSON: expected a value at line 2, column 10");
 }
@@ -368,7 +368,7 @@ fn a_mistake_is_told_with_its_place() {
     r#""type":["null","int"],"default":"x""#,
     r#"the default "x" of field "a" is not a valid value of its union"#
 )]
-fn a_mistake_in_a_field_is_told_with_what_to_write(#[case] written: &str, #[case] said: &str) {
+fn a_mistake_in_a_field_is_reported_with_what_to_write(#[case] written: &str, #[case] said: &str) {
     assert_eq!(read(&field(written), Reading::New, new_rules()).unwrap_err().to_string(), said);
 }
 

@@ -236,7 +236,7 @@ impl Reader<'_, '_> {
         Ok(has_record)
     }
 
-    /// In Java also in capitals, in Python also `null`.
+    /// Parses a field's sort order. Java also accepts upper case, and Python also `null`.
     fn order(&self, order: &Json) -> Option<Order> {
         let word = match &order.value {
             Value::Null if self.is_python() => return Some(Order::Ascending),

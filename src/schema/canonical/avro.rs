@@ -44,7 +44,7 @@ fn fold_field(field: &mut Value, namespace: &str) {
     }
 }
 
-/// `{"type": "string"}` and nothing else is `"string"`.
+/// Reduces `{"type": "string"}` without other keys to `"string"`.
 fn wrapped_primitive(object: &Map<String, Value>) -> Option<String> {
     let name = object.get("type")?.as_str()?;
     (object.len() == 1 && PRIMITIVES.contains(&name)).then(|| name.to_owned())

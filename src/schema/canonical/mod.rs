@@ -67,7 +67,7 @@ impl CanonicalForm {
         CanonicalForm { contract: (!contract.is_empty()).then(|| written(&contract.into())), ..self }
     }
 
-    /// The text alone.
+    /// The same form without its references.
     pub(crate) fn without_references(&self) -> CanonicalForm {
         CanonicalForm { references: BTreeSet::new(), ..self.clone() }
     }

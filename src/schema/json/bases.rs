@@ -22,7 +22,7 @@ pub struct Bases {
 }
 
 impl Bases {
-    /// With the base of the outermost schema, which is number 0.
+    /// Starts the table of base URIs with the root schema's, at index 0.
     pub fn new(first: Option<&str>) -> Bases {
         let mut bases = Bases {
             kept: vec![first.map(Rc::from)],
@@ -88,7 +88,7 @@ impl Bases {
         Ok(format!("{}{name}", base.as_deref().unwrap_or_default()))
     }
 
-    /// Without a base nothing multiplies.
+    /// Charges the size limit for resolving a name against a base URI.
     fn spend(&mut self, base: Option<&str>, name: &str) -> Result<(), ParseError> {
         let Some(base) = base else { return Ok(()) };
         let left = self.left.checked_sub(base.len() + name.len());

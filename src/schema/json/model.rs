@@ -253,7 +253,7 @@ impl NodeId {
         NodeId(index)
     }
 
-    /// From 0, dense.
+    /// The node's index; indexes start at 0 and have no gaps.
     pub fn index(self) -> usize {
         self.0 as usize
     }

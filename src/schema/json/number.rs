@@ -25,7 +25,7 @@ pub(crate) enum Class {
 }
 
 impl Number {
-    /// As Jackson reads it for the loader of drafts 4 to 7: the smallest integer class, or what is written, exactly.
+    /// Parses a number as Jackson does for drafts 4 to 7: into the smallest integer class, or an exact decimal.
     pub fn jackson(text: &str) -> Number {
         let class = match text.parse::<i64>() {
             _ if !is_whole(text) => Class::BigDecimal,
@@ -36,7 +36,7 @@ impl Number {
         Number::of(text, class)
     }
 
-    /// As json-sKema reads it: an int or a BigInteger, a double where it is finite.
+    /// Parses a number as json-sKema does: into an int, a BigInteger or a finite double.
     pub fn skema(text: &str) -> Number {
         let class = match text.parse::<i32>() {
             _ if !is_whole(text) => Class::Double,
@@ -50,7 +50,7 @@ impl Number {
         number
     }
 
-    /// By its value alone: 1, 1.0 and 10e-1 are one.
+    /// Parses a number by value, so that 1, 1.0 and 10e-1 are equal.
     pub fn plain(text: &str) -> Number {
         let mut decimal = Decimal::of(text);
         let digits = decimal.digits.trim_end_matches('0').len();
@@ -69,12 +69,13 @@ impl Number {
         &self.text
     }
 
-    /// `Number.doubleValue()`.
+    /// Reproduces Java's `Number.doubleValue()`.
     pub fn double(&self) -> f64 {
         self.double
     }
 
-    /// `Number.intValue()`: whole numbers keep their low 32 bits, a double is cut off at the ends of the range.
+    /// Reproduces Java's `Number.intValue()`: whole numbers keep their low 32 bits, a double is cut off at the ends of
+    /// the range.
     pub fn int(&self) -> i32 {
         match self.class {
             Class::Double => self.double as i32,
@@ -87,12 +88,12 @@ impl Number {
         (self.class == Class::Integer).then(|| self.int())
     }
 
-    /// `Objects.equals`: never across classes, and a BigDecimal's zeros at the end count.
+    /// Java's `Objects.equals`: numbers of different classes differ, and so do 1.0 and 1.00.
     pub fn java_equals(&self, other: &Number) -> bool {
         self.class == other.class && self.text == other.text || self.key() == other.key()
     }
 
-    /// Equal for numbers that Java calls equal within a class, and starts with the class.
+    /// A key that is equal exactly when Java considers the numbers equal.
     pub fn key(&self) -> String {
         match self.class {
             Class::Integer | Class::Long | Class::BigInteger => {
@@ -135,7 +136,7 @@ fn is_whole(text: &str) -> bool {
     !text.bytes().any(|byte| matches!(byte, b'.' | b'e' | b'E'))
 }
 
-/// `BigDecimal.intValue()`: the whole part's low 32 bits.
+/// Reproduces Java's `BigDecimal.intValue()`: the whole part's low 32 bits.
 fn low_bits(text: &str) -> i32 {
     let decimal = Decimal::of(text);
     let mut bits: u32 = 0;
@@ -259,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn multiples_are_told_exactly() {
+    fn multiples_are_reported_exactly() {
         let multiple = |a: &str, b: &str| Number::jackson(a).is_multiple_of(&Number::jackson(b));
         assert_eq!(multiple("1", "0.5"), Some(true));
         assert_eq!(multiple("0.3", "0.1"), Some(true));

@@ -112,7 +112,7 @@ impl<'v> RawSchema<'v> {
         Subschema { value, place }
     }
 
-    /// Where the `$ref` of a part leads; none where it has none, or one that leads nowhere.
+    /// The target of a subschema's `$ref`, if it has one that resolves.
     pub(crate) fn behind(&mut self, part: Subschema<'v>) -> Option<Subschema<'v>> {
         let object = part.value.as_object()?;
         let name = object.get("$ref")?.as_str()?;

@@ -72,7 +72,7 @@ fn references_of_references_are_found_among_them() {
 }
 
 #[test]
-fn what_the_registry_cannot_load_is_refused() {
+fn what_the_registry_cannot_load_is_rejected() {
     let rows = [
         "[]",
         "1",
@@ -115,7 +115,7 @@ fn what_the_registry_cannot_load_is_refused() {
 }
 
 #[test]
-fn what_only_the_registry_may_fetch_is_not_told() {
+fn what_only_the_registry_may_fetch_is_not_reported() {
     for draft in ["http://json-schema.org/draft-07/schema#", LATER] {
         let text = format!(r#"{{"$schema":"{draft}","$ref":"https://elsewhere.example/a.json"}}"#);
         assert!(matches!(read(&text), Err(ParseError::Elsewhere(_))), "{draft}");

@@ -19,7 +19,7 @@ pub fn is_uri(text: &str) -> bool {
     Uri::parse(text).is_some()
 }
 
-/// `base.resolve(text)`; none where one of them is no URI.
+/// Java's `URI.resolve`. None if either text is not a URI.
 pub fn resolve(base: Option<&str>, text: &str) -> Option<String> {
     let given = Uri::parse(text)?;
     let Some(base) = base else { return Some(text.to_owned()) };

@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_json_is_refused_with_its_line() {
+    fn what_is_not_json_is_rejected_with_its_line() {
         for text in ["{", "{\"a\" 1}", "[1,]", "{a: 1}", "01", "1.", "tru", "\"a", "nulls", "{'a': 1}", "\"\\x\""] {
             assert!(matches!(Value::parse(text), Err(ParseError::NotJson { .. })), "{text}");
         }

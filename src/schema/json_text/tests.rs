@@ -108,7 +108,7 @@ fn the_last_of_a_repeated_key_counts() {
 #[case("-0", Some(0))]
 #[case("1.0", None)]
 #[case("1e3", None)]
-fn whole_numbers_are_told_by_their_spelling(#[case] text: &str, #[case] number: Option<i128>) {
+fn whole_numbers_are_reported_by_their_spelling(#[case] text: &str, #[case] number: Option<i128>) {
     assert_eq!(Json::read(text).unwrap().as_whole_number(), number);
 }
 

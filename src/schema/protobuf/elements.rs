@@ -224,7 +224,7 @@ pub enum Label {
 }
 
 impl Label {
-    /// As written.
+    /// The keyword in Protobuf source.
     pub fn spelling(self) -> &'static str {
         match self {
             Label::Required => "required",
@@ -332,7 +332,7 @@ impl Scalar {
         })
     }
 
-    /// Its keyword.
+    /// The keyword in Protobuf source.
     pub fn keyword(self) -> &'static str {
         match self {
             Scalar::Bool => "bool",

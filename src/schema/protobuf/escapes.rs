@@ -2,7 +2,7 @@
 
 use std::str::Chars;
 
-/// Nothing where `\x` has no digit.
+/// Decodes a string literal's escapes. None if `\x` has no digit.
 pub(super) fn unescaped(written: &str) -> Option<String> {
     let mut said = String::with_capacity(written.len());
     let mut rest = written.chars();

@@ -29,7 +29,7 @@ impl Schema {
         seen
     }
 
-    /// Which of its files are the schema's own text or imported by one that is among them.
+    /// Marks the files that the main file imports, directly or indirectly, and the main file itself.
     pub(super) fn follow_imports(&self) -> Vec<bool> {
         let mut by_name: HashMap<&str, Vec<usize>> = HashMap::new();
         for (at, file) in self.references().iter().enumerate() {

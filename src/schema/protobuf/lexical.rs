@@ -119,7 +119,7 @@ impl<'a> Parser<'a> {
         self.require(b';')
     }
 
-    /// First and last of a range.
+    /// Parses a number range into its first and last value.
     fn range(&mut self) -> Result<(i32, i32), ParseError> {
         let first = self.integer()?;
         if matches!(self.peek()?, b',' | b';' | b'[') {

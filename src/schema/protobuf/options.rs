@@ -12,7 +12,7 @@ impl<'a> Parser<'a> {
         Ok(option)
     }
 
-    /// `[NAME = VALUE, …]`, where there is one.
+    /// Parses an optional `[NAME = VALUE, …]` list.
     pub(super) fn option_list(&mut self) -> Result<Option<Box<FieldOptions>>, ParseError> {
         if !self.consume(b'[')? {
             return Ok(None);

@@ -242,7 +242,7 @@ impl<'a> Parser<'a> {
         Ok(id)
     }
 
-    /// No two top-level types of a file share a name, and no two services. A type and a service may, and nested types.
+    /// Rejects a duplicate top-level type or service. A type may share its name with a service or a nested type.
     pub(super) fn take_name(&mut self, kind: &'static str, name: &'a str, at: usize) -> Result<(), ParseError> {
         let is_new = self.taken_names.insert((kind, name));
         if is_new { Ok(()) } else { Err(self.invalid_at(at, format!("{name} is already defined"))) }

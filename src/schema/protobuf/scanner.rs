@@ -17,7 +17,6 @@ pub(in crate::schema) struct NotClosed {
 }
 
 impl<'a> Scanner<'a> {
-    /// At the start of a text.
     pub fn new(text: &'a str) -> Scanner<'a> {
         Scanner { text, at: 0 }
     }

@@ -216,7 +216,7 @@ fn a_reference_that_cannot_be_read_is_named() {
     Some("reference b.proto: unknown type \"C\" at line 1, column 13")
 )]
 #[case::that_is_not("message A {}", None)]
-fn what_a_file_names_and_nobody_gives_is_told_of_one(#[case] text: &str, #[case] expected: Option<&str>) {
+fn what_a_file_names_and_nobody_gives_is_reported_of_one(#[case] text: &str, #[case] expected: Option<&str>) {
     let reference = Reference { name: "b.proto", text: "message B { optional C c = 1; }" };
     let error = parse(text, &[reference], Reading::New).err();
     assert!(error.as_ref().is_none_or(|error| error.is_refusal() && error.is_undefined()));

@@ -52,6 +52,7 @@ pub fn is_administration(step: &Step) -> bool {
         matches!(path(step)[..], ["contexts", _, "config" | "mode", ..] | ["contexts", _, "subjects", _, ..]);
     step.request.body.iter().filter_map(Value::as_object).flatten().all(fits)
         && (step.request.method != "PUT" || step.request.body.is_some())
+        && !step.request.path.contains("subjectPrefix")
         && (is_prefixed || routes(step).is_none())
         && [segments, queries, negotiation, crashes, parsers, cut].iter().all(|rule| rule(step).is_none())
         && schemas(Flavour::Confluent, step).is_none()

@@ -161,7 +161,7 @@ impl<'v> Adviser<'_, 'v> {
         self.places.len() - 1
     }
 
-    /// As the registry writes paths: `#/properties/a/format`.
+    /// A path in the registry's notation, such as `#/properties/a/format`.
     pub(super) fn path(&self, place: usize, last: &str) -> String {
         let mut segments = self.segments(place, str::to_owned);
         if !last.is_empty() {
@@ -185,7 +185,7 @@ impl<'v> Adviser<'_, 'v> {
         segments
     }
 
-    /// `property a.b`, or `the schema`.
+    /// Names a location for a message: `property a.b`, or `the schema`.
     pub(super) fn subject(&self, place: usize) -> String {
         subject(&self.segments(place, as_segment).join("/")).to_string()
     }

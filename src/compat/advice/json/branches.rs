@@ -14,7 +14,7 @@ use crate::schema::json::{Object, Subschema, Value};
 /// Above this many branch pairs, branches are paired by position.
 const MAX_TRIED: usize = 40_000;
 
-/// `uniqueItems: false` and `minLength: 0` limit nothing.
+/// Whether a keyword restricts values. `uniqueItems: false` and `minLength: 0` limit nothing.
 pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
     match (keyword, value) {
         ("uniqueItems", Value::Bool(value)) => *value,

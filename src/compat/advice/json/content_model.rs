@@ -29,7 +29,7 @@ pub(super) fn of_differences(change: &Change<'_>, compared: &mut Compared) -> Ve
     collected.into_vec()
 }
 
-/// Reported once for all properties.
+/// Advice on properties that are added to an open content model. Reported once for all properties.
 fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     if !directions(change.level).contains(&Direction::Backward) {
         return None;
@@ -54,7 +54,7 @@ fn open_model(change: &Change<'_>, compared: &Compared) -> Option<Advice> {
     Some(advice(Code::OpenModel, first.path.clone(), message, remedy))
 }
 
-/// Only for a property that is optional or has a default.
+/// Whether the finding adds an optional or defaulted property to an open content model.
 fn is_added_to_open(one: &Finding) -> bool {
     let rule = one.rule.of_json().filter(|rule| *rule != Rule::RequiredAddedToOpen);
     rule.is_some_and(Rule::is_property_added_to_open)

@@ -152,7 +152,7 @@ impl<'v> Adviser<'_, 'v> {
     }
 }
 
-/// `true` or `{}`.
+/// Whether a schema accepts every value: `true` or `{}`.
 pub(super) fn is_anything(value: &Value<'_>) -> bool {
     match value {
         Value::Bool(is) => *is,

@@ -140,7 +140,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// readOnly and writeOnly.
+    /// Reports changes to readOnly and writeOnly.
     fn access(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         for keyword in ["readOnly", "writeOnly"] {
             let is = |object: &'v Object<'v>| matches!(object.get(keyword), Some(Value::Bool(true)));
@@ -217,7 +217,7 @@ impl<'v> Adviser<'_, 'v> {
         allowed_types
     }
 
-    /// `connect.type: bytes` on both sides is enough for the registry.
+    /// Reports changes that the registry ignores because both sides have `connect.type: bytes`.
     fn type_of_bytes(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let is_bytes = |object: &'v Object<'v>| object.get("connect.type").and_then(Value::as_str) == Some("bytes");
         let types = (new.get("type").and_then(Value::as_str), old.get("type").and_then(Value::as_str));

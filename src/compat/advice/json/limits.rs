@@ -35,7 +35,7 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(pair, keyword, "differences of numbers beyond 2^53", breaks, &what);
     }
 
-    /// Draft 4's boolean exclusive limits.
+    /// Reports changes to draft 4's boolean exclusive limits.
     fn exclusive_flags(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         if pair.new.dialect() != Dialect::Four || pair.old.dialect() != Dialect::Four {
             return;

@@ -40,7 +40,7 @@ fn what_the_registry_refuses_as_a_whole_it_explains_itself() {
 #[rstest]
 #[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type from property \"b\"")]
 #[case::others(r#""additionalProperties":false"#, "additionalProperties from the schema")]
-fn nobody_is_told_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out: &str) {
+fn nobody_is_reported_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out: &str) {
     let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));
     let remedies: Vec<String> =
         said(&Case { policy: Policy::Lenient, ..case }).into_iter().map(|said| said.1).collect();

@@ -120,13 +120,13 @@ impl<'v> Adviser<'_, 'v> {
                 self.spent(1);
                 self.spent_at(pair.place);
                 let found = next.len();
-                self.look(pair, &mut next);
+                self.visit_pair(pair, &mut next);
                 next[found..].reverse();
             }
         }
     }
 
-    fn look(&mut self, pair: Pair<'v>, next: &mut Vec<Pair<'v>>) {
+    fn visit_pair(&mut self, pair: Pair<'v>, next: &mut Vec<Pair<'v>>) {
         self.siblings(&pair);
         // Here for the siblings of a `$ref`, and below for its target.
         self.drafts(&pair);

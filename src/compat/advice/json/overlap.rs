@@ -43,7 +43,7 @@ impl<'v> Adviser<'_, 'v> {
             || self.combination_excludes(side, (other, other_object), one, depth)
     }
 
-    /// Both require a property, with disjoint schemas.
+    /// Whether both require a property, with disjoint schemas.
     fn no_common_property(
         &mut self,
         side: Side,
@@ -93,13 +93,13 @@ impl<'v> Adviser<'_, 'v> {
     }
 }
 
-/// Both enumerate their values, and share none.
+/// Whether both enumerate their values, and share none.
 fn no_common_value(one: &Object<'_>, other: &Object<'_>) -> bool {
     let values = |of: &Object<'_>| Some(listed(Dialect::Later, of)?.iter().map(key).collect::<HashSet<_>>());
     values(one).zip(values(other)).is_some_and(|(one, other)| one.is_disjoint(&other))
 }
 
-/// Both are numbers with disjoint ranges.
+/// Whether both are numbers with disjoint ranges.
 fn no_common_number(one: &Object<'_>, other: &Object<'_>) -> bool {
     let above = |one: &Object<'_>, other: &Object<'_>| {
         let exceeds = |low: &str, high: &str, even_equal: bool| match (number(one, low), number(other, high)) {
@@ -115,7 +115,7 @@ fn no_common_number(one: &Object<'_>, other: &Object<'_>) -> bool {
     common != 0 && common & !NUMBER == 0 && (above(one, other) || above(other, one))
 }
 
-/// Both are strings or arrays with disjoint lengths.
+/// Whether both are strings or arrays with disjoint lengths.
 fn no_common_length(one: &Object<'_>, other: &Object<'_>) -> bool {
     let (low, high) = match types(one) & types(other) {
         STRING => ("minLength", "maxLength"),

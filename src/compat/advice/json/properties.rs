@@ -61,7 +61,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// patternProperties are never compared.
+    /// Reports changes to patternProperties, which the registry never compares.
     fn patterns(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let (after, before) = (members(new, "patternProperties"), members(old, "patternProperties"));
         let all = |of: Option<&'v Object<'v>>| of.into_iter().flat_map(Object::iter).collect::<Vec<_>>();

@@ -16,7 +16,7 @@ const MAX_LEFT: usize = 1;
 type Listed<'v> = (&'v str, &'v Value<'v>);
 
 impl<'v> Adviser<'_, 'v> {
-    /// Only for an accepted change; a rejection already names the property.
+    /// Reports likely property renames. Only for an accepted change; a rejection already names the property.
     pub(super) fn renames(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         if !self.is_accepted || pair.is_negated {
             return;

@@ -635,7 +635,7 @@ pub(in crate::compat::advice) fn mutual(types: usize) -> String {
 }
 
 #[test]
-fn what_takes_the_registry_seconds_is_told() {
+fn what_takes_the_registry_seconds_is_reported() {
     let (quick, slow) = (mutual(3), mutual(4));
     assert_eq!(reported(&case("7", &quick, &quick)), "");
     assert_eq!(reported(&case("7", &slow, &slow)), "RegistrySlow ");

@@ -70,7 +70,7 @@ fn type_of_number(text: &str) -> Types {
     }
 }
 
-/// `string`, `string or null`, `of any type`
+/// Names a type for a message, such as `string`, `string or null`, `of any type`.
 pub(super) fn describe_types(types: Types) -> String {
     const NAMES: [(Types, &str); 7] = [
         (STRING, "string"),

@@ -100,12 +100,12 @@ impl<'s> Checker<'s> {
 
     fn calculate(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
         let before = self.findings.mark();
-        let outcome = self.look(reader, writer, place)?;
+        let outcome = self.visit_pair(reader, writer, place)?;
         self.findings.forget_unused(before);
         Ok(outcome)
     }
 
-    fn look(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
+    fn visit_pair(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
         let here = Visit { reader, writer, place };
         match (self.reader.kind(reader), self.writer.kind(writer)) {
             (Kind::Primitive(one), Kind::Primitive(other)) if rules::reads_primitive(*one, *other) => {

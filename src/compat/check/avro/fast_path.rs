@@ -154,7 +154,7 @@ impl Plain<'_> {
     }
 }
 
-/// Equal for types that usually read each other.
+/// A key for pairing union branches. Equal for types that usually read each other.
 fn key(kind: &Kind) -> &str {
     kind.names().map_or_else(|| kind.word(), |(name, _)| name.short())
 }

@@ -24,7 +24,7 @@ pub(crate) fn are_unrelated(reader: &Kind, writer: &Kind) -> bool {
     !names_match(reader, writer) && !names_match(writer, reader) && have_nothing_in_common()
 }
 
-/// Sizes are equal.
+/// Whether two fixed types have the same size.
 pub(crate) fn sizes_match(reader: &Fixed, writer: &Fixed) -> bool {
     reader.size == writer.size
 }

@@ -5,7 +5,7 @@ use super::node::{At, Stop};
 use crate::compat::model::rule::json::{Opening, Rest, Rule};
 
 impl Checker<'_> {
-    /// ADDITIONAL_*: whether more is permitted, and the schema of it.
+    /// Compares whether undeclared members are allowed, and their schema (the ADDITIONAL_* rules).
     pub fn rest(&mut self, rest: Rest, old: (bool, Option<At>), new: (bool, Option<At>)) -> Result<(), Stop> {
         let opening = match (old, new) {
             ((false, _), (true, _)) => Opening::Added,
@@ -21,7 +21,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// UNEVALUATED_*.
+    /// Compares unevaluatedProperties or unevaluatedItems.
     pub fn unevaluated(&mut self, rest: Rest, old: Option<At>, new: Option<At>) -> Result<(), Stop> {
         let permits = |checker: &Self, at: Option<At>| {
             !at.is_some_and(|at| matches!(checker.node(at).kind, crate::schema::json::Kind::False))

@@ -7,7 +7,7 @@ use crate::compat::model::rule::json::{Bound, Listing, Part, Rest, Rule};
 use crate::schema::json::{ArrayNode, Kind, NodeId};
 
 impl Checker<'_> {
-    /// ArraySchemaDiff.
+    /// Reproduces Confluent's ArraySchemaDiff.
     pub fn arrays(&mut self, old_side: Side, old: &ArrayNode, new_side: Side, new: &ArrayNode) -> Result<(), Stop> {
         self.within("items", |checker| checker.all_items(old_side, old, new_side, new))?;
         self.tuples(old_side, old, new_side, new)?;
@@ -50,7 +50,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// ITEM_*: pairwise, and the rest under the other side's content model.
+    /// Compares tuple items by position, and surplus items with the other side's content model.
     fn tuples(&mut self, old_side: Side, old: &ArrayNode, new_side: Side, new: &ArrayNode) -> Result<(), Stop> {
         let items = |array: &ArrayNode, at: usize| array.items.as_ref().and_then(|items| items.get(at).copied());
         let length = |array: &ArrayNode| array.items.as_ref().map_or(0, Vec::len);

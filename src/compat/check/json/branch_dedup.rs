@@ -61,7 +61,7 @@ fn are_distinct(schema: &Schema, branches: &[NodeId]) -> bool {
     branches.len() < 2 || !kinds().any(is_open) && shapes.windows(2).all(|pair| pair[0] != pair[1])
 }
 
-/// Equal for nodes of one class that serialize equally.
+/// A hash key that is equal for nodes of one class that serialize equally.
 fn shape(kind: &Kind) -> (u8, u32, &str) {
     let (number, text) = match kind {
         Kind::Object(object) => (object.properties.iter().fold(0, |all, property| all ^ property.hash), ""),
@@ -292,7 +292,7 @@ fn write_number(text: &mut String, number: &NumberNode) -> std::fmt::Result {
     write!(text, "number {constrains:?} {limits:?}")
 }
 
-/// In the order of Java's set, whatever that of the text is.
+/// Writes enum values in the iteration order of a Java set.
 fn write_enum(text: &mut String, values: &EnumNode) -> std::fmt::Result {
     let written = values.keys.iter().map(|key| value_as_written(key));
     let mut written: Vec<(u32, String)> = written.map(|value| (java_hash_order::hash(&shown(&value)), value)).collect();

@@ -176,7 +176,7 @@ impl<'s> Checker<'s> {
         matches!(self.node(self.followed(at)).kind, Kind::Const(_) | Kind::Enum(_))
     }
 
-    /// Nothing below it is compared.
+    /// Whether the node has no subschemas to compare.
     fn is_leaf(&self, at: At) -> bool {
         !matches!(self.node(at).kind, Kind::Object(_) | Kind::Array(_) | Kind::Combined(_) | Kind::Not(_))
     }
@@ -334,7 +334,8 @@ impl<'s> Checker<'s> {
         at.id.index() + if at.side == Side::Reader { self.writer.size() } else { 0 }
     }
 
-    /// Compatibility with the only branch, or with any alternative, is enough.
+    /// Compares a combination with a plain schema. Compatibility with the only branch, or with any alternative, is
+    /// enough.
     fn new_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..new };
         if let [only] = branches
@@ -354,7 +355,8 @@ impl<'s> Checker<'s> {
         Ok(false)
     }
 
-    /// Compatibility with the only branch, or with any branch of an allOf, is enough.
+    /// Compares a combination with a plain schema. Compatibility with the only branch, or with any branch of an allOf,
+    /// is enough.
     fn old_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..old };
         if let [only] = branches

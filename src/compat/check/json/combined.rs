@@ -32,7 +32,7 @@ impl Fit {
 const WORK_OF_BRANCH: usize = 4;
 
 impl<'s> Checker<'s> {
-    /// CombinedSchemaDiff.
+    /// Reproduces Confluent's CombinedSchemaDiff.
     pub fn combinations(
         &mut self,
         old_side: Side,
@@ -143,7 +143,7 @@ fn is_nondeterministic(fits: &[Vec<Fit>], matched: &[&Fit]) -> bool {
     with_differences > 0 && (all.count() > matched.len() || listed > 1)
 }
 
-/// COMBINED_TYPE_EXTENDED or COMBINED_TYPE_CHANGED, where the two do not combine alike.
+/// The rule for a changed combinator, such as oneOf to allOf.
 fn criteria(old: &CombinedNode, new: &CombinedNode) -> Option<Rule> {
     if old.criterion == new.criterion {
         return None;

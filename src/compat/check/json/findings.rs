@@ -299,7 +299,7 @@ impl<'s> Findings<'s> {
     /// Removes the entries since a mark, and returns the nearest breaking one.
     pub fn nearest_since(&mut self, mark: Mark) -> Option<RawFinding> {
         let all = self.list_since(mark);
-        if self.breaks(all) { self.tell_nearest(all) } else { None }
+        if self.breaks(all) { self.nearest_finding(all) } else { None }
     }
 
     /// Removes the entries since a mark, and returns them up to the limits.
@@ -347,7 +347,7 @@ impl<'s> Findings<'s> {
         let mut found = Vec::new();
         let breaks = self.flatten(all, &mut found);
         if self.breaks(all) && !breaks {
-            found.push(self.tell_nearest(all)?);
+            found.push(self.nearest_finding(all)?);
         }
         Some(found)
     }
@@ -385,7 +385,7 @@ impl<'s> Findings<'s> {
         breaks
     }
 
-    fn tell_nearest(&self, all: ListId) -> Option<RawFinding> {
+    fn nearest_finding(&self, all: ListId) -> Option<RawFinding> {
         let mut nearest = self.lists[all.0 as usize].nearest;
         if nearest.length as usize > MAX_TEXT {
             return None;

@@ -19,7 +19,7 @@ enum Model {
 const WORK_OF_PROPERTY: usize = 4;
 
 impl<'s> Checker<'s> {
-    /// ObjectSchemaDiff.
+    /// Reproduces Confluent's ObjectSchemaDiff.
     pub fn objects(
         &mut self,
         old_side: Side,
@@ -43,7 +43,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// REQUIRED_ATTRIBUTE_*: only of properties that both declare.
+    /// Compares `required` for the properties that both sides declare.
     fn required(&mut self, new_side: Side, old: &'s ObjectNode, new: &'s ObjectNode) {
         for before in &old.properties {
             let Some(after) = new.property(&before.name, before.hash) else { continue };
@@ -84,7 +84,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// PROPERTY_REMOVED_*: the new model says whether the property may still be there.
+    /// Classifies a removed property by the new content model.
     fn property_removed(
         &mut self,
         old: At,
@@ -118,7 +118,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// *_PROPERTY_*_ADDED_*: depends on the old content model.
+    /// Classifies an added property by the old content model.
     fn property_added(
         &mut self,
         old_side: Side,
@@ -162,7 +162,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// DEPENDENCY_ARRAY_* and DEPENDENCY_SCHEMA_*.
+    /// Detects DEPENDENCY_ARRAY_* and DEPENDENCY_SCHEMA_*.
     fn dependencies(
         &mut self,
         old_side: Side,
@@ -232,7 +232,7 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// Both are sorted.
+/// Whether one sorted list contains another.
 fn holds(set: &[Text], part: &[Text]) -> bool {
     part.iter().all(|name| set.binary_search(name).is_ok())
 }

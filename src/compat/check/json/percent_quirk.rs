@@ -39,7 +39,7 @@ mod tests {
     use crate::schema::Reading;
 
     #[test]
-    fn what_is_no_format_is_told_as_the_reason() {
+    fn what_is_no_format_is_reported_as_the_reason() {
         let read = |kind: &str| {
             let text = format!(r#"{{"properties":{{"100%":{{"type":"{kind}"}}}}}}"#);
             read(Json, &text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap()

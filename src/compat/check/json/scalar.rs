@@ -12,7 +12,7 @@ use crate::schema::json::{ConstNode, EnumNode, Number, NumberNode, StringNode, T
 const WORK_OF_VALUE: usize = 2;
 
 impl Checker<'_> {
-    /// StringSchemaDiff. Ignores formats.
+    /// Reproduces Confluent's StringSchemaDiff. Ignores formats.
     pub fn strings(&mut self, old: &StringNode, new: &StringNode) {
         self.bound(Bound::MaxLength, old.max_length, new.max_length);
         self.bound(Bound::MinLength, old.min_length, new.min_length);
@@ -43,7 +43,7 @@ impl Checker<'_> {
         self.add_at(bound.keyword(), Rule::Bound(bound, change));
     }
 
-    /// NumberSchemaDiff. Ignores draft 4's exclusive limits.
+    /// Reproduces Confluent's NumberSchemaDiff. Ignores draft 4's exclusive limits.
     pub fn numbers(&mut self, old: &NumberNode, new: &NumberNode) -> Result<(), Stop> {
         self.limit(Bound::Maximum, old.maximum.as_ref(), new.maximum.as_ref());
         self.limit(Bound::Minimum, old.minimum.as_ref(), new.minimum.as_ref());
@@ -86,7 +86,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// MULTIPLE_OF_*. Final releases up to 8.3.1 compare whole parts only, and divide by zero below 1.
+    /// Compares `multipleOf`. Confluent up to 8.3.1 truncates both to integers, and divides by zero below 1.
     fn multiple_of(&mut self, old: Option<&Number>, new: Option<&Number>) -> Result<(), Stop> {
         self.digits(old, new);
         let rule = match (old, new) {
@@ -129,7 +129,7 @@ impl Checker<'_> {
         Ok(a.int().wrapping_rem(b.int()) == 0)
     }
 
-    /// EnumSchemaDiff: sets of values.
+    /// Compares two enums as sets of values.
     pub fn enums(&mut self, old: &EnumNode, new: &EnumNode) {
         self.budget.work((old.keys.len() + new.keys.len()) / 4);
         if old.keys == new.keys {
@@ -157,7 +157,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// NotSchemaDiff: what is forbidden may shrink, so the two change places.
+    /// Compares two `not` schemas with reader and writer swapped, because the forbidden set may only shrink.
     pub fn negations(&mut self, old: At, new: At) -> Result<(), Stop> {
         self.within("not", |checker| {
             let (before, was_unsettled) = (checker.findings.mark(), checker.is_nondeterministic);

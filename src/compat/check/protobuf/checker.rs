@@ -127,7 +127,7 @@ impl Checker {
         Ok(())
     }
 
-    /// MESSAGE_ADDED, MESSAGE_REMOVED: by name.
+    /// Reports added and removed messages, matched by name.
     fn one_sided(&mut self, removed: Option<&MessageNode<'_>>, added: Option<&MessageNode<'_>>) -> Result<(), Stop> {
         if let Some(removed) = removed {
             self.one_sided.removed.push((self.differences.len(), removed.node.target));
@@ -140,7 +140,7 @@ impl Checker {
         Ok(())
     }
 
-    /// MESSAGE_MOVED: its index among its siblings changed.
+    /// Reports a message whose index among its siblings changed.
     fn compare_places(&mut self, message: &MessageNode<'_>, after: usize, before: usize) -> Result<(), Stop> {
         if after == before {
             return Ok(());
@@ -148,7 +148,7 @@ impl Checker {
         self.add(Rule::MessageMoved, operands::message_moved(message.node, before, after))
     }
 
-    /// ENUM_ADDED, ENUM_REMOVED: by name.
+    /// Reports added and removed enums, matched by name.
     fn compare_sibling_enums(&mut self, reader: &[EnumNode<'_>], writer: &[EnumNode<'_>]) -> Result<(), Stop> {
         for pair in &pairs(enum_names(writer), enum_names(reader)) {
             let outer = self.enter(pair.key);
@@ -163,7 +163,7 @@ impl Checker {
         Ok(())
     }
 
-    /// ENUM_CONST_ADDED, ENUM_CONST_REMOVED, ENUM_CONST_CHANGED: by number.
+    /// Reports added, removed and renamed enum constants, matched by number.
     fn compare_constants(&mut self, reader: &EnumNode<'_>, writer: &EnumNode<'_>) -> Result<(), Stop> {
         let (after, before) = (&reader.enumeration.constants, &writer.enumeration.constants);
         for pair in &pairs(before.iter().map(|was| was.number), after.iter().map(|is| is.number)) {

@@ -101,7 +101,7 @@ fn are_alike<'a>(reader: &MessageNode<'a>, writer: &MessageNode<'a>, next: &mut 
     })
 }
 
-/// By number, each with the name of its oneof.
+/// A message's fields in number order, each with the name of its oneof.
 fn fields<'a>(of: &MessageNode<'a>) -> Vec<(&'a Field, Option<&'a str>)> {
     let placed = of.message.placed_fields().map(|(field, oneof)| (field, oneof.map(|oneof| &*oneof.name)));
     let mut fields: Vec<_> = placed.collect();

@@ -34,7 +34,7 @@ impl Checker {
         self.compare_kinds(&reader.kind(), &writer.kind(), (reader, writer))
     }
 
-    /// FIELD_NAME_CHANGED, and the rules of labels.
+    /// Detects FIELD_NAME_CHANGED, and the rules of labels.
     fn compare_names_and_labels(&mut self, reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Result<(), Stop> {
         if reader.field.name != writer.field.name {
             self.add(Rule::FieldNameChanged, operands::field_names(reader, writer))?;
@@ -75,7 +75,7 @@ impl Checker {
         Ok(())
     }
 
-    /// FIELD_KIND_CHANGED, FIELD_SCALAR_KIND_CHANGED, FIELD_NAMED_TYPE_CHANGED.
+    /// Detects FIELD_KIND_CHANGED, FIELD_SCALAR_KIND_CHANGED, FIELD_NAMED_TYPE_CHANGED.
     fn type_rule(&mut self, reader: &Kind<'_>, writer: &Kind<'_>, of: Fields<'_>) -> Result<Option<Found>, Stop> {
         let found = match (reader, writer) {
             (Kind::Scalar(after), Kind::Scalar(before)) if after == before => None,
@@ -136,8 +136,8 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// FIELD_NUMERIC_LABEL_CHANGED, FIELD_STRING_OR_BYTES_LABEL_CHANGED: only labels that both sides write are compared, and
-/// only those of scalars of one kind.
+/// Detects FIELD_NUMERIC_LABEL_CHANGED, FIELD_STRING_OR_BYTES_LABEL_CHANGED: only labels that both sides write are
+/// compared, and only those of scalars of one kind.
 fn label_rule(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Option<Found> {
     if reader.field.label? == writer.field.label? {
         return None;

@@ -5,7 +5,7 @@ use super::operands::type_name;
 use crate::compat::model::impact::Impact;
 use crate::schema::protobuf::{Field, FieldType, Label, Message, Scalar};
 
-/// Reading singular as repeated, or required as optional, loses nothing.
+/// The data impact of a changed label. Reading singular as repeated, or required as optional, loses nothing.
 pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Impact {
     match (reader.label, writer.label) {
         (Some(Label::Repeated), _) | (Some(Label::Optional), Some(Label::Required)) => Impact::None,
@@ -19,7 +19,7 @@ pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Impact {
     if is_repeated(writer) && !is_repeated(reader) { Impact::Possible } else { Impact::None }
 }
 
-/// For a field that moved out of its oneof, or alone into another.
+/// The data impact for a field that moved out of its oneof, or alone into another.
 pub(crate) fn of_leaving(was: &Field, is: &Field) -> Impact {
     let is_single = matches!(is.label, None | Some(Label::Optional));
     let is_the_same = is_single && type_name(&is.field_type) == type_name(&was.field_type);
@@ -45,7 +45,7 @@ fn single_value(message: &Message) -> Option<Scalar> {
     }
 }
 
-/// For types of different kinds.
+/// The data impact for types of different kinds.
 pub(crate) fn of_kinds(reader: &FieldType, writer: &FieldType) -> Impact {
     if may_be_alike(reader, writer) { Impact::Possible } else { Impact::Certain }
 }

@@ -120,7 +120,7 @@ pub(crate) enum ScalarKind {
     Double,
 }
 
-/// Which of them a scalar is.
+/// The registry's compatibility group of a scalar type.
 pub(crate) fn scalar_kind(scalar: Scalar) -> ScalarKind {
     match scalar {
         Scalar::Int32 | Scalar::Int64 | Scalar::Uint32 | Scalar::Uint64 | Scalar::Bool => ScalarKind::Varint,

@@ -95,7 +95,7 @@ fn compare_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, writer: &Mess
     Ok(())
 }
 
-/// ONEOF_ADDED, ONEOF_REMOVED: by name.
+/// Reports added and removed oneofs, matched by name.
 fn one_sided(
     checker: &mut Checker,
     pair: &Pair<&str>,
@@ -161,14 +161,14 @@ fn compare_other_fields(
     Ok(())
 }
 
-/// FIELD_REMOVED, and REQUIRED_FIELD_REMOVED for a required one.
+/// Detects FIELD_REMOVED, and REQUIRED_FIELD_REMOVED for a required one.
 pub(crate) fn removed(checker: &mut Checker, field: &FieldNode<'_>) -> Result<(), Stop> {
     let required = field.field.label == Some(Label::Required);
     let rule = if required { Rule::RequiredFieldRemoved } else { Rule::FieldRemoved };
     checker.add(rule, operands::field_removed(field))
 }
 
-/// FIELD_ADDED, and REQUIRED_FIELD_ADDED for a required one. `before` is what the writer has in a oneof, if it does.
+/// Reports an added field. `before` is the writer's oneof member with that number, if any.
 pub(crate) fn added(
     checker: &mut Checker,
     field: &FieldNode<'_>,
@@ -179,7 +179,7 @@ pub(crate) fn added(
     checker.add(rule, operands::field_added(field, before))
 }
 
-/// ONEOF_FIELD_REMOVED. `now` is where the reader has the field, if it does.
+/// Reports a removed oneof member. `now` is its new place in the reader, if any.
 pub(crate) fn member_removed(
     checker: &mut Checker,
     impact: Impact,
@@ -191,7 +191,7 @@ pub(crate) fn member_removed(
     checker.add_with(impact, Rule::OneofFieldRemoved, operands::member_removed(field, oneof, now))
 }
 
-/// ONEOF_FIELD_ADDED.
+/// Detects ONEOF_FIELD_ADDED.
 pub(crate) fn member_added(checker: &mut Checker, field: &FieldNode<'_>, oneof: &Oneof) -> Result<(), Stop> {
     checker.add(Rule::OneofFieldAdded, operands::member_added(field, oneof))
 }

@@ -96,7 +96,7 @@ fn merged_into_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, before: &
     Ok(())
 }
 
-/// ONEOF_ADDED, ONEOF_REMOVED: by name.
+/// Reports added and removed oneofs, matched by name.
 fn compare_oneof_names(checker: &mut Checker, reader: &MessageNode<'_>, writer: &MessageNode<'_>) -> Result<(), Stop> {
     let (after, before) = (by_name(&reader.message.oneofs), by_name(&writer.message.oneofs));
     let names: BTreeSet<&str> = before.keys().chain(after.keys()).copied().collect();
@@ -124,7 +124,7 @@ fn dropped_whole<'a>(reader: &MessageNode<'_>, writer: &MessageNode<'a>, after: 
     writer.message.oneofs.iter().filter(dropped).map(|oneof| &*oneof.name).collect()
 }
 
-/// FIELD_REMOVED, REQUIRED_FIELD_REMOVED or, for the member of a oneof, ONEOF_FIELD_REMOVED.
+/// Detects FIELD_REMOVED, REQUIRED_FIELD_REMOVED or, for the member of a oneof, ONEOF_FIELD_REMOVED.
 fn lost(checker: &mut Checker, was: &Member<'_>) -> Result<(), Stop> {
     enter(checker, was);
     match was.oneof {
@@ -133,7 +133,7 @@ fn lost(checker: &mut Checker, was: &Member<'_>) -> Result<(), Stop> {
     }
 }
 
-/// FIELD_ADDED, REQUIRED_FIELD_ADDED or, for the member of a oneof, ONEOF_FIELD_ADDED.
+/// Detects FIELD_ADDED, REQUIRED_FIELD_ADDED or, for the member of a oneof, ONEOF_FIELD_ADDED.
 fn gained(checker: &mut Checker, is: &Member<'_>) -> Result<(), Stop> {
     enter(checker, is);
     match is.oneof {
@@ -142,7 +142,7 @@ fn gained(checker: &mut Checker, is: &Member<'_>) -> Result<(), Stop> {
     }
 }
 
-/// ONEOF_FIELD_MOVED_TO_TOP_LEVEL.
+/// Detects ONEOF_FIELD_MOVED_TO_TOP_LEVEL.
 fn kept(checker: &mut Checker, was: &Member<'_>, is: &Member<'_>) -> Result<(), Stop> {
     enter(checker, is);
     match (was.oneof, is.oneof) {

@@ -32,7 +32,7 @@ pub(crate) fn constant(node: Node<'_>, number: i32, reader: Option<&str>, writer
     Operands::new(subject, reader.unwrap_or_default(), writer.unwrap_or_default())
 }
 
-/// `before` is the field that the writer has in a oneof, if it does.
+/// The message operands for an added field. `before` is the writer's oneof member with that number, if any.
 pub(crate) fn field_added(field: &FieldNode<'_>, before: Option<(&Field, &Oneof)>) -> Operands {
     let subject = match before {
         Some((was, _)) if was.name != field.field.name => number(field),
@@ -101,7 +101,7 @@ pub(crate) fn whereabouts(was: &Field, is: &Field, oneof: Option<&Oneof>) -> Ope
     }
 }
 
-/// `now` is the field that the reader has elsewhere, if it does, and says where.
+/// The message operands for a removed oneof member. `now` is its new place in the reader, if any.
 pub(crate) fn member_removed(field: &FieldNode<'_>, oneof: &Oneof, now: Option<(&Field, Operand)>) -> Operands {
     let subject = match &now {
         Some((is, _)) if is.name != field.field.name => {

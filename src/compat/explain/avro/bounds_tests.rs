@@ -103,7 +103,7 @@ fn chain_of_unions(links: usize, innermost: &str) -> String {
 }
 
 #[test]
-fn a_long_chain_of_reasons_is_told_by_its_last_one() {
+fn a_long_chain_of_reasons_is_reported_by_its_last_one() {
     let thread = std::thread::Builder::new().stack_size(512 << 10);
     let compare_chains = || {
         let (old, new) = (schema(&chain_of_unions(600, "int")), schema(&chain_of_unions(600, "boolean")));

@@ -36,7 +36,7 @@ pub(crate) fn differences(
         fits
     };
     let listed = findings.list(outcome, MAX_FINDINGS);
-    let mut all: Vec<Finding> = listed.iter().map(|listed| teller.tell_listed(listed)).take_while(fits).collect();
+    let mut all: Vec<Finding> = listed.iter().map(|listed| teller.describe_listed(listed)).take_while(fits).collect();
     count_places(&mut all, |at| {
         let Listed { finding, whole } = listed[at];
         (cause(findings, whole.unwrap_or(finding)), cause(findings, finding))
@@ -97,7 +97,8 @@ pub(crate) fn difference(
     finding: &RawFinding,
     budget: &mut Budget,
 ) -> Finding {
-    Describer { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), budget }.tell(finding)
+    Describer { reader, writer, findings, renamed: HashMap::new(), missing: HashMap::new(), budget }
+        .describe_one(finding)
 }
 
 /// The only finding if the library throws. It has no path.
@@ -125,15 +126,17 @@ struct Describer<'s> {
 }
 
 impl Describer<'_> {
-    fn tell_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
+    fn describe_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
         match whole {
             // The details of a replaced type are not reported.
-            Some(whole) => Finding { because: None, whole: Some(Box::new(self.tell(whole))), ..self.tell(finding) },
-            None => self.tell(finding),
+            Some(whole) => {
+                Finding { because: None, whole: Some(Box::new(self.describe_one(whole))), ..self.describe_one(finding) }
+            }
+            None => self.describe_one(finding),
         }
     }
 
-    fn tell(&mut self, finding: &RawFinding) -> Finding {
+    fn describe_one(&mut self, finding: &RawFinding) -> Finding {
         let steps = self.findings.steps(finding.place);
         let last = match finding.breach {
             Breach::Name => Some("name".to_owned()),
@@ -145,7 +148,9 @@ impl Describer<'_> {
         let operands = self.operands(finding, &steps);
         let cause = match finding.breach {
             // A cause has no cause of its own.
-            Breach::Branch { reason, .. } => self.findings.first(reason).map(|reason| Box::new(self.tell(reason))),
+            Breach::Branch { reason, .. } => {
+                self.findings.first(reason).map(|reason| Box::new(self.describe_one(reason)))
+            }
             _ => None,
         };
         let (is_one_of_several, names) = (is_of_union(&steps), self.perhaps(finding));
@@ -242,7 +247,7 @@ fn is_of_union(steps: &[Step]) -> bool {
     of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Restart))
 }
 
-/// As the library writes it: a pointer into the reader's schema, `/` for its root.
+/// The Avro library's path of a finding: a pointer into the reader's schema, or `/` for its root.
 pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
     let mut path = String::new();
     for step in steps {

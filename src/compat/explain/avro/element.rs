@@ -32,7 +32,7 @@ pub(crate) fn of_field(schema: &Schema, field: &Field, record: &Record) -> Eleme
     }
 }
 
-/// `record Order`
+/// Names a type for a message, such as `record Order`.
 pub(crate) fn of_type(schema: &Schema, kind: &Kind) -> Element {
     let word = match kind {
         Kind::Record(record) if record.is_error => "error",

@@ -290,7 +290,7 @@ fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] ne
 }
 
 #[test]
-fn each_branch_that_is_gone_is_told() {
+fn each_branch_that_is_gone_is_reported() {
     let found = compare(&union(&["null"]), &union(&["null", "int", "string"]));
     let texts: Vec<String> = found.iter().map(|one| one.facts.writer.to_string()).collect();
     let reported: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
@@ -299,7 +299,7 @@ fn each_branch_that_is_gone_is_told() {
 
 /// Like `before` and `after` in a Debezium event.
 #[test]
-fn what_breaks_in_one_type_is_told_once() {
+fn what_breaks_in_one_type_is_reported_once() {
     let change = |kind: &str| {
         let value = record("Value", &[&format!("id: {kind}")]);
         record("R", &[&format!("before: {}", union(&["null", &value])), r#"after: ["null","Value"]"#, "now: Value"])
@@ -311,7 +311,7 @@ fn what_breaks_in_one_type_is_told_once() {
 }
 
 #[test]
-fn a_mended_text_keeps_all_else_as_it_was() {
+fn a_fixed_text_keeps_all_else_as_it_was() {
     let old = record("R", &[]);
     let new = "{ \"type\": \"record\", // a comment\n  \"name\": \"R\",\n  \"fields\": [\n    { \"name\": \"a\", \"type\": \"int\" } ] }";
     let found = difference(&old, new, Backward);

@@ -89,7 +89,7 @@ struct Loose {
     after: Option<usize>,
 }
 
-/// Those of the reader, and those of the writer.
+/// The unmatched fields of the reader and of the writer.
 fn loose(reader: &Record, writer: &Record) -> (Vec<Loose>, Vec<Loose>) {
     let (mut new, mut removed, mut after) = (Vec::new(), Vec::new(), None);
     let mut is_read = vec![false; writer.fields.len()];

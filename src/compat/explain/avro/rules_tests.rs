@@ -221,14 +221,14 @@ fn recursion_is_compared_once() {
 }
 
 #[test]
-fn a_pair_met_again_is_told_again_with_its_first_path() {
+fn a_pair_met_again_is_reported_again_with_its_first_path() {
     let two = |size: u32| record("R", &[&format!("a: {}", fixed("F", size)), "b: F"]);
     let twice = "FIXED_SIZE_MISMATCH /fields/0/type/size, FIXED_SIZE_MISMATCH /fields/0/type/size";
     says(&two(4), &two(8), twice, twice);
 }
 
 #[test]
-fn a_pair_first_met_in_a_union_is_told_with_a_path_from_there() {
+fn a_pair_first_met_in_a_union_is_reported_with_a_path_from_there() {
     let two = |size: u32| {
         let inner = record("In", &[&format!("f: {}", fixed("F", size))]);
         record("R", &[&format!("a: {}", union(&["null", &inner])), "b: F"])

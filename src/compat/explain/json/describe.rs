@@ -48,7 +48,7 @@ pub fn tag<'s>(schema: &'s Schema, branches: &[NodeId]) -> Option<&'s str> {
     first.filter(tells_apart).map(|property| &*property.name).min()
 }
 
-/// `object whose type is card`
+/// Names a branch by its discriminator, such as `object whose type is card`.
 pub fn tagged(schema: &Schema, branch: NodeId, tag: &str) -> Option<String> {
     let property = object(schema, branch)?.properties.iter().find(|property| *property.name == *tag)?;
     Some(format!("object whose {tag} is {}", value(only_value(schema, property.schema)?)))
@@ -302,7 +302,7 @@ fn limits<const N: usize>(all: [(&str, Option<String>); N]) -> String {
     collected.collect::<Vec<_>>().join(" and ")
 }
 
-/// In alphabetical order: that of the text is not known.
+/// Names an object by its properties, in alphabetical order.
 fn with_properties(object: &ObjectNode) -> String {
     let mut names: Vec<&str> = object.properties.iter().take(MAX_CANDIDATES).map(|property| &*property.name).collect();
     names.sort_unstable();

@@ -134,7 +134,7 @@ impl<'t> Source<'t> {
         None
     }
 
-    /// `#`, `#/definitions/x`, `#name`, or one of these after the schema's own `$id`.
+    /// Resolves a local reference: `#`, `#/definitions/x`, `#name`, or one of these after the schema's own `$id`.
     fn named(&self, reference: &str) -> Option<Cursor<'_, 't>> {
         let (document, fragment) = reference.split_once('#').unwrap_or((reference, ""));
         let is_own = |key: &str| self.json.get_text(key).is_some_and(|id| id.trim_end_matches('#') == document);

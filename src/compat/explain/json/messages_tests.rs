@@ -30,14 +30,14 @@ fn reported(rule: &str, old: &str, new: &str) -> (String, String) {
     for (draft, profile) in
         [FIRST_DRAFT, LATER].into_iter().flat_map(|draft| [(draft, &CONFLUENT_8_3), (draft, &CONFLUENT_7_9)])
     {
-        if let Some(reported) = told_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
+        if let Some(reported) = rendered_by(profile, rule, &of_a(old, draft), &of_a(new, draft)) {
             return reported;
         }
     }
     panic!("nobody tells {rule} between {old} and {new}");
 }
 
-fn told_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(String, String)> {
+fn rendered_by(profile: &Profile, rule: &str, old: &str, new: &str) -> Option<(String, String)> {
     let read = |text, reading| formats::read(Json, text, &[], reading, profile).ok();
     let (old_schema, new_schema) = (read(old, Reading::Stored)?, read(new, Reading::New)?);
     let all = differences(&new_schema, &old_schema, profile, Policy::Strict).ok()?;
@@ -561,7 +561,7 @@ fn check(rule: &str, old: &str, new: &str, render: &str, hint: &str) {
 }
 
 #[test]
-fn every_rule_is_told() {
+fn every_rule_is_reported() {
     for [rule, old, new, render, hint] in BREAKING {
         check(rule, old, new, render, hint);
     }
@@ -571,7 +571,7 @@ fn every_rule_is_told() {
 }
 
 #[test]
-fn every_bound_is_told() {
+fn every_bound_is_reported() {
     for [keyword, rule, beside, loose, tight] in BOUNDS {
         let (tighter, looser) =
             if keyword.starts_with("max") { ("DECREASED", "INCREASED") } else { ("INCREASED", "DECREASED") };
@@ -596,7 +596,7 @@ fn every_bound_is_told() {
 }
 
 #[test]
-fn what_is_said_of_the_rest_is_told() {
+fn what_is_said_of_the_rest_is_reported() {
     for [keyword, rule, beside, rest] in RESTS {
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
         let (nothing, texts) = (with("false"), with(r#"{"type":"string"}"#));
@@ -636,7 +636,7 @@ fn what_has_no_type_is_anything_with_its_keywords() {
         (r#""minItems":1"#, "limits for arrays"),
         (r#""items":{"type":"string"}"#, "items"),
     ] {
-        let render = told_by(
+        let render = rendered_by(
             &CONFLUENT_8_3,
             "TYPE_CHANGED",
             &of_a(r#"{"type":"null"}"#, FIRST_DRAFT),
@@ -652,7 +652,7 @@ fn what_has_no_type_is_anything_with_its_keywords() {
 #[test]
 fn a_format_may_refuse_texts_in_every_draft() {
     let so = |draft, old, new| {
-        let reported = told_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
+        let reported = rendered_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
         reported.unwrap().0.rsplit_once(", ").unwrap().1.to_owned()
     };
     let may_reject = "so this schema may reject data that version 3 allows";
@@ -667,7 +667,7 @@ fn a_format_may_refuse_texts_in_every_draft() {
 
 /// A weaker branch is not the cause if all branches together are as strict as before.
 #[test]
-fn what_only_moved_is_told_as_a_whole() {
+fn what_only_moved_is_reported_as_a_whole() {
     let whole = r#"{"properties":{"b":{"type":"string"}},"required":["b"]}"#;
     let in_parts = r#"{"properties":{"b":{"type":"string"}},"allOf":[{"required":["b"]}]}"#;
     let read =
@@ -720,7 +720,7 @@ fn a_hint_leads_into_no_advice() {
     r#"{"allOf":[{"properties":{"b":{"type":"string"}}},{"required":["b"]}]}"#,
     r#"{"allOf":[{"properties":{"b":{"type":"string"}},"required":["b"]},{"required":["b"]}]}"#
 )]
-fn what_nobody_looked_into_is_not_told_for_certain(#[case] old: &str, #[case] new: &str) {
+fn what_nobody_looked_into_is_not_reported_for_certain(#[case] old: &str, #[case] new: &str) {
     let read = |text: &str| formats::read(Json, &of_a(text, FIRST_DRAFT), &[], Reading::New, &CONFLUENT_8_3).unwrap();
     let all = differences(&read(new), &read(old), &CONFLUENT_8_3, Policy::Strict).unwrap();
     let breaking = all.into_iter().find(|one| one.breaks).unwrap();

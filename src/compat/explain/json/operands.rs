@@ -26,7 +26,7 @@ pub fn work(found: &RawFinding, reader: &Schema, writer: &Schema) -> usize {
     found.old.map_or(0, values) + found.new.map_or(0, values)
 }
 
-/// `old` is the writer's side, and `new` the reader's.
+/// The message operands of a finding. `old` is the writer's side, and `new` the reader's.
 pub fn operands(found: &RawFinding, reader: &Schema, writer: &Schema) -> Operands {
     let part = |at: At| Part { schema: if at.side == Side::Reader { reader } else { writer }, id: at.id };
     let (reader, writer) = match (found.new.map(part), found.old.map(part)) {

@@ -141,7 +141,7 @@ impl<'s> Subsumption<'s> {
         is_lost && !self.is_cut
     }
 
-    /// For oneOf, the other branches must also reject the data.
+    /// Whether one branch accepts all data of the old schema. For oneOf, the other branches must also reject the data.
     fn one_accepts(&mut self, branches: &[At], criterion: Criterion, old: At) -> bool {
         self.charge(branches.len());
         let Some(subsumption) = branches.iter().position(|new| self.accepts(*new, old)) else { return false };

@@ -409,7 +409,7 @@ fn bombs_are_answered_within_bounds() {
 
 /// A recursive description would grow exponentially.
 #[test]
-fn branches_that_are_the_whole_schema_are_told_in_few_words() {
+fn branches_that_are_the_whole_schema_are_reported_in_few_words() {
     let text = |keyword: &str| {
         let branch = |at| format!(r##"{{"$ref":"#","description":"{at}"}}"##);
         let all = (0..200).map(branch).collect::<Vec<_>>().join(",");
@@ -420,7 +420,7 @@ fn branches_that_are_the_whole_schema_are_told_in_few_words() {
 }
 
 #[test]
-fn a_choice_between_branches_is_told() {
+fn a_choice_between_branches_is_reported() {
     let old = read(r#"{"oneOf":[{"type":"integer"},{"type":"integer","maximum":5}]}"#);
     let new = read(r#"{"oneOf":[{"type":"number"},{"type":"null"}]}"#);
     let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Budget::default()).unwrap();
@@ -429,7 +429,7 @@ fn a_choice_between_branches_is_told() {
 }
 
 #[test]
-fn every_difference_has_a_sentence_and_what_mends_it_does() {
+fn every_difference_has_a_sentence_and_what_fixes_it_does() {
     let tables = [SCALARS, OBJECTS, ARRAYS, COMBINATIONS, LATER_DRAFTS];
     let rules = rules(&CONFLUENT_8_3);
     let mut changes = 0;
@@ -458,7 +458,7 @@ fn every_difference_has_a_sentence_and_what_mends_it_does() {
 
 /// The registry turns `enum` beside `type` into a synthetic allOf.
 #[test]
-fn values_that_an_enum_beside_a_type_lost_are_told() {
+fn values_that_an_enum_beside_a_type_lost_are_reported() {
     let old = r#"{"properties":{"a":{"type":"string","enum":["A","B","C"]}}}"#;
     let new = r#"{"properties":{"a":{"type":"string","enum":["A"]}}}"#;
     let rules = rules(&CONFLUENT_8_3);
@@ -491,7 +491,7 @@ fn mutual(count: usize, kind: &str) -> Schema {
 }
 
 #[test]
-fn what_is_reached_on_many_ways_is_compared_once_and_told_in_part() {
+fn what_is_reached_on_many_ways_is_compared_once_and_reported_in_part() {
     for count in [30, 300, 2_000] {
         for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
             let (old, new) = (mutual(count, "string"), mutual(count, "integer"));
@@ -508,7 +508,7 @@ fn what_is_reached_on_many_ways_is_compared_once_and_told_in_part() {
 }
 
 #[test]
-fn the_nearest_that_breaks_is_told_where_the_list_is_cut() {
+fn the_nearest_that_breaks_is_reported_where_the_list_is_cut() {
     let old = r#"{"properties":{"many":{"properties":{"X":{}}},"z":{"type":"string"}}}"#;
     let wide = |kind: &str, tag: &str| {
         let many = (0..25_000).map(|at| format!(r#""{tag}{at}":{{}}"#)).collect::<Vec<_>>().join(",");

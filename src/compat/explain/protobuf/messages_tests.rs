@@ -424,7 +424,7 @@ fn reported(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
     r#"fields of several oneofs moved into oneof "A.q", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
-fn every_rule_is_told(
+fn every_rule_is_reported(
     #[case] old: &str,
     #[case] new: &str,
     #[case] direction: Direction,
@@ -601,7 +601,7 @@ fn every_rule_is_told(
     "FIELD_MOVED_TO_EXISTING_ONEOF",
     r#"move field "b" out of oneof "A.o""#
 )]
-fn what_a_hint_names_mends(
+fn what_a_hint_names_fixes(
     #[case] old: &str,
     #[case] new: &str,
     #[case] direction: Direction,

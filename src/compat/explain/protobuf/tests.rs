@@ -43,7 +43,7 @@ fn both_ways(old: &str, new: &str, rules: ProtobufRules) -> (String, String) {
     (listed(&between(&new, &old, rules)), listed(&between(&old, &new, rules)))
 }
 
-/// Both sets of oneof rules say the same here.
+/// Asserts the findings under both variants of the oneof rules.
 fn assert_both(old: &str, new: &str, backward: &str, forward: &str) {
     for rules in [by_name(), by_origin()] {
         assert_eq!(both_ways(old, new, rules), (backward.to_owned(), forward.to_owned()), "{old} -> {new}");
@@ -467,7 +467,7 @@ fn nested_messages_are_compared_as_deep_as_they_are_read() {
 
 /// Every difference names its message: a long name and many fields multiply.
 #[test]
-fn what_is_told_is_bounded() {
+fn what_is_reported_is_bounded() {
     let name = "A".repeat(100_000);
     let fields = (1..20_000).map(|n| format!("optional int32 a{n} = {n};")).collect::<String>();
     let text = |fields: &str| format!("message {name} {{ {fields} }}");

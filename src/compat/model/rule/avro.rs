@@ -20,7 +20,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// As the library writes it.
+    /// The rule's name as the library writes it.
     pub fn name(self) -> &'static str {
         match self {
             Rule::NameMismatch => "NAME_MISMATCH",

@@ -20,7 +20,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// As the registry writes it, such as `READER_FIELD_MISSING_DEFAULT_VALUE`.
+    /// The rule's name as the registry writes it, such as `READER_FIELD_MISSING_DEFAULT_VALUE`.
     pub fn name(self) -> &'static str {
         match self {
             Rule::SchemaTypeChanged => "SCHEMA_TYPE_CHANGED",

@@ -155,7 +155,7 @@ impl File<'_> {
     }
 }
 
-/// `.a.b`, `.a` and the empty scope.
+/// The scopes to search, innermost first: `.a.b`, `.a` and the empty scope.
 fn enclosing(scope: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(scope), |scope| Some(scope.rsplit_once('.')?.0))
 }

@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn what_java_refuses_is_refused() {
+    fn what_java_refuses_is_rejected() {
         let bad = ["[a", "(a", "a)", "*a", "a{", "{a}", "a{2,1}", "[b-a]", r"\", r"\i", r"\p{Foo}", "(?<1>a)", "a**"];
         for bad in bad.into_iter().chain([r"[a-\d]", r"[\1]", "[&&&]", "a{3}*"]) {
             assert!(check(bad).is_err(), "{bad}");

@@ -286,7 +286,7 @@ impl Parser<'_> {
         Err(Syntax("a group of an unknown kind"))
     }
 
-    /// After `[`.
+    /// Parses a character class, after its `[`.
     pub(super) fn class(&mut self) -> Parsed<Set> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {

@@ -377,7 +377,7 @@ impl<'v> Loader<'_, 'v> {
         Ok(array(ArrayNode { items: (!items.is_empty()).then_some(items), ..untyped_array() }))
     }
 
-    /// After `prefixItems` these are the rest.
+    /// Parses `items`, which covers the items after any `prefixItems`.
     fn items(&mut self, place: Place, object: &'v Object<'v>, value: &'v Value<'v>) -> Result<Kind, ParseError> {
         let has_prefix = matches!(object.get("prefixItems"), Some(Value::Array(items)) if !items.is_empty());
         let mut node = untyped_array();

@@ -85,7 +85,7 @@ pub(super) fn any_number(value: &Value) -> Result<Number, ParseError> {
     }
 }
 
-/// `Number.intValue()`, also of fractions.
+/// Converts a number as Java's `Number.intValue()` does, truncating fractions.
 pub(super) fn int(value: &Value) -> Result<i32, ParseError> {
     any_number(value).map(|number| number.int())
 }

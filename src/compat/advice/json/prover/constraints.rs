@@ -203,7 +203,7 @@ impl<'v> Prover<'_, '_, 'v> {
             })
     }
 
-    /// Exactly one branch accepts the data.
+    /// Whether exactly one branch accepts the data.
     fn fits_only_one(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let parts = self.adviser.parts(constraint.side, constraint.part, branches(constraint.value));
         let side = constraint.side;

@@ -14,7 +14,7 @@ pub(crate) struct Limit {
 }
 
 impl Limit {
-    /// `sign` is -1 for a lower one.
+    /// Parses a numeric limit. `sign` is -1 for a lower limit.
     pub fn of(text: &str, sign: i128, is_in: bool) -> Option<Limit> {
         let whole = text.parse::<i128>().ok().and_then(|whole| whole.checked_mul(sign));
         Some(Limit { double: text.parse::<f64>().ok()? * sign as f64, whole, is_in })
@@ -45,7 +45,7 @@ pub(crate) fn upper(object: &Object<'_>) -> Option<Limit> {
     limit(object, "maximum", "exclusiveMaximum", 1)
 }
 
-/// Negated, so that a smaller value is stricter for both bounds.
+/// The lower limit. Negated, so that a smaller value is stricter for both bounds.
 pub(crate) fn lower(object: &Object<'_>) -> Option<Limit> {
     limit(object, "minimum", "exclusiveMinimum", -1)
 }

@@ -30,7 +30,7 @@ pub enum Change {
 }
 
 impl Bound {
-    /// As it is written in a schema.
+    /// The keyword as it is written in a schema.
     pub fn keyword(self) -> &'static str {
         self.row().0
     }

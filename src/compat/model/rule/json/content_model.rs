@@ -84,7 +84,7 @@ impl Listing {
 }
 
 impl Rest {
-    /// As it is written in a schema.
+    /// The keyword as it is written in a schema.
     pub fn keyword(self) -> &'static str {
         self.row().0
     }

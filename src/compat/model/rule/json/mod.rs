@@ -83,7 +83,7 @@ enum Verdict {
 }
 
 impl Rule {
-    /// As the registry writes it.
+    /// The rule's name as the registry writes it.
     pub fn name(self) -> &'static str {
         self.row().0
     }
