@@ -18,9 +18,11 @@ const LEADER: &str = "schema_registrar_leader ";
 const TIMEOUT: Duration = Duration::from_secs(900);
 
 async fn create(api: &Api<Schema>, at: usize) {
-    let fields: Vec<_> = (0..64)
-        .map(|it| json!({"name": format!("field_{it:06}"), "type": ["null", "string"], "default": null}))
-        .collect();
+    // Random names keep the text from compressing unrealistically well.
+    let mut rng = fastrand::Rng::with_seed(at as u64);
+    let mut name = || (0..12).map(|_| rng.lowercase()).collect::<String>();
+    let fields: Vec<_> =
+        (0..64).map(|_| json!({"name": name(), "type": ["null", "string"], "default": null})).collect();
     let text = json!({"type": "record", "name": format!("R{at}"), "fields": fields}).to_string();
     let spec = serde_json::from_value(json!({"schema": text})).expect("a spec");
     api.create(&Default::default(), &Schema::new(&format!("s{at}"), spec)).await.expect("it is created");

@@ -27,6 +27,8 @@ use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 use crate::sync::lock;
 
+/// Bounds the burst at start-up. Far above the width of a lane, so that slow registries do not use it up.
+const MAX_RUNNING: u16 = 2048;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 
@@ -84,18 +86,19 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
             *lock(&of_errors.rejected_at) = Some(std::time::Instant::now());
         }
     });
-    let stream = watch_kind(events.boxed(), input.writer, move |event| {
-        K::on_event(&shared, event);
-        let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
-        if was_synced {
-            K::on_relist(&shared);
-        }
-    });
+    let stream =
+        watch_kind(events.modify(|it| it.0.iter_mut().for_each(K::compact)).boxed(), input.writer, move |event| {
+            K::on_event(&shared, event);
+            let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
+            if was_synced {
+                K::on_relist(&shared);
+            }
+        });
     // Status writes must not trigger a reconcile.
     let relevant = predicates::generation.combine(predicates::annotations);
     let stream = stream.predicate_filter(relevant, PredicateConfig::default());
     Controller::for_stream(stream, input.store)
-        .with_config(Config::default())
+        .with_config(Config::default().concurrency(MAX_RUNNING))
         .reconcile_on(as_triggers(input.queue))
         .graceful_shutdown_on(async move {
             // A dropped sender also means shutdown.

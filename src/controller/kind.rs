@@ -22,6 +22,9 @@ use crate::reconcile::subject_config::readiness;
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
+    /// Shrinks the object before it is cached.
+    fn compact(&mut self) {}
+
     /// None if its reconciles are not limited.
     fn lane(&self, context: &Context) -> Option<Lane>;
 
@@ -87,6 +90,10 @@ impl Kind for SubjectConfig {
 }
 
 impl Kind for Schema {
+    fn compact(&mut self) {
+        super::packed::pack(self);
+    }
+
     fn lane(&self, context: &Context) -> Option<Lane> {
         lane(context, key_of(self).registry(&self.spec.registry_ref), is_converged(self))
     }
@@ -104,7 +111,7 @@ impl Kind for Schema {
     }
 
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
-        schema::reconcile(self, context).await
+        schema::reconcile(&super::packed::unpack(self), context).await
     }
 }
 

@@ -63,3 +63,26 @@ impl Lanes {
         permit
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_full_lane_enqueues_in_order_and_skips_deleted_objects() {
+        let (lanes, (sender, mut enqueued)) = (Lanes::default(), tokio::sync::mpsc::unbounded_channel());
+        let key = |name: &str| ObjectKey { namespace: String::new(), name: name.into() };
+        let enter = |name, is_converged| {
+            let (sender, lane) = (sender.clone(), Lane { registry: key("r"), is_converged, width: 1 });
+            lanes.enter(key(name), lane, move |it| it.name != "deleted" && sender.send(it.name.clone()).is_ok())
+        };
+        let first = enter("a", true).unwrap();
+        assert!(["deleted", "b", "b", "c"].into_iter().all(|name| enter(name, true).is_none()));
+        assert!(enter("edited", false).is_some());
+        drop(first);
+        for name in ["b", "c"] {
+            assert_eq!(enqueued.recv().await.unwrap(), name);
+            assert!(enter(name, true).is_some());
+        }
+    }
+}

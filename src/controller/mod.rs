@@ -16,6 +16,7 @@ mod lanes;
 mod lease;
 mod monitor;
 mod namespaces;
+mod packed;
 mod registry_state;
 mod released;
 mod run;

@@ -220,7 +220,7 @@ impl Sweep {
     }
 
     async fn tick(&mut self) {
-        if !self.context.is_leader() || is_registry_paused(&self.connection, &self.context) {
+        if is_registry_paused(&self.connection, &self.context) {
             return;
         }
         self.ticks += 1;
@@ -228,6 +228,10 @@ impl Sweep {
             self.context.queues.registries.enqueue(self.connection.registry.clone());
         }
         self.check_global().await;
+        // A standby needs only the global settings, for the webhook.
+        if !self.context.is_leader() {
+            return;
+        }
         let lanes = self.connection.drift_lanes();
         let configs = self.claims(&self.context.env.config_claims);
         stream::iter(configs).for_each_concurrent(lanes, |config| self.check_config(config)).await;

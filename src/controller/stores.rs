@@ -119,7 +119,9 @@ pub const WATCH_SECONDS: u32 = 20;
 pub type Events<K> = BoxStream<'static, Result<watcher::Event<K>, watcher::Error>>;
 
 pub fn events<K: Resource + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static>(api: Api<K>) -> Events<K> {
-    watcher(api, watcher::Config::default().timeout(WATCH_SECONDS)).backoff(WatchBackoff::default()).boxed()
+    watcher(api, watcher::Config::default().timeout(WATCH_SECONDS).page_size(100))
+        .backoff(WatchBackoff::default())
+        .boxed()
 }
 
 /// The events of a kind that is not watched: an empty list.

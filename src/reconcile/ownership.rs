@@ -3,7 +3,7 @@
 //! The key is the registry's identity and the subject without the default context. The oldest resource whose registry
 //! resource exists is the owner.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use kube::ResourceExt;
 
@@ -42,7 +42,7 @@ pub enum Claim {
 #[derive(Debug, Default)]
 pub struct Ownership {
     by_object: HashMap<ObjectKey, Claimant>,
-    by_subject: HashMap<String, BTreeSet<ObjectKey>>,
+    by_subject: HashMap<String, Vec<ObjectKey>>,
 }
 
 impl Ownership {
@@ -53,7 +53,8 @@ impl Ownership {
         }
         let mut rivals = self.remove(&claimant.object);
         rivals.extend(self.rivals(&claimant));
-        self.by_subject.entry(claimant.subject.clone()).or_default().insert(claimant.object.clone());
+        let objects = self.by_subject.entry(claimant.subject.clone()).or_insert_with(|| Vec::with_capacity(1));
+        objects.insert(objects.partition_point(|it| *it < claimant.object), claimant.object.clone());
         self.by_object.insert(claimant.object.clone(), claimant);
         rivals.sort();
         rivals.dedup();
@@ -64,7 +65,7 @@ impl Ownership {
     pub fn remove(&mut self, object: &ObjectKey) -> Vec<ObjectKey> {
         let Some(claimant) = self.by_object.remove(object) else { return Vec::new() };
         if let Some(objects) = self.by_subject.get_mut(&claimant.subject) {
-            objects.remove(object);
+            objects.retain(|it| it != object);
             if objects.is_empty() {
                 self.by_subject.remove(&claimant.subject);
             }

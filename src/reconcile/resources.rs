@@ -33,6 +33,7 @@ pub trait Resources: Send + Sync {
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
+    /// Its `spec.schema` may be compressed, so read only the other fields.
     fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>>;
     fn schemas(&self) -> Vec<Arc<Guarded<Schema>>>;
     /// Reads the text that `spec.schemaFrom` names.

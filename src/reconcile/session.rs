@@ -48,6 +48,27 @@ impl Session {
         self.env.subject_locks.acquire(&self.identity(), subject).await
     }
 
+    /// In a dry run, the supported settings that a subject's SubjectConfig would apply before its Schema.
+    pub fn planned_settings(&self, subject: &Subject) -> Settings {
+        if self.env.mode != RunMode::OneShot || !self.connection.client.has_settings() {
+            return Settings::new();
+        }
+        let owners = self.env.claimants(
+            crate::api::ManagedKind::SubjectConfig,
+            subject.without_default_context(),
+            &self.identity(),
+        );
+        let spec = owners.first().and_then(|key| self.env.with_config(key, |it| it.spec.clone()));
+        let all = spec.into_iter().flat_map(|it| {
+            [
+                ("compatibilityPolicy", it.compatibility_policy),
+                ("compatibilityGroup", it.compatibility_group),
+                ("mode", it.mode.map(|mode| mode.to_string())),
+            ]
+        });
+        all.filter_map(|(name, value)| Some((name.to_owned(), value?.into()))).collect()
+    }
+
     /// Turns a rejected write into an error. `action` completes "cannot …".
     pub fn accepted(
         &self,

@@ -19,3 +19,32 @@ impl WriteGate {
         lock(&self.0).is_some_and(|deadline| Instant::now() < deadline)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use crate::registry::{BaseUrl, Client, ClientConfig};
+
+    #[tokio::test]
+    async fn an_expired_gate_stops_a_write_before_it_is_sent() {
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let base = BaseUrl::parse(&format!("http://{}", server.local_addr().unwrap())).unwrap();
+        let client = Client::new(ClientConfig {
+            base,
+            timeout: Duration::from_millis(50),
+            requests_per_second: 100,
+            max_reply_bytes: 100,
+        })
+        .unwrap();
+        let (gate, subject) = (WriteGate::default(), crate::schema::Subject::parse("a").unwrap());
+        client.require(gate.clone());
+        for (seconds, sent) in [(0, 0), (600, 1)] {
+            gate.open_until(Some(Instant::now() + Duration::from_secs(seconds)));
+            assert!(client.delete_subject(&subject, false).await.is_err());
+            assert_eq!(client.labelled_counts().iter().map(|it| it.3).sum::<u64>(), sent);
+        }
+    }
+}

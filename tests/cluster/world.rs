@@ -91,12 +91,12 @@ impl World {
 
     /// Asserts that RBAC denied none of the operator's requests.
     pub fn assert_nothing_forbidden(&self) {
-        let asked = self.asked_by_operator().split_off(self.excused.load(Ordering::SeqCst));
+        let asked = self.forbidden().split_off(self.excused.load(Ordering::SeqCst));
         // On a slow machine an event may be emitted in a terminating namespace, which forbids creation.
         let is_late = |entry: &AuditEntry| {
             (entry.namespace == "going" || entry.namespace.starts_with("delete-")) && entry.resource == "events"
         };
-        let forbidden: Vec<_> = asked.into_iter().filter(|entry| entry.code == 403 && !is_late(entry)).collect();
+        let forbidden: Vec<_> = asked.into_iter().filter(|entry| !is_late(entry)).collect();
 
         assert!(forbidden.is_empty(), "the operator asked for what it may not: {forbidden:#?}");
     }
@@ -104,7 +104,11 @@ impl World {
     /// Makes [`assert_nothing_forbidden`](Self::assert_nothing_forbidden) ignore earlier requests. A restarted API
     /// server denies everything until it has loaded RBAC.
     pub fn excuse_forbidden(&self) {
-        self.excused.store(self.asked_by_operator().len(), Ordering::SeqCst);
+        self.excused.store(self.forbidden().len(), Ordering::SeqCst);
+    }
+
+    fn forbidden(&self) -> Vec<AuditEntry> {
+        crate::harness::audit::read_forbidden(&self.server.folder().join("audit.log"), chart::USER)
     }
 }
 

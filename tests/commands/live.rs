@@ -269,3 +269,30 @@ async fn credentials_and_tls_come_from_files() {
     it.expect(&format!("{line} wrong --ca-file ca"), 2, "rejected the credentials").await;
     it.expect(&format!("{line} right --ca-file ca"), 3, "1 new").await;
 }
+
+#[rstest::rstest]
+#[case("SubjectConfig", "a", "compatibility: FULL", 1)]
+#[case("SubjectConfig", "a", "compatibility: FORWARD", 3)]
+#[case("SubjectConfig", "a", "compatibilityPolicy: LENIENT", 3)]
+#[case("SchemaRegistry", "default", "urls: ['http://unused.example'], global: {compatibility: NONE}", 3)]
+#[tokio::test]
+async fn settings_of_the_same_change_apply_first(
+    #[case] kind: &str,
+    #[case] name: &str,
+    #[case] spec: &str,
+    #[case] code: i32,
+) {
+    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    let (old, plan) = (r#"{"type":"object"}"#, format!("plan --registry {}", fake.url()));
+    fake.behind("POST", "/subjects/a/versions", json!({"schemaType": "JSON", "schema": old}));
+    it.write("a.yaml", manifest("a", "schemaType: JSON", old));
+    it.commit();
+    it.write("a.yaml", manifest("a", "schemaType: JSON", r#"{"type":"object","properties":{"b":{"type":"string"}}}"#));
+    it.expect(&plan, 1, "OPEN_CONTENT_MODEL").await;
+    it.write(
+        "b.yaml",
+        format!("apiVersion: schemaregistrar.dev/v1alpha1\nkind: {kind}\nmetadata: {{name: {name}}}\nspec: {{{spec}}}"),
+    );
+    it.expect(&plan, code, "Schema a: ").await;
+    it.expect("check --against-git HEAD", i32::from(code == 1), "Schema a: ").await;
+}

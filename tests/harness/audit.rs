@@ -45,6 +45,11 @@ pub fn read_of(log: &Path, user: &str) -> Vec<AuditEntry> {
     found
 }
 
+/// Reads the requests of one user that were answered with 403.
+pub fn read_forbidden(log: &Path, user: &str) -> Vec<AuditEntry> {
+    entries(log, |line| line.contains(r#""code":403"#)).into_iter().filter(|entry| entry.user == user).collect()
+}
+
 fn entries(log: &Path, wanted: impl Fn(&str) -> bool) -> Vec<AuditEntry> {
     let text = fs::read_to_string(log).unwrap_or_else(|error| panic!("cannot read {}: {error}", log.display()));
     // An unterminated last line is still being written.

@@ -68,5 +68,13 @@ subjects:
 
 {{/* `helm upgrade --reuse-values` from 0.1.0 leaves newer values unset. */}}
 {{- define "schema-registrar.replicas" -}}
-{{- ternary .Values.replicaCount 2 (hasKey .Values "replicaCount") -}}
+{{- $wanted := ternary .Values.replicaCount 2 (hasKey .Values "replicaCount") -}}
+{{- if include "schema-registrar.replacesUnelected" . }}{{ min 1 $wanted }}{{ else }}{{ $wanted }}{{ end -}}
+{{- end -}}
+
+{{/* Not empty if the running pod takes no lease. Kubernetes would scale that pod up before replacing it. */}}
+{{- define "schema-registrar.replacesUnelected" -}}
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
+{{- if not (contains "--leader-elect" (toJson .spec.template.spec.containers)) }}true{{ end -}}
+{{- end -}}
 {{- end -}}

@@ -8,7 +8,7 @@ metadata:
 spec:
   replicas: {{ include "schema-registrar.replicas" . }}
   strategy:
-    type: {{ .Values.strategy | default "Recreate" }}
+    type: {{ if include "schema-registrar.replacesUnelected" . }}Recreate{{ else }}{{ .Values.strategy | default "Recreate" }}{{ end }}
   selector:
     matchLabels:
       {{- include "schema-registrar.selector" . | nindent 6 }}

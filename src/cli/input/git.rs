@@ -20,6 +20,8 @@ pub struct Repository<'a> {
 
 fn command(directory: &Path) -> Command {
     let mut git = Command::new("git");
+    // Set in hooks, where it would make any directory look like the top level.
+    git.env_remove("GIT_DIR");
     git.arg("-C").arg(directory).args([
         "--literal-pathspecs",
         "-c",

@@ -126,7 +126,17 @@ impl Selection {
         self.is_named(path) || is_visible && is_wanted && !self.project.excludes(&path.to_string_lossy())
     }
 
-    pub fn read(&self) -> Result<Tree, CliError> {
+    /// A note if there are schema files beside the manifests, which a user may expect to be checked.
+    pub fn unread(&self) -> Option<String> {
+        let files =
+            Selection::plain(&self.paths, self.project.clone()).files().ok().filter(|_| self.roots.is_empty())?;
+        let first = files.iter().find(|it| matches!(&*extension(it), "avsc" | "proto"))?;
+        Some(format!(
+            "plain schema files such as {first:?} were not read; list their directory under include in registrar.yaml"
+        ))
+    }
+
+    fn files(&self) -> Result<std::collections::BTreeSet<PathBuf>, CliError> {
         let mut files = std::collections::BTreeSet::new();
         for path in &self.paths {
             if !on_disk(path).is_dir() {
@@ -141,8 +151,12 @@ impl Selection {
                 files.extend(Some(file).filter(|it| self.includes(it) && it.is_file()));
             }
         }
+        Ok(files)
+    }
+
+    pub fn read(&self) -> Result<Tree, CliError> {
         let mut tree = Tree::new();
-        for file in files {
+        for file in self.files()? {
             tree.extend(self.parse(&file, &read_text(&file, MAX_MIB)?)?.map(|it| (file, it)));
         }
         Ok(tree)
@@ -162,8 +176,14 @@ impl Selection {
         }
         match document::parse(&shown(path), text) {
             Ok(all) => Ok(Some(Content::Resources(all.into_iter().filter_map(Resource::new).collect()))),
-            // Such as another application's Helm template.
-            Err(_) if text.contains("{{") && !text.contains("schemaregistrar.dev") && !self.is_named(path) => Ok(None),
+            // Such as another application's Helm template, or YAML with custom tags.
+            Err(_)
+                if (text.contains("{{") || text.contains(" !"))
+                    && !text.contains("schemaregistrar.dev")
+                    && !self.is_named(path) =>
+            {
+                Ok(None)
+            }
             Err(error) => Err(error),
         }
     }

@@ -83,7 +83,9 @@ impl Baseline {
             };
             let is_gone =
                 catalog.of_subject("Schema", &subject).chain(catalog.named("Schema", old.key.clone())).next().is_none();
-            is_gone.then(|| format!("Schema {:?} was removed; subject {subject:?} {effect}", old.key.name))
+            is_gone.then(|| {
+                format!("Schema {:?} is only in the base; if it is removed, subject {subject:?} {effect}", old.key.name)
+            })
         };
         self.latest.resources.iter().filter_map(|it| note(it)).collect()
     }

@@ -79,7 +79,7 @@ pub async fn review(
                 entry.summary = status.plan.unwrap_or_default();
             }
             Object::Registry(it) if urls.is_empty() || urls.contains(&url_identity(&it.spec)) => {
-                notes.extend(report_global(&it.spec, entry, &remote).await?)
+                report_global(&it.spec, entry, &remote).await?
             }
             _ => {}
         }
@@ -114,13 +114,13 @@ fn manifests(catalog: &Catalog, checked: &Checked, remote: &Remote) -> Manifests
     }
     let flags = &remote.session.connection.resource.spec;
     for (key, declared) in registries {
-        let SchemaRegistrySpec { context, role, verdict, implementation, mut headers, .. } =
+        let SchemaRegistrySpec { global, context, role, verdict, implementation, mut headers, .. } =
             declared.map_or(flags, |it| &it.spec).clone();
         headers.retain(|it| {
             it.value.is_some() && !flags.headers.iter().any(|own| own.name.eq_ignore_ascii_case(&it.name))
         });
         headers.extend(flags.headers.clone());
-        let spec = SchemaRegistrySpec { context, role, verdict, implementation, headers, ..flags.clone() };
+        let spec = SchemaRegistrySpec { global, context, role, verdict, implementation, headers, ..flags.clone() };
         all.registries.push(SchemaRegistry { metadata: metadata(&key), spec, status: None });
     }
     all
@@ -193,27 +193,22 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mu
     let violations = work.evaluate().violations;
     if !violations.is_empty() {
         details.entry.summary = format!(
-            "not {} compatible by Confluent's rules; this registry cannot check the change in advance",
+            "not {} compatible by the closest known rules; this registry cannot check the change in advance",
             work.level
         );
         details.add_violations(violations);
     }
 }
 
-async fn report_global(
-    spec: &SchemaRegistrySpec,
-    entry: &mut Entry,
-    remote: &Remote,
-) -> Result<Option<String>, CliError> {
+async fn report_global(spec: &SchemaRegistrySpec, entry: &mut Entry, remote: &Remote) -> Result<(), CliError> {
     let mut desired = settings::declared(&spec.global);
     desired.retain(|name, _| settings::is_supported(&remote.session, name));
     let actual =
         settings::read(&remote.session, context_of(spec).map_or(Scope::Global, Scope::Context), &desired).await?;
     entry.changes =
         settings::changes(&desired, &actual).iter().map(|(name, value)| format!("~ {name}: {value}")).collect();
-    if entry.changes.is_empty() {
-        return Ok(None);
+    if !entry.changes.is_empty() {
+        (entry.action, entry.summary) = (Action::Update, "would apply spec.global".into());
     }
-    (entry.action, entry.summary) = (Action::Update, "would apply spec.global".into());
-    Ok(Some("the Schemas were checked under the current global settings, not the declared ones".into()))
+    Ok(())
 }

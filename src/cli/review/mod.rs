@@ -86,7 +86,7 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
         ))?,
         false => offline::review(&catalog, &mut checked, baseline.as_ref(), &terms),
     };
-    notes.extend(baseline.iter().flat_map(|it| it.removed(&catalog)));
+    notes.extend(baseline.iter().flat_map(|it| it.removed(&catalog)).chain(selection.unread()));
     let report = Report {
         entries: checked.into_iter().map(|it| it.1).collect(),
         notes,

@@ -86,7 +86,8 @@ pub async fn read_listed(
     texts: &mut Texts,
 ) -> Result<History, RegistryFailure> {
     let connection = &session.connection;
-    let settings = connection.track(connection.client.effective_settings(subject).await)?;
+    let mut settings = connection.track(connection.client.effective_settings(subject).await)?;
+    settings.extend(session.planned_settings(subject));
     let comparison = Comparison::of(&settings);
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;

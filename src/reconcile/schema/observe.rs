@@ -187,6 +187,9 @@ pub async fn observe(
         return Observation { observed, target: None };
     }
     read(&mut observed, &target, state).await;
+    if env.mode == RunMode::OneShot {
+        assume_planned_settings(&mut observed, &target);
+    }
     // Read last, to get the freshest status.
     let config = env.config_of(&key).and_then(|key| env.resources.config(&key));
     if let Some(config) = config.as_ref().and_then(|config| config.0.as_ref().ok()) {
@@ -196,6 +199,20 @@ pub async fn observe(
         observed.registry = RegistryView::Away(error);
     }
     Observation { observed, target: Some(target) }
+}
+
+/// A dry run evaluates a change under the settings that the same apply would write first.
+fn assume_planned_settings(observed: &mut Observed, target: &Target) {
+    let RegistryView::Read(reading) = &mut observed.registry else { return };
+    let mut planned = target.session.planned_settings(&target.subject);
+    reading.mode = planned.remove("mode").and_then(|it| serde_json::from_value(it).ok()).unwrap_or(reading.mode);
+    // The registry would check under its current settings, so the engine decides alone.
+    reading.can_check &= planned.is_empty();
+    reading.engine_binds |= !planned.is_empty();
+    let global = target.session.connection.resource.spec.global.as_ref().and_then(|it| it.compatibility);
+    if let Some(level) = global.filter(|it| reading.level.own.is_none() && *it != reading.level.level) {
+        reading.level = LevelInForce { level, source: LevelSource::Planned, own: None };
+    }
 }
 
 /// The subject to report, and the error if the spec names none or another one.

@@ -401,9 +401,9 @@ impl Observed {
         self.judged.as_ref().filter(|evaluation| evaluation.is_of_candidate && is_same_level)
     }
 
-    /// Whether only the register call can decide: the engine has no verdict, and the registry's check cannot be used.
+    /// Whether only the register call can decide: the engine does not accept the change, and the registry's check cannot be used.
     pub(crate) fn is_unverified(&self) -> bool {
-        let is_undecided = self.judged.as_ref().is_some_and(|it| it.answer == EngineAnswer::Unknown)
+        let is_undecided = self.judged.as_ref().is_some_and(|it| it.answer != EngineAnswer::Compatible)
             && self.known_level() != Some(Level::None);
         is_undecided && (self.has_planned_level() || self.reading().is_some_and(|it| !it.can_check))
     }
