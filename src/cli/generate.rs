@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use crate::cli::input::imports::absolute;
+
 use super::error::CliError;
 use super::files;
 use super::input::catalog::Catalog;
@@ -32,9 +34,12 @@ pub struct GenerateArguments {
 }
 
 pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
-    let project = Project::load(arguments.config.as_deref())?;
+    let project = Project::load(arguments.config.as_deref(), &arguments.paths)?;
     // Only the whole project shows which generated files are obsolete.
-    let is_whole = arguments.paths.is_empty();
+    let is_whole = arguments
+        .paths
+        .iter()
+        .all(|it| it.exists() && project.include.iter().any(|root| absolute(it).starts_with(absolute(root))));
     let resources =
         resources(&Selection::plain(if is_whole { &project.include } else { &arguments.paths }, project.clone()))?;
     match arguments.dir.as_ref().or(project.output.as_ref()) {
@@ -71,10 +76,8 @@ fn synchronize(
     let (count, is_ours) =
         (resources.len(), |path: &Path| files::existing(path).is_none_or(|it| it.starts_with(GENERATED)));
     let present = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|it| it.path());
-    let mut due: BTreeMap<_, _> = present
-        .filter(|it| prunes && it.is_file() && extension(it) == "yaml" && is_ours(it))
-        .map(|it| (it, None))
-        .collect();
+    let mut due: BTreeMap<_, _> =
+        present.filter(|it| it.is_file() && extension(it) == "yaml" && is_ours(it)).map(|it| (it, None)).collect();
     due.extend(
         resources
             .into_iter()
@@ -84,6 +87,13 @@ fn synchronize(
     if let Some(path) = due.keys().find(|it| !is_ours(it)) {
         return Err(CliError::file(path, "exists and was not generated; move it, or use another directory"));
     }
+    for path in due.iter().filter(|it| !prunes && it.1.is_none()).map(|it| it.0) {
+        output::print(&format!(
+            "{}: has no source among these paths; delete it if it is obsolete\n",
+            bounded(&path.to_string_lossy())
+        ))?;
+    }
+    due.retain(|_, text| prunes || text.is_some());
     for (path, text) in &due {
         let done = match text {
             _ if only_checks => "out of date",

@@ -111,3 +111,36 @@ async fn codes_levels_and_completions_are_printed() {
     it.expect("explain notadopted", 0, "adoption: Update").await;
     it.expect("completions bash", 0, "--against-git").await;
 }
+
+#[tokio::test]
+async fn a_link_a_retained_level_and_an_override() {
+    let it = Workspace::new();
+    it.write("real/a.yaml", orders("compatibility: FULL", "id:int"));
+    it.write("m/other.yaml", "kind: Pod");
+    std::os::unix::fs::symlink("../real/a.yaml", it.0.join("m/a.yaml")).unwrap();
+    it.commit();
+    it.write("real/a.yaml", orders("", "id:long"));
+    let output = it.expect("check m --against-git HEAD", 1, "not FULL compatible").await;
+    it.write("real/a.yaml", orders(output.lines().next().unwrap().split_once("add to spec: ").unwrap().1, "id:long"));
+    it.expect("check m --against-git HEAD", 0, "permitted by spec.override").await;
+    it.expect("history real/a.yaml --html real/a.yaml", 2, "name another file").await;
+    it.write("s/a.avsc", "\"int\"");
+    it.expect("check m s", 2, "s: is not included").await;
+}
+
+#[tokio::test]
+async fn the_base_is_read_with_its_own_project_file() {
+    let it = Workspace::new();
+    let project = |root: &str| {
+        it.write("p/registrar.yaml", format!("include: [{root}]\nrules: [{{files: '{root}/*', compatibility: FULL}}]"))
+    };
+    project("old");
+    it.write("p/old/a.avsc", record("A", "id:int"));
+    it.commit();
+    it.git("mv p/old p/new");
+    project("new");
+    it.write("p/new/a.avsc", record("A", "id:long"));
+    for path in ["p", "p/new/a.avsc"] {
+        it.expect(&format!("check {path} --against-git HEAD"), 1, "not FULL compatible").await;
+    }
+}

@@ -54,6 +54,9 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
     let known = Some(detected).filter(|it| history.stored(newest).is_some_and(|stored| it.judges(stored.schema_type)));
     let matrix = Matrix::new(&arguments.target, &history, total, arguments.profile.or(known).unwrap_or(&CONFLUENT_8_3));
     if let Some(file) = &arguments.html {
+        if files::existing(file).is_some_and(|it| !it.is_empty() && !it.starts_with("<!doctype html>")) {
+            return Err(CliError::file(file, "exists and is not a history page; name another file"));
+        }
         // The extension turns on escaping.
         let page = minijinja::Environment::new().render_named_str("page.html", include_str!("page.html"), &matrix);
         files::write(file, &page.map_err(|error| CliError::file(file, error))?)?;
@@ -89,8 +92,10 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
     if !file.is_file() {
         return Err(CliError::file(file, "no such file; for a subject, add --registry URL"));
     }
-    let (selection, tree) =
-        Selection::discover(&[&arguments.include[..], &[file.to_owned()]].concat(), Project::load(None)?)?;
+    let (selection, tree) = Selection::discover(
+        &[&arguments.include[..], &[file.to_owned()]].concat(),
+        Project::load(None, &[file.to_owned()])?,
+    )?;
     let catalog = |tree: &Tree| Catalog::new(selection.resources(tree).into_iter().flatten().collect());
     let now = catalog(&tree);
     let in_file =

@@ -85,6 +85,10 @@ impl Document {
         self.text("/apiVersion").starts_with("schemaregistrar.dev")
     }
 
+    pub fn is_plain(&self) -> bool {
+        self.origin.is_plain
+    }
+
     pub fn file(&self) -> &str {
         &self.origin.file
     }

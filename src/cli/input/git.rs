@@ -4,11 +4,15 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
-use super::imports::normalize;
+use super::imports::{absolute, normalize};
+use super::project::Project;
 use super::source::is_standard_input;
 use super::tree::{MAX_MIB, Selection, Tree, on_disk};
 use crate::cli::error::CliError;
 use crate::schema::encoding::decode;
+
+/// The file mode of a symbolic link.
+const LINK: &str = "120000";
 
 pub struct Repository<'a> {
     selection: &'a Selection,
@@ -46,6 +50,12 @@ fn git(directory: &Path, arguments: &[&str]) -> Result<String, CliError> {
     Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned())
 }
 
+/// A project file as it was at a revision.
+pub fn project_at(file: &Path, revision: &str) -> Option<Project> {
+    let name = format!("{revision}:./{}", file.file_name()?.display());
+    Project::parse(file, &git(on_disk(file.parent()?), &["cat-file", "blob", "--end-of-options", &name]).ok()?).ok()
+}
+
 impl<'a> Repository<'a> {
     pub fn open(selection: &'a Selection, revision: &str) -> Result<Repository<'a>, CliError> {
         if selection.paths.iter().any(|it| is_standard_input(it)) {
@@ -59,11 +69,15 @@ impl<'a> Repository<'a> {
         let commit =
             commit.map_err(|_| CliError::Git(format!("unknown revision {revision:?}; check its name, or fetch it")))?;
         let mut paths = Vec::new();
-        for path in &selection.paths {
+        // A link stands for its target's history.
+        let links: Vec<_> = selection.files()?.into_iter().filter(|it| it.is_symlink()).collect();
+        for path in links.iter().chain(&selection.paths) {
             let inside = on_disk(path)
                 .canonicalize()
+                .unwrap_or_else(|_| absolute(path))
+                .strip_prefix(&top)
                 .ok()
-                .and_then(|it| Some(it.strip_prefix(&top).ok()?.display().to_string()));
+                .map(|it| it.display().to_string());
             paths.push((
                 inside.ok_or_else(|| CliError::file(path, format!("is outside the repository {top:?}")))?,
                 path.clone(),
@@ -105,7 +119,9 @@ impl<'a> Repository<'a> {
     pub fn tree(&self) -> Result<Option<Tree>, CliError> {
         let (mut tree, mut blobs) = (Tree::new(), Blobs::open(&self.top).map_err(failed)?);
         for (entry, name) in self.list("ls-tree -r -z")?.split('\0').filter_map(|it| it.split_once('\t')) {
-            if !self.load(&mut tree, &mut blobs, name, entry.rsplit(' ').next().unwrap_or_default())? {
+            if !entry.starts_with(LINK)
+                && !self.load(&mut tree, &mut blobs, name, entry.rsplit(' ').next().unwrap_or_default())?
+            {
                 return Ok(None);
             }
         }
@@ -128,7 +144,7 @@ impl<'a> Repository<'a> {
             let fields: Vec<_> = changes.split('\0').collect();
             let (deleted, written): (Vec<_>, Vec<_>) = fields.chunks_exact(2).partition(|it| it[0].ends_with('D'));
             deleted.iter().filter_map(|it| self.selected(it[1])).for_each(|path| drop(tree.remove(&path)));
-            for change in written {
+            for change in written.iter().filter(|it| it[0].split(' ').nth(1) != Some(LINK)) {
                 self.load(&mut tree, &mut blobs, change[1], change[0].split(' ').nth(3).unwrap_or_default())?;
             }
             visit(hash.get(..8).unwrap_or(hash), &tree);

@@ -1,4 +1,4 @@
-//! Derives references between plain schema files from imports, named types and `$ref`. Pure.
+//! Derives references between plain schema files from imports, named types and `$ref`.
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::{Component, Path, PathBuf};
@@ -33,6 +33,15 @@ pub fn normalize(path: &Path) -> PathBuf {
         }
     }
     clean
+}
+
+pub fn absolute(path: &Path) -> PathBuf {
+    normalize(&std::env::current_dir().unwrap_or_default().join(path))
+}
+
+/// The shortest form of a path, relative to the current directory if it is inside it.
+pub fn shortest(path: &Path) -> PathBuf {
+    absolute(path).strip_prefix(absolute(Path::new(""))).map_or_else(|_| normalize(path), Path::to_owned)
 }
 
 impl Plain {

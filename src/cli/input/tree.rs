@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use super::catalog::Resource;
 use super::document;
-use super::imports::{Index, Plain, normalize};
+use super::imports::{Index, Plain, absolute, normalize, shortest};
 use super::project::{GENERATED, Project};
 use super::source::{extension, is_standard_input, read_text, shown};
 use crate::api::SchemaType;
@@ -46,7 +46,7 @@ fn is_skipped(name: &std::ffi::OsStr) -> bool {
 impl Selection {
     /// Only plain files, with imports relative to each path.
     pub fn plain(paths: &[PathBuf], project: Project) -> Selection {
-        let paths: Vec<_> = paths.iter().map(|it| normalize(it)).collect();
+        let paths: Vec<_> = paths.iter().map(|it| shortest(it)).collect();
         let root = |path: &PathBuf| path.parent().filter(|_| path.is_file()).unwrap_or(path).to_owned();
         Selection {
             roots: project.include.iter().cloned().chain(paths.iter().map(root)).collect(),
@@ -58,24 +58,25 @@ impl Selection {
 
     /// Reads the manifests, and the project's plain files if a path overlaps them. If that finds nothing, reads any plain files.
     pub fn discover(named: &[PathBuf], project: Project) -> Result<(Selection, Tree), CliError> {
-        let here = std::env::current_dir().unwrap_or_default();
-        let mut paths: Vec<_> = named.iter().map(|it| normalize(it.strip_prefix(&here).unwrap_or(it))).collect();
+        let mut paths: Vec<_> = named.iter().map(|it| shortest(it)).collect();
+        let is_below =
+            |path: &Path, root: &Path| !is_standard_input(path) && absolute(path).starts_with(absolute(root));
         let overlaps = |path: &PathBuf| {
-            !is_standard_input(path)
-                && project.include.iter().any(|root| root.starts_with(path) || path.starts_with(root))
+            !is_standard_input(path) && project.include.iter().any(|root| is_below(root, path) || is_below(path, root))
         };
         let roots = if paths.iter().any(overlaps) { project.include.clone() } else { Vec::new() };
+        paths.retain(|path| !(on_disk(path).exists() && roots.iter().any(|root| is_below(path, root))));
         paths.extend(roots.clone());
         let selection = Selection { paths, roots, project: project.clone(), reads_manifests: true };
         for selection in [selection, Selection::plain(named, project)] {
             let tree = selection.read()?;
             let has_ours = |content: &Content| !matches!(content, Content::Resources(all) if !all.iter().any(|it| it.document.is_ours()));
             if tree.values().any(has_ours) {
-                return match selection
-                    .paths
-                    .iter()
-                    .find(|it| matches!(&*extension(it), "avsc" | "proto") && !tree.contains_key(*it))
-                {
+                let is_ignored = |path: &&PathBuf| {
+                    !tree.iter().any(|(file, it)| file.starts_with(path) && has_ours(it))
+                        && selection.first_plain(std::slice::from_ref(path)).is_some()
+                };
+                return match selection.paths.iter().find(is_ignored) {
                     Some(file) => Err(CliError::file(
                         file,
                         "is not included; add its directory to include in registrar.yaml, or check it separately",
@@ -128,15 +129,31 @@ impl Selection {
 
     /// A note if there are schema files beside the manifests, which a user may expect to be checked.
     pub fn unread(&self) -> Option<String> {
-        let files =
-            Selection::plain(&self.paths, self.project.clone()).files().ok().filter(|_| self.roots.is_empty())?;
-        let first = files.iter().find(|it| matches!(&*extension(it), "avsc" | "proto"))?;
+        let first = self.roots.is_empty().then(|| self.first_plain(&self.paths))??;
         Some(format!(
             "plain schema files such as {first:?} were not read; list their directory under include in registrar.yaml"
         ))
     }
 
-    fn files(&self) -> Result<std::collections::BTreeSet<PathBuf>, CliError> {
+    fn first_plain(&self, paths: &[PathBuf]) -> Option<PathBuf> {
+        Selection::plain(paths, self.project.clone())
+            .files()
+            .ok()?
+            .into_iter()
+            .find(|it| matches!(&*extension(it), "avsc" | "proto"))
+    }
+
+    /// The same selection under an earlier project file.
+    pub fn under(&self, project: Project) -> Selection {
+        Selection {
+            paths: [&self.paths[..], &project.include].concat(),
+            roots: project.include.clone(),
+            project,
+            ..self.clone()
+        }
+    }
+
+    pub fn files(&self) -> Result<std::collections::BTreeSet<PathBuf>, CliError> {
         let mut files = std::collections::BTreeSet::new();
         for path in &self.paths {
             if !on_disk(path).is_dir() {

@@ -81,6 +81,15 @@ impl Baseline {
             } else {
                 format!("will be deleted ({policy:?})")
             };
+            if policy != DeletionPolicy::Retain
+                && catalog.named("Schema", old.key.clone()).next().is_none()
+                && catalog.of_subject("Schema", &subject).next().is_some()
+            {
+                return Some(format!(
+                    "Schema {:?} is renamed; if it is pruned first, subject {subject:?} {effect}, so set Retain in an earlier commit",
+                    old.key.name
+                ));
+            }
             let is_gone =
                 catalog.of_subject("Schema", &subject).chain(catalog.named("Schema", old.key.clone())).next().is_none();
             is_gone.then(|| {

@@ -57,7 +57,8 @@ pub struct ReviewArguments {
 }
 
 pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
-    let (selection, tree) = Selection::discover(&arguments.paths, Project::load(arguments.config.as_deref())?)?;
+    let (selection, tree) =
+        Selection::discover(&arguments.paths, Project::load(arguments.config.as_deref(), &arguments.paths)?)?;
     let catalog = arguments.catalog(selection.resources(&tree).into_iter().collect::<Result<_, _>>()?);
     if let Some(name) =
         arguments.registry_name.as_ref().filter(|_| catalog.resources.iter().all(|it| it.registry().is_none()))
@@ -109,8 +110,21 @@ impl ReviewArguments {
         selection: &Selection,
         needs_history: impl Fn(&Baseline) -> bool,
     ) -> Result<Option<Baseline>, CliError> {
+        // Roots and subject names may have been different in the base.
+        let file = selection.project.file.as_ref().filter(|_| !selection.roots.is_empty());
+        let earlier = file.and_then(|file| match &self.against {
+            Some(base) => Project::parse(file, &super::input::source::read_text(&base.join(file), 1).ok()?).ok(),
+            None => super::input::git::project_at(file, self.against_git.as_ref()?),
+        });
+        let selection =
+            &earlier.filter(|it| !it.include.is_empty()).map_or_else(|| selection.clone(), |it| selection.under(it));
         let catalog = |tree: &Tree| self.catalog(selection.resources(tree).into_iter().flatten().collect());
         if let Some(directory) = &self.against {
+            if !selection.reads_manifests && directory.is_file() {
+                return Err(CliError::Usage(
+                    "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
+                ));
+            }
             return Ok(Some(Baseline::of(
                 directory.display().to_string(),
                 catalog(&selection.within(directory).read()?),

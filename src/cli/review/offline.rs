@@ -39,7 +39,9 @@ pub fn review(
     for (resource, entry) in bar.wrap_iter(checked.iter_mut()).filter(|it| it.1.action == Action::Valid) {
         let Some(schema) = resource.schema() else { continue };
         match catalog.snapshot(resource, schema) {
-            Ok(snapshot) => Case { catalog, schema, snapshot, defaults }.review(baseline, entry, &mut searches),
+            Ok(snapshot) => {
+                Case { catalog, schema, snapshot, defaults, base: baseline }.review(baseline, entry, &mut searches)
+            }
             Err(error) => entry.reject(error.reason(), &error, of_reason(catalog, resource, error.reason().as_str())),
         }
     }
@@ -47,6 +49,9 @@ pub fn review(
         None => "compatibility was not checked; add --registry, --against or --against-git",
         Some(base) if base.latest.resources.is_empty() => {
             "the base has no resources at these paths, so every Schema counts as new"
+        }
+        Some(_) if checked.iter().any(|it| it.1.action == Action::Rejected && !it.1.summary.is_empty()) => {
+            "the base's versions are assumed to be registered; if the operator rejected one, check with --registry"
         }
         Some(_) => return Vec::new(),
     };
@@ -59,6 +64,7 @@ pub fn needs_history(catalog: &Catalog, base: &Baseline, defaults: &Defaults) ->
         let case = Case {
             catalog,
             schema: resource.schema()?,
+            base: Some(base),
             snapshot: catalog.snapshot(resource, resource.schema()?).ok()?,
             defaults,
         };
@@ -74,6 +80,7 @@ struct Case<'a> {
     catalog: &'a Catalog,
     schema: &'a Schema,
     snapshot: Snapshot,
+    base: Option<&'a Baseline>,
     defaults: &'a Defaults,
 }
 
@@ -96,10 +103,26 @@ impl Case<'_> {
 
     /// A change must pass all of them.
     fn levels(&self) -> Vec<Level> {
-        let declared: Vec<_> =
+        let mut declared: Vec<_> =
             self.configs().iter().filter_map(|it| it.compatibility).chain(self.schema.spec.compatibility).collect();
+        if declared.is_empty() {
+            declared.extend(self.retained_level());
+        }
         let global = || self.catalog.registry(&self.snapshot.resource)?.spec.global.as_ref()?.compatibility;
         if declared.is_empty() { vec![global().unwrap_or(self.defaults.level)] } else { declared }
+    }
+
+    /// Removing a declaration leaves its level in the registry.
+    fn retained_level(&self) -> Option<Level> {
+        let (base, subject) = (&self.base?.latest, &self.snapshot.stored.subject);
+        let old = |kind| base.of_subject(kind, subject).find(|it| it.registry() == self.snapshot.resource.registry());
+        match old("SubjectConfig").and_then(|it| it.config()) {
+            Some(it) => it
+                .spec
+                .compatibility
+                .filter(|_| it.spec.deletion_policy != Some(crate::api::ConfigDeletionPolicy::Reset)),
+            None => old("Schema")?.schema()?.spec.compatibility,
+        }
     }
 
     fn invalid(&self, is_complete: bool) -> Option<String> {
@@ -151,7 +174,9 @@ impl Case<'_> {
             (Answer::Compatible, _) => (Action::Update, format!("{level} compatible")),
             (Answer::Incompatible, _) => match self.is_overridden(versions) {
                 Some(true) => (Action::Update, format!("not {level} compatible, but permitted by spec.override")),
-                Some(false) => (Action::Rejected, format!("not {level} compatible")),
+                Some(false) => {
+                    (Action::Rejected, format!("not {level} compatible{}", self.offer(versions).unwrap_or_default()))
+                }
                 None => undecided("the fingerprints in spec.override depend on referenced version numbers".to_owned()),
             },
             _ => undecided(format!("the rules of {} give no verdict for this change", work.profile.name)),
@@ -196,11 +221,26 @@ impl Case<'_> {
     /// None if that cannot be decided without the registry.
     fn is_overridden(&self, versions: &[Labelled]) -> Option<bool> {
         let Some(request) = &self.schema.spec.breaking_change else { return Some(false) };
-        let has = |it: &Snapshot, fingerprint: &str| {
-            let contract = crate::reconcile::schema::contract::declared(&it.resource.schema()?.spec);
-            let form = CanonicalForm::read(it.stored.schema_type, &it.stored.text).ok()?.with_contract(contract);
-            it.references.is_empty().then(|| form.fingerprint().as_str() == fingerprint)
-        };
-        Some(has(&self.snapshot, &request.fingerprint)? && has(&versions.last()?.1, &request.replaces_fingerprint)?)
+        Some(
+            fingerprint(&self.snapshot)? == request.fingerprint
+                && fingerprint(&versions.last()?.1)? == request.replaces_fingerprint,
+        )
     }
+
+    fn offer(&self, versions: &[Labelled]) -> Option<String> {
+        let (new, old) = (
+            fingerprint(&self.snapshot).filter(|_| !self.snapshot.resource.document.is_plain())?,
+            fingerprint(&versions.last()?.1)?,
+        );
+        Some(format!(
+            "; to register it anyway, add to spec: override: {{fingerprint: {new:?}, replacesFingerprint: {old:?}, reason: \"WHY THIS IS SAFE\"}}"
+        ))
+    }
+}
+
+/// None with references, whose version numbers are part of it.
+fn fingerprint(of: &Snapshot) -> Option<String> {
+    let contract = crate::reconcile::schema::contract::declared(&of.resource.schema()?.spec);
+    let form = CanonicalForm::read(of.stored.schema_type, &of.stored.text).ok()?.with_contract(contract);
+    of.references.is_empty().then(|| form.fingerprint().as_str().to_owned())
 }

@@ -67,8 +67,17 @@ impl Finalized for Schema {
     }
 
     async fn clean_up(&self, context: &Context) -> Result<Option<String>, Obstacle> {
-        if let Some(status) = &self.status {
-            overrides::recover(self, status, &context.env).await?;
+        if let Some(status) = &self.status
+            && let Some(level) = overrides::in_progress(status).and_then(|it| it.restore_level)
+        {
+            let describe = |why| {
+                format!(
+                    "spec.override may have left the level at NONE, and restoring {level} failed, which Retain does not skip: {why}"
+                )
+            };
+            let failed =
+                |why| crate::reconcile::error::RegistryFailure::transient(crate::api::Reason::NotHeld, describe(why));
+            overrides::recover(self, status, &context.env).await.map_err(failed)?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
             return Ok(None);
