@@ -28,7 +28,7 @@ use crate::reconcile::resources::Guarded;
 use crate::sync::lock;
 
 /// Bounds the burst at start-up. Far above the width of a lane, so that slow registries do not use it up.
-const MAX_RUNNING: u16 = 2048;
+const MAX_RUNNING: u16 = 1024;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
 

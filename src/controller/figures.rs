@@ -19,7 +19,8 @@ pub fn registries(context: &Context) -> Vec<RegistryFigures> {
         is_up: connection.failure().is_none(),
         calls: connection.client.labelled_counts(),
     };
-    context.env.connections.all().iter().map(figures).collect()
+    // A standby's connections may be outdated, and must not hide the leader's errors.
+    context.env.connections.all().iter().filter(|_| context.is_leader()).map(figures).collect()
 }
 
 pub fn operator(context: &Context) -> OperatorFigures {

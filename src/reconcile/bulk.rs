@@ -31,6 +31,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     let has_other_inputs = schema.spec.schema_from.is_some()
         || schema.spec.references.iter().any(|it| it.follow == Follow::Always)
         || status.last_override.is_some()
+        || !status.broken_dependents.is_empty()
         || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION))
         || env.paused_by(schema, &schema.spec.registry_ref).is_some();
     let registry = env.registry(&key.namespace, &schema.spec.registry_ref).filter(|_| !has_other_inputs)?;

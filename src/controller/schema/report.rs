@@ -95,7 +95,8 @@ async fn write(
     context.metrics.status_written("Schema");
     state.own.reverts.clear();
     state.own.unreported = state.own.unreported.take().filter(|applied| told.as_ref() != Some(applied));
-    state.own.written = Some(written);
+    // It is kept for every Schema, and a clone has no spare capacity.
+    state.own.written = Some(crate::reconcile::written::Written { status: written.status.clone(), ..written });
     Ok(true)
 }
 

@@ -106,7 +106,7 @@ fn verdict(
         .ok_or_else(|| Decision::unchecked("the registry could not be read"))?;
     let is = |reasons: &[Reason]| reasons.iter().any(|it| it.as_str() == ready.reason);
     let message = format!("{}: {}", ready.reason, ready.message);
-    if denies_incompatible && is(&[Reason::Incompatible, Reason::RefusedByEngine]) {
+    if denies_incompatible && is_self_contained && is(&[Reason::Incompatible, Reason::RefusedByEngine]) {
         // A denied edit gets no status, so this is the only place that offers the override block.
         return Err(deny(format!(
             "{message} ({})",

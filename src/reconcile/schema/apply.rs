@@ -205,7 +205,7 @@ async fn register(
         }
         Err(error) => Answer::Away(connection.describe(&error)),
     };
-    state.own.rejection = CachedRejection::of(&answer, observed, target).await;
+    state.own.rejection = CachedRejection::of(&answer, observed, target).await.map(Box::new);
     record_answer(observed, state, answer);
     Effect::None
 }

@@ -188,7 +188,7 @@ pub async fn observe(
     }
     read(&mut observed, &target, state).await;
     if env.mode == RunMode::OneShot {
-        assume_planned_settings(&mut observed, &target);
+        assume_planned_settings(&mut observed, &target).await;
     }
     // Read last, to get the freshest status.
     let config = env.config_of(&key).and_then(|key| env.resources.config(&key));
@@ -202,13 +202,18 @@ pub async fn observe(
 }
 
 /// A dry run evaluates a change under the settings that the same apply would write first.
-fn assume_planned_settings(observed: &mut Observed, target: &Target) {
+async fn assume_planned_settings(observed: &mut Observed, target: &Target) {
     let RegistryView::Read(reading) = &mut observed.registry else { return };
     let mut planned = target.session.planned_settings(&target.subject);
     reading.mode = planned.remove("mode").and_then(|it| serde_json::from_value(it).ok()).unwrap_or(reading.mode);
+    if !planned.is_empty()
+        && let Ok(current) = target.session.connection.client.effective_settings(&target.subject).await
+    {
+        planned.retain(|name, value| current.get(name) != Some(value) && *value != "");
+    }
     // The registry would check under its current settings, so the engine decides alone.
     reading.can_check &= planned.is_empty();
-    reading.engine_binds |= !planned.is_empty();
+    reading.engine_binds |= !planned.is_empty() && target.session.connection.verdict != VerdictChoice::Registry;
     let global = target.session.connection.resource.spec.global.as_ref().and_then(|it| it.compatibility);
     if let Some(level) = global.filter(|it| reading.level.own.is_none() && *it != reading.level.level) {
         reading.level = LevelInForce { level, source: LevelSource::Planned, own: None };

@@ -44,7 +44,7 @@ pub struct SchemaState {
     /// The candidate and level of the last reported rejection.
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
-    pub(crate) rejection: Option<crate::reconcile::schema::rejection::CachedRejection>,
+    pub(crate) rejection: Option<Box<crate::reconcile::schema::rejection::CachedRejection>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<crate::reconcile::schema::state::Search>,
     /// Failed attempts to set `spec.compatibility`.
