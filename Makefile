@@ -6,15 +6,22 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: test-extra test-operations bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
 
-## test: everything that CI checks; installs the servers and tools that it needs
-test: lint
-	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-debug test-oauth test-release
+## test: lints and the main suites; installs the servers and tools that it needs
+test: lint test-debug
+
+## test-extra: the further suites that CI runs
+test-extra:
+	@$(MAKE) --no-print-directory --keep-going --jobs=1 test-operations test-oauth test-release
+
+## test-operations: replicas, the webhook, API server faults, monitoring, Flux and Argo CD
+test-operations: servers
+	cargo test --locked --test operations
 
 test-debug: servers
 	cargo test --locked --no-fail-fast
@@ -61,7 +68,7 @@ fmt:
 # fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
 clippy:
 	cargo clippy --locked --all-targets -- -D warnings
-	cargo clippy --locked --test oauth --test bombs --test image -- -D warnings
+	cargo clippy --locked --test oauth --test operations --test bombs --test image -- -D warnings
 	CUSTOM_LIBFUZZER_PATH=target/none.a cargo clippy --locked --all-targets --manifest-path fuzz/Cargo.toml --target-dir $(TARGET) -- -D warnings
 
 ## deny: licences, sources and bans of the dependencies (deny.toml)

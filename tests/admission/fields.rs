@@ -9,7 +9,7 @@ const NO_SCHEME: &str = "a URL must start with http:// or https:// and a host, s
 const USER_INFO: &str = "a URL must not contain a user or password; use spec.auth";
 const NO_URL: &str = "not a valid URL; expected a form like http://registry.kafka:8081";
 const PORT: &str = "the port must be a number from 1 to 65535";
-const CONTEXT: &str = "a URL with a context is not supported yet; leave out all from /contexts/ on";
+const CONTEXT: &str = "a URL must not contain a context; remove everything from /contexts/ on, and set spec.context";
 const NAME: &str = "spec.registryRef.name in body should match";
 const QUERY: &str = "a URL must not contain a query, fragment or whitespace; use the registry's base URL";
 

@@ -101,6 +101,7 @@ async fn one_word_gets_everything() {
 async fn short_names_are_unlike_those_of_other_products() {
     let table = kubectl(&["api-resources", "--api-group=schemaregistrar.dev", "--no-headers"]).await;
     let expected = [
+        "clusterschemaregistries rcregistry schemaregistrar.dev/v1alpha1 false ClusterSchemaRegistry",
         "schemaregistries rregistry schemaregistrar.dev/v1alpha1 true SchemaRegistry",
         "schemas rschema schemaregistrar.dev/v1alpha1 true Schema",
         "subjectconfigs rsubject schemaregistrar.dev/v1alpha1 true SubjectConfig",
@@ -109,14 +110,14 @@ async fn short_names_are_unlike_those_of_other_products() {
 }
 
 #[rstest]
-#[case("rregistry.spec", &["auth", "driftCheckSeconds", "headers", "identity", "implementation", "limits", "management", "tls", "urls", "verdict"], "urls")]
+#[case("rregistry.spec", &["access", "auth", "context", "driftCheckSeconds", "global", "headers", "identity", "implementation", "limits", "management", "role", "tls", "urls", "verdict"], "urls")]
 #[case("rregistry.spec.limits", &["maxInFlight", "requestsPerSecond", "timeoutSeconds"], "")]
 #[case(
     "rschema.spec",
-    &["acknowledge", "adoption", "compatibility", "driftPolicy", "normalize", "references", "registryRef", "schema", "schemaFrom", "schemaType", "subject"], ""
+    &["acknowledge", "adoption", "compatibility", "deletionPolicy", "driftPolicy", "metadata", "normalize", "override", "references", "registryRef", "ruleSet", "schema", "schemaFrom", "schemaType", "subject", "subjectNaming"], ""
 )]
 #[case("rschema.spec.registryRef", &["kind", "name"], "")]
-#[case("rsubject.spec", &["compatibility", "registryRef", "subject"], "")]
+#[case("rsubject.spec", &["alias", "compatibility", "compatibilityGroup", "compatibilityPolicy", "defaultMetadata", "defaultRuleSet", "deletionPolicy", "mode", "normalize", "overrideMetadata", "overrideRuleSet", "registryRef", "subject", "validateFields", "validateRules"], "")]
 #[tokio::test]
 async fn explain_names_each_field_with_what_it_is(#[case] path: &str, #[case] fields: &[&str], #[case] required: &str) {
     let page = kubectl(&["explain", path]).await;

@@ -221,7 +221,7 @@ async fn levels_come_from_the_subject_or_from_the_registry() {
 #[tokio::test]
 async fn a_subject_in_a_context_has_the_level_that_the_registry_says() {
     let fake = Fake::start(Flavour::Confluent).await;
-    fake.behind("PUT", "/config", json!({"compatibility": "FORWARD"}));
+    fake.behind("PUT", "/config/:.ctx:", json!({"compatibility": "FORWARD"}));
     let level = client(&fake).level(&subject(":.ctx:orders"), &GLOBAL).await;
     assert_eq!(level, Ok(LevelInForce { level: Level::Forward, source: LevelSource::Global, own: None }));
 }

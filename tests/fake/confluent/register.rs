@@ -146,6 +146,10 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         deleted: false,
         ts: 0,
     };
+    let next_id = store.next_id;
     store.add(subject, entry.clone());
+    if !context(subject).is_empty() {
+        store.next_id = next_id;
+    }
     entry
 }
