@@ -38,7 +38,7 @@ fn main() {
 }
 
 /// A schema change that can be generated at any size.
-pub struct Case {
+pub(crate) struct Case {
     pub name: &'static str,
     pub schema_type: SchemaType,
     /// The unit depends on the case.

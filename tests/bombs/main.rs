@@ -31,7 +31,7 @@ const MAX_MEMORY: usize = 64 << 20;
 const MAX_TIME: Duration = Duration::from_secs(if cfg!(debug_assertions) { 60 } else { 5 });
 
 /// Two versions of a schema.
-pub struct Bomb {
+pub(crate) struct Bomb {
     pub name: &'static str,
     pub old: String,
     pub new: String,
@@ -40,11 +40,11 @@ pub struct Bomb {
 }
 
 /// A schema that is compared with itself.
-pub fn alone(name: &'static str, text: String) -> Bomb {
+pub(crate) fn alone(name: &'static str, text: String) -> Bomb {
     pair(name, text.clone(), text)
 }
 
-pub fn pair(name: &'static str, old: String, new: String) -> Bomb {
+pub(crate) fn pair(name: &'static str, old: String, new: String) -> Bomb {
     Bomb { name, old, new, references: Vec::new() }
 }
 
