@@ -1,5 +1,5 @@
 # One breaking change. Copy both fingerprints from the Compatible condition of the rejection.
-# The block has no effect on any other change.
+# It permits no other change. Remove it afterwards, because access rules may deny a leftover block.
 apiVersion: schemaregistrar.dev/v1alpha1
 kind: Schema
 metadata:

@@ -465,8 +465,8 @@ fn what_is_said_fits_its_place() {
 )]
 fn so_says_protobuf(#[case] case: Case, #[case] code: Code, #[case] message: &str, #[case] remedy: &str) {
     let collected = case.collected();
-    let said = collected.iter().find(|advice| advice.code == code).expect("it is told");
-    assert_eq!((&*said.message, said.remedy.as_deref()), (message, Some(remedy)));
+    let advice = collected.iter().find(|advice| advice.code == code).expect("the advice is reported");
+    assert_eq!((&*advice.message, advice.remedy.as_deref()), (message, Some(remedy)));
 }
 
 /// Code, path, message, remedy.

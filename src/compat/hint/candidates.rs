@@ -1,6 +1,6 @@
 //! Dispatches to each format's generator of candidate fixes.
 
-use super::model::{Candidate, Mended, Older, Terms};
+use super::model::{Candidate, Fix, Older, Terms};
 use super::{avro, json, protobuf};
 use crate::api::SchemaType;
 use crate::compat::model::direction::Direction;
@@ -14,7 +14,7 @@ pub(super) fn minimal_fixes(
     difference: &Finding,
     direction: Direction,
     terms: &Terms<'_>,
-) -> Vec<Mended> {
+) -> Vec<Fix> {
     match schema_type {
         SchemaType::Avro => avro::fix::fixes(text, older.text, difference, direction),
         SchemaType::Protobuf => protobuf::fix::fixes(text, difference, direction),
@@ -41,7 +41,7 @@ pub(super) fn reverts(
     older: &Older<'_>,
     difference: &Finding,
     direction: Direction,
-) -> Vec<Mended> {
+) -> Vec<Fix> {
     let (new, old, old_name) = (candidate.text, older.text, older.name);
     match (candidate.schema_type, older.schema.schema_type()) {
         (SchemaType::Avro, SchemaType::Avro) => avro::revert::reverts(new, old, old_name, difference),

@@ -7,7 +7,7 @@ use crate::schema::{Reference, Version};
 
 /// An edit to the new schema that may fix a violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Mended {
+pub struct Fix {
     /// The description, such as `add a default to field "currency"`.
     pub hint: String,
     /// The edited schema text.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use super::candidates::{is_allowed_by_lenient, minimal_fixes, reverts};
-use super::model::{Candidate, Mended, Older, Terms};
+use super::model::{Candidate, Fix, Older, Terms};
 use super::violation_set::ViolationSet;
 use crate::compat::formats::{self, Parsed};
 use crate::compat::model::budget::Budget;
@@ -121,7 +121,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         }
     }
 
-    fn generate_fixes(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Mended> {
+    fn generate_fixes(&self, text: &str, older: &Older<'_>, difference: &Finding, direction: Direction) -> Vec<Fix> {
         match self.budget.is_spent() {
             true => Vec::new(),
             false => minimal_fixes(self.candidate.schema_type, text, older, difference, direction, self.terms),
@@ -130,7 +130,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
 
     /// Extends a fix to the remaining causes of a branch mismatch. The checker reports one cause at a time, so this
     /// alternates between fixing and checking.
-    fn fix_remaining_causes(&mut self, mut change: Mended, violation: &Violation) -> Mended {
+    fn fix_remaining_causes(&mut self, mut change: Fix, violation: &Violation) -> Fix {
         let Violation { difference, direction, .. } = violation;
         let Some(older) = self.older_of(violation).filter(|_| difference.reason().is_some()) else { return change };
         let is_it = |next: &Finding| next.rule == difference.rule && next.path == difference.path;
@@ -143,7 +143,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
                 break;
             };
             let and = if change.hint.contains(", ") { ";" } else { " and" };
-            change = Mended { hint: format!("{}{and} {}", change.hint, further.hint), text: further.text };
+            change = Fix { hint: format!("{}{and} {}", change.hint, further.hint), text: further.text };
         }
         change
     }
@@ -152,7 +152,7 @@ impl<'a, 'e> FixVerifier<'a, 'e> {
         self.older.iter().find(|older| older.version == violation.version)
     }
 
-    fn verified(&mut self, Mended { hint, text }: Mended) -> Option<VerifiedFix> {
+    fn verified(&mut self, Fix { hint, text }: Fix) -> Option<VerifiedFix> {
         let outcome = match self.cache.get(&text) {
             Some(cache) => cache.clone(),
             None => {

@@ -3,7 +3,7 @@
 use crate::compat::explain::json;
 use crate::compat::explain::sides::Sides;
 use crate::compat::hint::json::{fix, revert};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
@@ -56,12 +56,12 @@ pub fn sentence(difference: &Difference, reader: &str, writer: &str) -> String {
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.
-pub fn mended(text: &str, difference: &Difference, direction: Direction, policy: Policy) -> Option<Mended> {
+pub fn mended(text: &str, difference: &Difference, direction: Direction, policy: Policy) -> Option<Fix> {
     fix::fix(text, &difference.finding(), direction, policy)
 }
 
 /// Suggests unverified edits that revert an element to the old schema.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference, direction: Direction) -> Vec<Fix> {
     revert::reverts(new, old, old_name, &difference.finding(), direction)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::compat::explain::protobuf;
 use crate::compat::explain::sides::Sides;
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::hint::protobuf::{fix, revert};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
@@ -22,12 +22,12 @@ pub fn differences(
 }
 
 /// Suggests unverified edits of the new schema that may fix a difference.
-pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Mended> {
+pub fn mended(text: &str, difference: &Difference, direction: Direction) -> Vec<Fix> {
     fix::fixes(text, &difference.finding(), direction)
 }
 
 /// Suggests unverified edits that revert an element to the old schema.
-pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Mended> {
+pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -> Vec<Fix> {
     revert::reverts(new, old, old_name, &difference.finding())
 }
 

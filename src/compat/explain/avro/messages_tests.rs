@@ -5,7 +5,7 @@ use rstest::rstest;
 use super::messages::render;
 use super::notation::*;
 use crate::compat::hint::avro::fix::fixes;
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
 use crate::compat::model::finding::Finding;
 use crate::schema::Reading;
@@ -23,7 +23,7 @@ fn difference(old: &str, new: &str, direction: Direction) -> Finding {
 
 /// The first hint that fixes the change.
 fn hint(old: &str, new: &str, direction: Direction) -> Option<String> {
-    let Mended { hint, text } = fixes(new, old, &difference(old, new, direction), direction).into_iter().next()?;
+    let Fix { hint, text } = fixes(new, old, &difference(old, new, direction), direction).into_iter().next()?;
     let candidate = parse(&text, &[], Reading::New, &rules().parsing).unwrap();
     let (reader, writer) = match direction {
         Backward => (candidate, schema(old)),
@@ -207,7 +207,7 @@ fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &s
         let rules: Vec<(&str, u32)> = found.iter().map(|one| (one.rule.name(), one.places)).collect();
         assert_eq!(rules, [("NAME_MISMATCH", 1), ("READER_FIELD_MISSING_DEFAULT_VALUE", 0)]);
         let reported = |one: &Finding| {
-            let Mended { hint, text } = fixes(new, old, one, direction).remove(0);
+            let Fix { hint, text } = fixes(new, old, one, direction).remove(0);
             let (reader, writer) = if direction == Backward { (&*text, old) } else { (old, &*text) };
             assert_eq!(compare(reader, writer), [], "{text}");
             format!("{}: {hint}", render(one, direction, "version 3"))

@@ -4,7 +4,7 @@ use super::compare;
 use super::messages::render;
 use crate::compat::explain::sides::Sides;
 use crate::compat::hint::json::fix::{fix, is_accepted_by_lenient};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::{Failure, Finding, MAX_REPORTED};
@@ -236,7 +236,7 @@ fn what_became_required_is_to_be_left_optional_and_nothing_else() {
     };
     let (old, new, rules) = (with(""), with(r#","required":["a"]"#), rules(&CONFLUENT_8_3));
     let found = differences(&read(&new), &read(&old), &rules, Policy::Strict).unwrap();
-    let Mended { hint, text } = fix(&new, &found[0], Direction::Backward, Policy::Strict).unwrap();
+    let Fix { hint, text } = fix(&new, &found[0], Direction::Backward, Policy::Strict).unwrap();
     assert_eq!(hint, r#"make property "a" optional"#);
     assert!(differences(&read(&text), &read(&old), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
 }
@@ -443,7 +443,7 @@ fn every_difference_has_a_sentence_and_what_fixes_it_does() {
                 // Fixing one root cause may not fix the whole mismatch.
                 let is_plain = difference.breaks && difference.because.is_none();
                 let change = fix(new, &difference, direction, Policy::Strict);
-                let Some(Mended { text, .. }) = change.filter(|_| is_plain) else { continue };
+                let Some(Fix { text, .. }) = change.filter(|_| is_plain) else { continue };
                 let (reader, writer) =
                     if direction == Direction::Backward { (text.as_str(), *old) } else { (*old, text.as_str()) };
                 let after = differences(&read(reader), &read(writer), &rules, Policy::Strict).unwrap();
@@ -467,13 +467,13 @@ fn values_that_an_enum_beside_a_type_lost_are_reported() {
         render(&backward[0], Sides::new(Direction::Backward, "version 3")),
         r#"property "a" allows "B", "C" in version 3 but not in this schema, so this schema rejects data that version 3 allows"#
     );
-    let Mended { hint, text } = fix(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();
+    let Fix { hint, text } = fix(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();
     assert_eq!(hint, r#"keep "B", "C" in property "a""#);
     assert!(differences(&read(&text), &read(old), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
     // The other way round they are new, and readers with the older schema do not know them.
     let (old, new) = (new, old);
     let forward = differences(&read(old), &read(new), &rules, Policy::Strict).unwrap();
-    let Mended { hint, text } = fix(new, &forward[0], Direction::Forward, Policy::Strict).unwrap();
+    let Fix { hint, text } = fix(new, &forward[0], Direction::Forward, Policy::Strict).unwrap();
     assert_eq!(hint, r#"remove "B", "C" from property "a""#);
     assert!(differences(&read(old), &read(&text), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
 }

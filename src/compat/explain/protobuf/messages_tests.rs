@@ -5,7 +5,7 @@ use rstest::rstest;
 use super::differences;
 use super::messages::render;
 use crate::compat::explain::sides::Sides;
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::hint::protobuf::fix::fixes;
 use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction::{self, Backward, Forward};
@@ -609,7 +609,7 @@ fn what_a_hint_names_fixes(
     #[case] expected: &str,
 ) {
     let (difference, _) = reported(old, new, direction, rule);
-    let Mended { hint, text: fixed } = fixes(new, &difference, direction).swap_remove(0);
+    let Fix { hint, text: fixed } = fixes(new, &difference, direction).swap_remove(0);
     assert_eq!(hint, expected);
     for rules in [CONFLUENT_8_3, CONFLUENT_NEXT].map(|profile| profile.protobuf.unwrap()) {
         let left: Vec<_> = all(old, &fixed, direction, rules).into_iter().filter(|left| left.breaks).collect();

@@ -6,7 +6,7 @@ use std::ops::Range;
 use super::messages::{hint, nullable_hint, rename_hint};
 use crate::compat::explain::avro::locate::{Outline, parts};
 use crate::compat::explain::avro::messages::{former_name, lacks_field};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
@@ -17,14 +17,14 @@ use crate::schema::avro::Primitive;
 use crate::schema::json_text::{Json, Value};
 
 /// Returns unverified fixes for a finding, best first. Empty if the element cannot be located in the texts.
-pub fn fixes(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+pub fn fixes(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Fix> {
     // If old readers expect a single type, first try restoring that type with a matching default.
     let is_one_type = difference.whole.is_some() && difference.rule == Rule::TypeMismatch.into();
     let part = (is_one_type && direction == Direction::Forward).then(|| Finding { whole: None, ..difference.clone() });
     part.iter().chain([difference]).flat_map(|one| fixes_for_reported(text, old, one, direction)).collect()
 }
 
-fn fixes_for_reported(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+fn fixes_for_reported(text: &str, old: &str, difference: &Finding, direction: Direction) -> Vec<Fix> {
     let difference = difference.reported();
     // Fix the underlying cause, if there is one.
     let difference = difference.because.as_deref().unwrap_or(difference);
@@ -49,7 +49,7 @@ fn fixes_for_reported(text: &str, old: &str, difference: &Finding, direction: Di
     let matches_several = difference.rule == Rule::Exception.into() && direction == Direction::Backward;
     let one_alias = || if matches_several { editor.keep_one_alias(&difference.facts) } else { None };
     let all = by_name.into_iter().chain(by_itself.or_else(nullable).or_else(one_alias));
-    all.map(|(hint, text)| Mended { hint, text }).collect()
+    all.map(|(hint, text)| Fix { hint, text }).collect()
 }
 
 /// Adds logical types, which the checker ignores, to the operand that the hint names.

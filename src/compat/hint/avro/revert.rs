@@ -5,14 +5,14 @@
 use std::collections::HashSet;
 
 use super::fix::SchemaEditor;
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
 use crate::compat::source::avro::Source;
 use crate::schema::json_text::Json;
 
 /// Returns candidate reverts. `old_name` is the display name of the old schema.
-pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Fix> {
     let (Some(source), Some(before)) = (Source::read(new), Source::read(old)) else { return Vec::new() };
     let editor = SchemaEditor { text: new, source: &source, old, before: &before };
     let difference = difference.reported();
@@ -28,13 +28,13 @@ pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Ve
 }
 
 impl SchemaEditor<'_, '_> {
-    fn revert_field(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+    fn revert_field(&self, subject: &Element, old_name: &str) -> Option<Fix> {
         let fields = || self.source.record_of(subject)?.get("fields");
         let is = self.source.field(subject);
         let former = is.filter(|_| self.before.field(subject).is_none()).and_then(|is| self.former(subject, is));
         if let (Some(is), Some(former)) = (is, former) {
             let text = self.replace_with_old(is, self.before.field(&former)?)?;
-            return Some(Mended { hint: format!("revert {former} to {old_name}"), text });
+            return Some(Fix { hint: format!("revert {former} to {old_name}"), text });
         }
         let (hint, text) = match (is, self.before.field(subject)) {
             (Some(is), Some(was)) => (format!("revert {subject} to {old_name}"), self.replace_with_old(is, was)?),
@@ -45,11 +45,11 @@ impl SchemaEditor<'_, '_> {
             }
             (None, None) => return None,
         };
-        Some(Mended { hint, text })
+        Some(Fix { hint, text })
     }
 
     /// Replaces the only added field with the only removed one, which undoes a rename combined with other changes.
-    fn revert_replaced_field(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+    fn revert_replaced_field(&self, subject: &Element, old_name: &str) -> Option<Fix> {
         let new = self.source.record_of(subject)?.get("fields")?.as_list()?;
         let old = self.before.record_of(subject)?.get("fields")?.as_list()?;
         let (is, was) = (only_one_not_in(old, new)?, only_one_not_in(new, old)?);
@@ -58,7 +58,7 @@ impl SchemaEditor<'_, '_> {
             is.get_text("name")?,
             was.get_text("name")?
         );
-        Some(Mended { hint, text: self.replace_with_old(is, was)? })
+        Some(Fix { hint, text: self.replace_with_old(is, was)? })
     }
 
     /// Finds the old field that one of this field's aliases names.
@@ -70,10 +70,10 @@ impl SchemaEditor<'_, '_> {
     }
 
     /// Reverts a type definition, unless it is the root.
-    fn revert_definition(&self, subject: &Element, old_name: &str) -> Option<Mended> {
+    fn revert_definition(&self, subject: &Element, old_name: &str) -> Option<Fix> {
         let is = self.source.type_of(subject).filter(|is| is.span() != self.source.json.span())?;
         let text = self.replace_with_old(is, self.before.type_of(subject)?)?;
-        Some(Mended { hint: format!("revert {subject} to {old_name}"), text })
+        Some(Fix { hint: format!("revert {subject} to {old_name}"), text })
     }
 
     fn replace_with_old(&self, is: &Json<'_>, was: &Json<'_>) -> Option<String> {

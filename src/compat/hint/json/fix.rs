@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 use serde_json::{Map, Value};
 
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::{Finding, Whose};
@@ -18,7 +18,7 @@ use crate::compat::model::rule::json::{Bound, Change, Listing, Part, Rule};
 use crate::compat::source::json::{holder, part};
 
 /// Returns the fix for a finding, or `None` if its operands do not determine one.
-pub fn fix(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Mended> {
+pub fn fix(text: &str, difference: &Finding, direction: Direction, policy: Policy) -> Option<Fix> {
     use Direction::{Backward, Forward};
     let difference = difference.reason().unwrap_or(difference);
     let Operands { subject, reader, writer } = &difference.facts;
@@ -85,8 +85,8 @@ struct SchemaEditor<'d> {
 }
 
 impl SchemaEditor<'_> {
-    fn fix(&self, hint: String) -> Mended {
-        Mended { hint, text: self.root.to_string() }
+    fn fix(&self, hint: String) -> Fix {
+        Fix { hint, text: self.root.to_string() }
     }
 
     fn keep_limit(&mut self, bound: Bound, change: Change, direction: Direction, old: &str) -> Option<String> {

@@ -5,7 +5,7 @@
 use serde_json::{Map, Value};
 
 use super::fix::{requires, set_required};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::Element;
 use crate::compat::model::finding::Finding;
@@ -15,7 +15,7 @@ use crate::compat::model::rule::json::{Bound, Part, Rest, Rule};
 use crate::compat::source::json::{holder, part, reached, referred};
 
 /// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
-pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding, direction: Direction) -> Vec<Fix> {
     let read = |text| serde_json::from_str::<Value>(text).ok();
     let (Some(new), Some(old)) = (read(new), read(old)) else { return Vec::new() };
     let mut all = Vec::new();
@@ -44,7 +44,7 @@ struct Reverter<'a> {
 }
 
 impl Reverter<'_> {
-    fn reverts(&self, rule: Rule) -> Vec<Mended> {
+    fn reverts(&self, rule: Rule) -> Vec<Fix> {
         let has = |root: &Value, path| reached(root, path).is_some_and(|pointer| root.pointer(&pointer).is_some());
         let is_on_both = has(self.new, self.new_path) && has(self.old, self.old_path);
         let is_about_property = rule.is_about_property() || !is_on_both;
@@ -55,7 +55,7 @@ impl Reverter<'_> {
         [self.flatten_all_of(), smallest, self.revert_subschema(), self.branch()].into_iter().flatten().collect()
     }
 
-    fn property(&self, outer: &str, name: &str) -> Option<Mended> {
+    fn property(&self, outer: &str, name: &str) -> Option<Fix> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let was_in = part(&mut old, holder(self.old_path, "properties")?.0)?;
         let was = was_in.get("properties").and_then(|properties| properties.get(name)).cloned();
@@ -81,7 +81,7 @@ impl Reverter<'_> {
     }
 
     /// Reverts the keywords that a rule checks.
-    fn keywords(&self, rule: Rule) -> Option<Mended> {
+    fn keywords(&self, rule: Rule) -> Option<Fix> {
         let (in_path, keywords) = keywords(rule)?;
         let outer = |path: &str| truncate_path(path, in_path, 0).unwrap_or_else(|| path.to_owned());
         let (new_path, old_path) = (outer(self.new_path), outer(self.old_path));
@@ -92,7 +92,7 @@ impl Reverter<'_> {
     }
 
     /// Reverts the given keywords of a subschema.
-    fn revert_keywords(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Mended> {
+    fn revert_keywords(&self, keywords: &[&str], new_path: &str, old_path: &str, subject: &Element) -> Option<Fix> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let (part, was_in) = (part(&mut new, new_path)?, part(&mut old, old_path)?);
         let has_new_parts = COMBINATIONS
@@ -127,7 +127,7 @@ impl Reverter<'_> {
     }
 
     /// Merges a newly introduced `allOf` back into a single subschema.
-    fn flatten_all_of(&self) -> Option<Mended> {
+    fn flatten_all_of(&self) -> Option<Fix> {
         let (mut new, mut old) = (self.new.clone(), self.old.clone());
         let was_in = part(&mut old, self.old_path)?;
         if was_in.contains_key("allOf") {
@@ -161,13 +161,13 @@ impl Reverter<'_> {
     }
 
     /// Reverts the whole subschema, unless it is the root.
-    fn revert_subschema(&self) -> Option<Mended> {
+    fn revert_subschema(&self) -> Option<Fix> {
         let subject = Some(subject(self.new_path)).filter(|subject| !subject.is_root())?;
         self.revert_at(reached(self.new, self.new_path)?, &reached(self.old, self.old_path)?, &subject.to_string())
     }
 
     /// Reverts the definition that the enclosing branch refers to, or all branches if the `$ref` changed.
-    fn branch(&self) -> Option<Mended> {
+    fn branch(&self) -> Option<Fix> {
         let pointer = |root: &Value, path: &str| reached(root, &truncate_path(path, &COMBINATIONS, 2)?);
         let (new_pointer, old_pointer) = (pointer(self.new, self.new_path)?, pointer(self.old, self.old_path)?);
         let definition = |root: &Value, pointer: &str| Some(root.pointer(pointer)?.get("$ref")?.as_str()?.to_owned());
@@ -185,14 +185,14 @@ impl Reverter<'_> {
         )
     }
 
-    fn revert_at(&self, pointer: String, old_pointer: &str, what: &str) -> Option<Mended> {
+    fn revert_at(&self, pointer: String, old_pointer: &str, what: &str) -> Option<Fix> {
         let mut new = self.new.clone();
         *new.pointer_mut(&pointer)? = self.old.pointer(old_pointer)?.clone();
         Some(self.build_fix(format!("revert {what} to {}", self.old_name), new))
     }
 
     /// Builds the fix. Restores removed definitions too, because the reverted subschema may refer to them.
-    fn build_fix(&self, hint: String, mut new: Value) -> Mended {
+    fn build_fix(&self, hint: String, mut new: Value) -> Fix {
         for keyword in ["definitions", "$defs"] {
             let (Some(Value::Object(was)), Some(root)) = (self.old.get(keyword), new.as_object_mut()) else { continue };
             let definitions = root.entry(keyword).or_insert_with(|| Value::Object(Map::new()));
@@ -202,7 +202,7 @@ impl Reverter<'_> {
                 }
             }
         }
-        Mended { hint, text: new.to_string() }
+        Fix { hint, text: new.to_string() }
     }
 }
 

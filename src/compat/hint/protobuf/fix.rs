@@ -8,7 +8,7 @@ use std::ops::Range;
 use super::edits::{Edit, apply_edits, remove_fields};
 use super::messages::hint;
 use super::{rename, renumber};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::element::{Element, Segment};
 use crate::compat::model::finding::Finding;
@@ -18,9 +18,9 @@ use crate::compat::source::protobuf::{Place, before_brace};
 use crate::schema::protobuf::{Field, FieldType, Schema, outline};
 
 /// Returns the candidate fixes for a finding, best first.
-pub fn fixes(text: &str, difference: &Finding, direction: Direction) -> Vec<Mended> {
+pub fn fixes(text: &str, difference: &Finding, direction: Direction) -> Vec<Fix> {
     let change = hint(difference, direction).zip(apply_fix(text, difference, direction));
-    let change = change.map(|(hint, text)| Mended { hint, text });
+    let change = change.map(|(hint, text)| Fix { hint, text });
     let undone = match difference.rule.of_protobuf() {
         Some(Rule::OneofFieldRemoved) => renumber::undo(text, difference, direction),
         _ => rename::undo(text, difference, direction),

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
@@ -13,7 +13,7 @@ use crate::compat::source::protobuf::{Place, before_brace, last_word, type_word}
 use crate::schema::protobuf::{Definition, Schema, outline};
 
 /// Returns a fix that restores a message's old name or parent.
-pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Fix> {
     let Operands { subject, reader, writer } = &difference.facts;
     let writer = match difference.rule.of_protobuf()? {
         Rule::MessageRemoved => subject.as_type()?.1,
@@ -33,14 +33,14 @@ pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Op
     let message = resolve_name(&schema, Place::find(&schema, &difference.path).definition, is)?;
     let name = sibling_name(message, before);
     let is_rename = !before.is_empty() && !schema.definitions().any(|definition| *definition.local_name == *name);
-    is_rename.then(|| Mended {
+    is_rename.then(|| Fix {
         hint: format!("rename message \"{}\" to \"{before}\"", message.local_name),
         text: rename_message(text, &schema, message, before),
     })
 }
 
 /// Moves a message back to its old scope. For example, `A.M` goes into `A`.
-fn move_back(text: &str, is: &str, was: &str) -> Option<Mended> {
+fn move_back(text: &str, is: &str, was: &str) -> Option<Fix> {
     let schema = outline(text).ok()?;
     let moved = schema.definitions().find(|definition| *definition.local_name == *is)?;
     let declaration = &text[moved.span.clone()];
@@ -57,7 +57,7 @@ fn move_back(text: &str, is: &str, was: &str) -> Option<Mended> {
         (None, None) => return None,
     };
     rest.insert_str(at, &format!("\n{declaration}\n"));
-    Some(Mended { hint: format!("move message \"{name}\" {destination}"), text: rest })
+    Some(Fix { hint: format!("move message \"{name}\" {destination}"), text: rest })
 }
 
 /// Replaces every whole-word occurrence of `name` with `other`.

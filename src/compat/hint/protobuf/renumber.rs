@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::edits::{Edit, apply_edits};
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::operands::Operand;
@@ -12,7 +12,7 @@ use crate::schema::protobuf::{Field, Message, outline};
 
 /// Restores a message's old field numbers and gives colliding new fields unused ones. `old_name` is the display name of
 /// the old schema.
-pub(crate) fn restore_numbers(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Mended> {
+pub(crate) fn restore_numbers(text: &str, (new, old): (&Message, &Message), old_name: &str) -> Option<Fix> {
     let numbers: HashMap<&str, i32> = old.all_fields().map(|field| (&*field.name, field.number)).collect();
     let used: HashSet<i32> = numbers.values().copied().collect();
     let mut last = new.all_fields().map(|field| field.number).chain(used.iter().copied()).max()?;
@@ -34,7 +34,7 @@ pub(crate) fn restore_numbers(text: &str, (new, old): (&Message, &Message), old_
         edits.push((field, number));
     }
     let edits: Option<Vec<Edit>> = edits.into_iter().map(|(field, number)| with_number(text, field, number)).collect();
-    Some(Mended { hint: hint(&kept, &fresh, old_name)?, text: apply_edits(text, edits?) })
+    Some(Fix { hint: hint(&kept, &fresh, old_name)?, text: apply_edits(text, edits?) })
 }
 
 /// Describes the fix. Fields in `kept` get their old numbers back; those in `fresh` get unused ones.
@@ -64,14 +64,14 @@ fn with_number(text: &str, field: &Field, number: i32) -> Option<Edit> {
 }
 
 /// Restores the number of a renumbered oneof field.
-pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Mended> {
+pub(crate) fn undo(text: &str, difference: &Finding, direction: Direction) -> Option<Fix> {
     let Operand::Renumbered(reader) = difference.facts.reader else { return None };
     let writer = last_step(&difference.path).parse().ok()?;
     let (is, was) = if direction == Direction::Backward { (reader, writer) } else { (writer, reader) };
     let schema = outline(text).ok()?;
     let location = Place::find(&schema, &difference.path);
     let field = location.oneof()?.fields.iter().find(|field| field.number == is)?;
-    Some(Mended {
+    Some(Fix {
         hint: hint(&[(was, &field.name)], &[], "")?,
         text: apply_edits(text, vec![with_number(text, field, was)?]),
     })

@@ -7,14 +7,14 @@ use std::ops::Range;
 use super::renumber::restore_numbers;
 use super::restore_fields::AffectedFields;
 use super::shadowing;
-use crate::compat::hint::model::Mended;
+use crate::compat::hint::model::Fix;
 use crate::compat::model::finding::Finding;
 use crate::compat::model::rule::protobuf::Rule;
 use crate::compat::source::protobuf::Place;
 use crate::schema::protobuf::{Body, Definition, Schema, outline};
 
 /// Returns candidate reverts, smallest first. `old_name` is the display name of the old schema.
-pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Mended> {
+pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Vec<Fix> {
     let (Ok(schema), Ok(before)) = (outline(new), outline(old)) else { return Vec::new() };
     let (is, was) = (Place::find(&schema, &difference.path), Place::find(&before, &difference.path));
     // Reverting a new oneof field would only remove it, which is not a useful hint.
@@ -30,7 +30,7 @@ pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Ve
     if let (Some(definition), Some(message), Some(before)) = (is.definition, is.message(), was.message()) {
         let affected = AffectedFields::of(message, before, &is, difference);
         candidates.extend(affected.any_renamed().then(|| restore_numbers(new, (message, before), old_name)).flatten());
-        candidates.extend(affected.restore(new, old, definition, message).map(|text| Mended {
+        candidates.extend(affected.restore(new, old, definition, message).map(|text| Fix {
             hint: format!("revert {} of message \"{}\" to {old_name}", affected.describe(), definition.local_name),
             text,
         }));
@@ -40,7 +40,7 @@ pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Ve
         let Some(definition) = definition else { continue };
         let word = format!("{} \"{}\"", kind(definition), definition.local_name);
         candidates.push(match definition_before.filter(|before| before.local_name == definition.local_name) {
-            Some(before) => Mended {
+            Some(before) => Fix {
                 hint: format!("revert {word} to {old_name}"),
                 text: replaced(&definition.span, &old[before.span.clone()]),
             },
@@ -49,7 +49,7 @@ pub fn reverts(new: &str, old: &str, old_name: &str, difference: &Finding) -> Ve
                 if !shadowing::resolves_as_before(old, new, &text, definition) {
                     continue;
                 }
-                Mended { hint: format!("remove {word}"), text }
+                Fix { hint: format!("remove {word}"), text }
             }
         });
     }
