@@ -156,6 +156,7 @@ spec:
                     maxProperties: 256
                     type: object
                 type: object
+                x-kubernetes-map-type: atomic
               normalize:
                 description: "Whether the registry normalizes the text before it stores it. Unset: the registry's configuration decides."
                 type: boolean
@@ -487,6 +488,7 @@ spec:
                     maxItems: 64
                     type: array
                 type: object
+                x-kubernetes-map-type: atomic
               schema:
                 description: >-
                   The schema text, at most 524,288 characters. Changing only indentation, key
@@ -994,6 +996,16 @@ spec:
                 description: The resolved subject.
                 maxLength: 1024
                 type: string
+              undeclaredEntries:
+                description: >-
+                  Undeclared entries of metadata and ruleSet. The subject had them before this
+                  resource existed, so new versions keep them. To manage one, declare it.
+                items:
+                  description: An entry, such as metadata.properties.owner.
+                  maxLength: 200
+                  type: string
+                maxItems: 32
+                type: array
             type: object
         required:
         - spec

@@ -115,6 +115,7 @@ spec:
                     maxProperties: 256
                     type: object
                 type: object
+                x-kubernetes-map-type: atomic
               defaultRuleSet:
                 description: Rules that a new version gets unless it sets its own.
                 properties:
@@ -338,6 +339,7 @@ spec:
                     maxItems: 64
                     type: array
                 type: object
+                x-kubernetes-map-type: atomic
               deletionPolicy:
                 description: >-
                   The effect of deleting this resource. Retain (default) keeps the settings.
@@ -389,6 +391,7 @@ spec:
                     maxProperties: 256
                     type: object
                 type: object
+                x-kubernetes-map-type: atomic
               overrideRuleSet:
                 description: Rules that take precedence over a new version's.
                 properties:
@@ -612,6 +615,7 @@ spec:
                     maxItems: 64
                     type: array
                 type: object
+                x-kubernetes-map-type: atomic
               registryRef:
                 default:
                   kind: SchemaRegistry

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 
 /// The metadata of a data contract.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+// Server-side apply turns a granular object that loses all its keys into null, so `{}` could not clear it.
+#[schemars(extend("x-kubernetes-map-type" = "atomic"))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Metadata {
@@ -26,6 +28,7 @@ pub struct Metadata {
 
 /// The rules of a data contract.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(extend("x-kubernetes-map-type" = "atomic"))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct RuleSet {

@@ -4,8 +4,10 @@ use super::calls::Route;
 use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
 use super::reply::Reply;
+use super::server_info::Implementation;
 use super::wire::CandidateBody;
-use crate::api::SchemaType;
+use crate::api::{ReferenceStatus, SchemaType};
+use crate::schema::Subject;
 
 /// The error of Confluent before 5.5 for a request with `schemaType`.
 const TYPE_NOT_KNOWN: &str = "Unrecognized field: schemaType";
@@ -16,11 +18,16 @@ impl Client {
     pub(super) async fn send_candidate(
         &self,
         route: Route,
+        subject: &Subject,
         path: &str,
         query: &str,
         submission: Submission<'_>,
         placement: Placement,
     ) -> Result<Reply, RegistryError> {
+        let spell =
+            |it: &ReferenceStatus| ReferenceStatus { subject: self.spelling(subject, &it.subject), ..it.clone() };
+        let references: Vec<_> = submission.references.iter().map(spell).collect();
+        let submission = Submission { references: &references, ..submission };
         let names_type = self.capabilities().knows_types || submission.candidate.schema_type != SchemaType::Avro;
         let body = CandidateBody::new(submission, placement, names_type);
         let reply = self.send_json(route, path, query, &body).await?;
@@ -32,5 +39,18 @@ impl Client {
             return Ok(reply);
         }
         self.send_json(route, path, query, &CandidateBody::new(submission, placement, false)).await
+    }
+
+    /// The name under which the registry finds a subject that `from` references. Only Confluent is known to look in
+    /// the context of `from`.
+    fn spelling(&self, from: &Subject, referenced: &str) -> String {
+        let is_understood = self.implementation() == Implementation::Confluent
+            || (referenced.starts_with(":.") && !self.lacks_contexts());
+        if is_understood { referenced.to_owned() } else { from.qualify(referenced) }
+    }
+
+    /// Whether `:.context:` is just the start of a subject's name.
+    pub(super) fn lacks_contexts(&self) -> bool {
+        matches!(self.implementation(), Implementation::Karapace | Implementation::Apicurio)
     }
 }

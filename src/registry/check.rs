@@ -106,7 +106,7 @@ impl Client {
             "" => "verbose=true".to_owned(),
             normalize => format!("verbose=true&{normalize}"),
         };
-        self.send_candidate(route, &path, &query, submission, Placement::Append).await?.about(subject)
+        self.send_candidate(route, subject, &path, &query, submission, Placement::Append).await?.about(subject)
     }
 
     async fn answer(&self, subject: &Subject, reply: &Reply) -> Result<Check, RegistryError> {

@@ -61,7 +61,8 @@ impl Client {
         placement: Placement,
     ) -> Result<Register, RegistryError> {
         let (path, query) = (versions_path(subject, None), normalize_query(submission.candidate.normalize));
-        let reply = self.send_candidate(Route::Register, &path, query, submission, placement).await?.about(subject)?;
+        let reply =
+            self.send_candidate(Route::Register, subject, &path, query, submission, placement).await?.about(subject)?;
         self.decision(&reply)
     }
 

@@ -74,14 +74,16 @@ impl Client {
         limit: usize,
     ) -> Result<Vec<Stored>, RegistryError> {
         let prefix = context.map(|it| format!("&subjectPrefix={}", segment(&format!(":.{it}:")))).unwrap_or_default();
-        let reply = self
-            .request(
-                Endpoint("GET", "/schemas"),
-                "/schemas",
-                &format!("latestOnly=true&offset={offset}&limit={limit}{prefix}"),
-                None,
-            )
-            .await?;
+        self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}")).await
+    }
+
+    /// Every version of every subject, including soft-deleted ones.
+    pub(crate) async fn all_versions(&self) -> Result<Vec<Stored>, RegistryError> {
+        self.listed("deleted=true").await
+    }
+
+    async fn listed(&self, query: &str) -> Result<Vec<Stored>, RegistryError> {
+        let reply = self.request(Endpoint("GET", "/schemas"), "/schemas", query, None).await?;
         if reply.status != 200 {
             return Err(reply.error());
         }
@@ -111,6 +113,11 @@ impl Client {
         let mut body: StoredBody = successful(reply)?;
         if self.implementation() == Implementation::Apicurio && asked.as_str().ends_with(&body.subject) {
             body.subject = asked.as_str().to_owned();
+        }
+        // Without contexts, an unqualified reference is not relative to the subject's prefix.
+        if self.lacks_contexts() && asked.context().is_some() {
+            let unqualified = body.references.iter_mut().flatten().filter(|it| !it.subject.starts_with(":."));
+            unqualified.for_each(|reference| reference.subject.insert_str(0, ":.:"));
         }
         Ok(body)
     }
@@ -177,8 +184,10 @@ impl Client {
     ) -> Result<Lookup, RegistryError> {
         let path = format!("/subjects/{}", segment(subject.as_str()));
         let query = if normalize { "normalize=true" } else { "" };
-        let reply =
-            self.send_candidate(Route::Lookup, &path, query, submission, Placement::Append).await?.about(subject)?;
+        let reply = self
+            .send_candidate(Route::Lookup, subject, &path, query, submission, Placement::Append)
+            .await?
+            .about(subject)?;
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body = self.stored_body(&reply, subject)?;

@@ -54,7 +54,7 @@ fn is(schema: &Value, schema_type: &str) -> bool {
 fn everything_has_a_type_that_the_walk_understands() {
     let keys = "additionalProperties maxProperties default description enum format items maximum maxItems maxLength minimum minItems minLength pattern \
                 properties required title type x-kubernetes-list-map-keys x-kubernetes-list-type \
-                x-kubernetes-validations";
+                x-kubernetes-map-type x-kubernetes-validations";
     let understood = |key: &String| keys.split(' ').any(|known| known == key);
     let types = ["object", "array", "string", "integer", "boolean"];
     let strange = breaking(|schema| {

@@ -259,7 +259,17 @@ impl Snapshot {
 
     /// Whether the texts differ only in formatting.
     pub fn has_same_text(&self, other: &Snapshot) -> bool {
-        is_same(&self.stored, &other.stored)
+        if self.references.is_empty() || self.stored.text == other.stored.text {
+            return is_same(&self.stored, &other.stored);
+        }
+        let form = |it: &Snapshot| {
+            Some(
+                CanonicalForm::read(it.stored.schema_type, &it.stored.text)
+                    .ok()?
+                    .linked_with(&borrowed(&it.references)),
+            )
+        };
+        form(self).is_some_and(|own| Some(own) == form(other))
     }
 
     pub fn has_same_references(&self, other: &Snapshot) -> bool {

@@ -222,25 +222,26 @@ impl Case<'_> {
     fn is_overridden(&self, versions: &[Labelled]) -> Option<bool> {
         let Some(request) = &self.schema.spec.breaking_change else { return Some(false) };
         Some(
-            fingerprint(&self.snapshot)? == request.fingerprint
-                && fingerprint(&versions.last()?.1)? == request.replaces_fingerprint,
+            form(&self.snapshot)?.has_fingerprint(&request.fingerprint)
+                && form(&versions.last()?.1)?.has_fingerprint(&request.replaces_fingerprint),
         )
     }
 
     fn offer(&self, versions: &[Labelled]) -> Option<String> {
         let (new, old) = (
-            fingerprint(&self.snapshot).filter(|_| !self.snapshot.resource.document.is_plain())?,
-            fingerprint(&versions.last()?.1)?,
+            form(&self.snapshot).filter(|_| !self.snapshot.resource.document.is_plain())?.fingerprint(),
+            form(&versions.last()?.1)?.fingerprint(),
         );
+        let (new, old) = (new.as_str(), old.as_str());
         Some(format!(
             "; to register it anyway, add to spec: override: {{fingerprint: {new:?}, replacesFingerprint: {old:?}, reason: \"WHY THIS IS SAFE\"}}"
         ))
     }
 }
 
-/// None with references, whose version numbers are part of it.
-fn fingerprint(of: &Snapshot) -> Option<String> {
+/// None with references, whose version numbers are part of a fingerprint.
+fn form(of: &Snapshot) -> Option<CanonicalForm> {
     let contract = crate::reconcile::schema::contract::declared(&of.resource.schema()?.spec);
     let form = CanonicalForm::read(of.stored.schema_type, &of.stored.text).ok()?.with_contract(contract);
-    of.references.is_empty().then(|| form.fingerprint().as_str().to_owned())
+    of.references.is_empty().then_some(form)
 }

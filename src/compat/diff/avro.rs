@@ -25,6 +25,12 @@ impl ElementCollector<'_> {
     /// Extracts each nested definition and replaces it with its name. Recursion is bounded by the JSON depth.
     fn definitions(&mut self, schema: &mut Value, enclosing: &str) {
         match schema {
+            // A use is spelled like the definition that it could replace.
+            Value::String(name) => {
+                if let Some((_, short)) = name.rsplit_once('.').filter(|(own, _)| *own == self.root_namespace) {
+                    *name = short.to_owned();
+                }
+            }
             Value::Array(branches) => branches.iter_mut().for_each(|branch| self.definitions(branch, enclosing)),
             Value::Object(object) => {
                 if let Some(class) = object.remove("avro.java.string") {

@@ -44,8 +44,8 @@ impl Content {
     pub fn of(form: &CanonicalForm) -> Option<Content> {
         let mut content = Content::default();
         match form.schema_type() {
-            SchemaType::Avro => avro::collect_elements(form.json()?, &mut content),
-            SchemaType::Json => json::collect_elements(form.json()?, &mut content),
+            SchemaType::Avro => avro::collect_elements(form.canonical_json()?, &mut content),
+            SchemaType::Json => json::collect_elements(form.canonical_json()?, &mut content),
             SchemaType::Protobuf => protobuf::collect_elements(form.canonical(), &mut content)?,
         }
         (!content.is_full()).then_some(content)

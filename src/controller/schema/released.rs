@@ -21,6 +21,7 @@ pub mod observed {
     pub use crate::reconcile::schema::observed::Answer;
     pub use crate::reconcile::schema::observed::Applied;
     pub use crate::reconcile::schema::observed::ConfigView as ConfigSeen;
+    pub use crate::reconcile::schema::observed::ContractState;
     pub use crate::reconcile::schema::observed::Evaluation as Judged;
     pub use crate::reconcile::schema::observed::Explained;
     pub use crate::reconcile::schema::observed::Inputs;

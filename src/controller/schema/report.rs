@@ -94,7 +94,7 @@ async fn write(
     let Some(written) = written else { return Ok(false) };
     context.metrics.status_written("Schema");
     state.own.reverts.clear();
-    state.own.unreported = state.own.unreported.take().filter(|applied| told.as_ref() != Some(applied));
+    state.own.unreported.take_if(|applied| told.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
     // It is kept for every Schema, and a clone has no spare capacity.
     state.own.written = Some(crate::reconcile::written::Written { status: written.status.clone(), ..written });
     Ok(true)

@@ -113,7 +113,7 @@ fn ignored_change(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
     let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
     messages::registry_ignored_change(observed)
         .filter(|_| ignored)
-        .map(|message| plain(REGISTRY_IGNORED_CHANGE, message))
+        .map(|message| plain(REGISTRY_IGNORED_CHANGE, one_line(&message, 500)))
 }
 
 /// Reports that the registry decided alone, and the engine disagrees.

@@ -7,13 +7,14 @@ use super::observed::{Answer, Applied, ConfigView, EngineAnswer, Evaluation, Obs
 use super::rejection::CachedRejection;
 use super::state::{SchemaState, UnreadWrite};
 use super::target::Target;
-use super::{evaluate, levels, normalize, observe};
+use super::{contract, evaluate, levels, normalize, observe};
 use crate::api::{Level, OverrideStatus, SchemaType};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::state::ObjectState;
+use crate::registry::contract::Contract;
 use crate::registry::{
-    Candidate, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored, Submission,
+    Candidate, Cause, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored, Submission, Unknown,
 };
 use crate::schema::{SchemaId, Version};
 
@@ -151,6 +152,9 @@ async fn register(
 ) -> Effect {
     // The read-back timed out, so the write counts as failed and is retried with backoff.
     if let Some(write) = state.own.unread_write.take() {
+        if write.timed_out {
+            target.timed_out.set();
+        }
         let message = match write.said {
             Some(said) => format!("{said}; the version was not stored"),
             None => "it accepts the schema but does not return it".to_owned(),
@@ -167,7 +171,7 @@ async fn register(
     let latest = observed.reading().and_then(|it| it.latest.as_ref()).map(|it| it.version);
     let prepared = async {
         target.session.check_writable().await?;
-        crate::reconcile::schema::contract::to_send(target, latest).await
+        contract_to_send(observed, target, latest).await
     };
     let contract = match prepared.await {
         Ok(contract) => contract,
@@ -191,7 +195,7 @@ async fn register(
             return Effect::Registered(change);
         }
         Err(RegistryError::OutcomeUnknown { why, .. }) => {
-            record_write(change, Err(why.to_string()), observed, state);
+            record_write(change, Err(why), observed, state);
             observe::read(observed, target, state).await;
             return Effect::None;
         }
@@ -208,6 +212,20 @@ async fn register(
     state.own.rejection = CachedRejection::of(&answer, observed, target).await.map(Box::new);
     record_answer(observed, state, answer);
     Effect::None
+}
+
+/// The contract for a register request. Empty for registries without contracts, some of which reject the keys.
+async fn contract_to_send(
+    observed: &Observed,
+    target: &Target,
+    latest: Option<Version>,
+) -> Result<Contract, RegistryFailure> {
+    let kept = observed.contract.undeclared.as_deref().unwrap_or_default();
+    Ok(match latest {
+        _ if target.contract.is_empty() || !target.session.connection.client.has_settings() => Contract::new(),
+        Some(latest) => contract::completed(&target.contract, &target.stored_contract(latest).await?, kept),
+        None => target.contract.clone(),
+    })
 }
 
 /// Whether the registry ignored a request to make an old version the latest. Confluent Cloud and Confluent up to 7.1.1
@@ -256,7 +274,7 @@ fn applied_version(change: Change, id: SchemaId, observed: &Observed) -> Option<
 /// Records a write that was or may have been accepted. Both count towards the revert limit.
 fn record_write(
     change: Change,
-    answer: Result<SchemaId, String>,
+    answer: Result<SchemaId, Unknown>,
     observed: &mut Observed,
     state: &mut ObjectState<SchemaState>,
 ) {
@@ -265,8 +283,9 @@ fn record_write(
         observed.reverts.push(observed.now.clone());
     }
     let Ok(fingerprint) = observed.spec.fingerprint.clone() else { return };
-    let (id, said) = (answer.as_ref().ok().copied(), answer.err());
-    state.own.unread_write = Some(UnreadWrite { fingerprint, id, said, change, absent_since: None });
+    let timed_out = answer == Err(Unknown::NoAnswer(Cause::Timeout));
+    let (id, said) = (answer.as_ref().ok().copied(), answer.err().map(|why| why.to_string()));
+    state.own.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
 }
 
 /// Records an answer. Any verdict on the candidate resets its failure count.
@@ -312,7 +331,9 @@ async fn check(observed: &mut Observed, target: &Target) -> Result<Answer, Failu
         let rejection = Rejection { message: String::new(), violations: Vec::new() };
         return Ok(Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await });
     }
-    Ok(match connection.track(connection.client.check_submission(&target.subject, target.submission(), level).await) {
+    let result = connection.client.check_submission(&target.subject, target.submission(), level).await;
+    target.timed_out.record(&result);
+    Ok(match connection.track(result) {
         // Without that endpoint, the register call decides.
         Ok(Check::Compatible | Check::Unavailable) => Answer::WouldTake,
         Ok(Check::Incompatible(rejection)) => {

@@ -1,55 +1,237 @@
-//! Compares a Schema's data contract with stored versions. Makes no request if the Schema declares none.
+//! Compares a Schema's data contract with that of a stored version, entry by entry. Pure.
+//!
+//! An entry is one property, the tags of one field, one sensitive name or one rule. Only the parts that the spec
+//! declares are compared, and the subject's default and override settings add entries to every version.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::target::Target;
 use crate::api::SchemaSpec;
-use crate::reconcile::error::RegistryFailure;
-use crate::registry::contract::{Contract, completed, matches};
-use crate::schema::Version;
+use crate::compat::diff::Changes;
+use crate::reconcile::conditions::one_line;
+use crate::registry::contract::{Contract, normalized};
+use crate::registry::settings::Settings;
+
+/// Confluent derives these rule parameters from `encrypt.kms.key.id`, unless they are given.
+const DERIVED_PARAMS: [&str; 2] = ["encrypt.kek.name", "encrypt.kms.type"];
 
 pub fn declared(spec: &SchemaSpec) -> Contract {
     let all = [("metadata", json!(spec.metadata)), ("ruleSet", json!(spec.rule_set))];
     all.into_iter().filter(|(_, value)| !value.is_null()).map(|(key, value)| (key.to_owned(), value)).collect()
 }
 
-/// The contract of a version, relative to the declared one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Match {
-    Equal,
-    /// The registry has no data contracts.
-    Unsupported,
-    /// Equal except that it has no rules. Confluent's community edition drops them.
-    WithoutRules,
-    Different,
+/// One entry of a contract.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Entry {
+    /// `metadata` or `ruleSet`.
+    field: String,
+    /// A key of that field, such as `tags` or `domainRules`.
+    part: String,
+    name: String,
+    value: Value,
 }
 
-pub async fn compare(target: &Target, version: Version) -> Result<Match, RegistryFailure> {
-    let (connection, mut declared) = (&target.session.connection, target.contract.clone());
-    if declared.is_empty() || !connection.client.has_settings() {
-        return Ok(if matches(&declared, &Contract::new(), &Default::default()) {
-            Match::Equal
-        } else {
-            Match::Unsupported
-        });
+impl Entry {
+    /// Its name in `status.undeclaredEntries`, such as `metadata.properties.owner`.
+    pub fn path(&self) -> String {
+        one_line(&format!("{}.{}.{}", self.field, self.part, self.name), 200)
     }
-    let stored = connection.track(connection.client.contract(&target.subject, version).await)?;
-    let settings = connection.track(connection.client.effective_settings(&target.subject).await)?;
-    if matches(&declared, &stored, &settings) {
-        return Ok(Match::Equal);
-    }
-    declared.retain(|key, _| key != "ruleSet" || stored.contains_key(key));
-    Ok(if matches(&declared, &stored, &settings) { Match::WithoutRules } else { Match::Different })
-}
 
-/// The contract for a register request. Empty for registries without contracts, some of which reject the keys.
-pub async fn to_send(target: &Target, latest: Option<Version>) -> Result<Contract, RegistryFailure> {
-    let connection = &target.session.connection;
-    Ok(match latest {
-        _ if target.contract.is_empty() || !connection.client.has_settings() => Contract::new(),
-        Some(latest) => {
-            completed(&target.contract, &connection.track(connection.client.contract(&target.subject, latest).await)?)
+    pub fn is_rule(&self) -> bool {
+        self.field == "ruleSet"
+    }
+
+    /// A rule's executor, such as CEL.
+    pub fn rule_type(&self) -> Option<&str> {
+        self.value["type"].as_str().filter(|_| self.is_rule())
+    }
+
+    /// Its name in messages. Omits the value of a property, which may be sensitive.
+    pub fn describe(&self) -> String {
+        let name = &self.name;
+        match self.part.as_str() {
+            "properties" => format!("property {name:?}"),
+            "sensitive" => format!("sensitive name {name:?}"),
+            "tags" => format!("tags {} of {name:?}", self.value),
+            _ => format!("rule {name:?}"),
         }
-        None => target.contract.clone(),
-    })
+    }
+
+    fn find_in<'a>(&self, all: &'a [Entry]) -> Option<&'a Entry> {
+        all.iter().find(|other| (&other.name, &other.part) == (&self.name, &self.part))
+    }
+
+    /// Whether the registry stores `self` as `stored`.
+    fn is_stored_as(&self, stored: &Entry) -> bool {
+        let mut value = stored.value.clone();
+        if let Some(Value::Object(params)) = value.get_mut("params") {
+            params
+                .retain(|name, _| !DERIVED_PARAMS.contains(&name.as_str()) || self.value["params"].get(name).is_some());
+        }
+        normalized(&value) == self.value
+    }
+
+    fn add_to(&self, contract: &mut Contract) {
+        let Some(part) = contract.get_mut(&self.field).and_then(|field| field.get_mut(&self.part)) else { return };
+        match part {
+            Value::Object(members) => drop(members.insert(self.name.clone(), self.value.clone())),
+            Value::Array(items) => items.push(self.value.clone()),
+            _ => {}
+        }
+    }
 }
+
+fn entries(contract: &Contract) -> Vec<Entry> {
+    let mut all = Vec::new();
+    for (field, parts) in contract {
+        for (part, content) in parts.as_object().into_iter().flatten() {
+            let named: Vec<(&str, &Value)> = match content {
+                Value::Object(members) => members.iter().map(|(name, value)| (name.as_str(), value)).collect(),
+                Value::Array(items) => {
+                    items.iter().filter_map(|item| Some((item.get("name").unwrap_or(item).as_str()?, item))).collect()
+                }
+                _ => Vec::new(),
+            };
+            let entry = |(name, value): (&str, &Value)| Entry {
+                field: field.clone(),
+                part: part.clone(),
+                name: name.to_owned(),
+                value: normalized(value),
+            };
+            all.extend(named.into_iter().filter(|(name, _)| *name != "confluent:version").map(entry));
+        }
+    }
+    all.retain(|entry| !entry.value.is_null());
+    all
+}
+
+/// The entries of the `default…` or `override…` settings.
+fn configured(settings: &Settings, prefix: &str) -> Vec<Entry> {
+    let setting =
+        |(field, suffix): (&str, &str)| Some((field.to_owned(), settings.get(&format!("{prefix}{suffix}"))?.clone()));
+    entries(&[("metadata", "Metadata"), ("ruleSet", "RuleSet")].into_iter().filter_map(setting).collect())
+}
+
+/// How a stored contract differs from the declared one.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Difference {
+    /// Declared, and not stored.
+    pub missing: Vec<Entry>,
+    /// Stored with another value, or a rule in another position. Each has the stored value.
+    pub changed: Vec<Entry>,
+    /// Stored in a declared part, and explained by neither the spec nor the current settings.
+    pub extra: Vec<Entry>,
+}
+
+impl Difference {
+    pub fn of(declared: &Contract, stored: &Contract, settings: &Settings) -> Difference {
+        let (defaults, overrides) = (configured(settings, "default"), configured(settings, "override"));
+        let (ours, mut theirs) = (entries(declared), entries(stored));
+        let is_declared = |field: &Value, part| field.get(part).is_some() || *field == json!({});
+        theirs.retain(|entry| declared.get(&entry.field).is_some_and(|field| is_declared(field, entry.part.clone())));
+        // An override replaces the declared value, so that value says nothing about a version.
+        let compared: Vec<_> = ours.iter().filter(|entry| entry.find_in(&overrides).is_none()).collect();
+        let mut difference = Difference::default();
+        let mut previous: Option<(&str, usize)> = None;
+        for entry in compared {
+            let Some(at) = theirs.iter().position(|it| (&it.name, &it.part) == (&entry.name, &entry.part)) else {
+                difference.missing.push(entry.clone());
+                continue;
+            };
+            let is_moved = entry.is_rule() && previous.is_some_and(|(part, before)| part == entry.part && before > at);
+            if is_moved || !entry.is_stored_as(&theirs[at]) {
+                difference.changed.push(theirs[at].clone());
+            }
+            previous = Some((&entry.part, at));
+        }
+        let is_configured = |entry: &Entry| {
+            entry.find_in(&overrides).or(entry.find_in(&defaults)).is_some_and(|setting| setting.is_stored_as(entry))
+        };
+        theirs.retain(|entry| entry.find_in(&ours).is_none() && !is_configured(entry));
+        Difference { extra: theirs, ..difference }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.entries().next().is_none()
+    }
+
+    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+        self.extra.iter().chain(&self.changed).chain(&self.missing)
+    }
+
+    /// Drops the extra entries that a setting names, because it may have had that value earlier.
+    pub fn ignore_outdated_settings(&mut self, settings: &Settings) {
+        let named = [configured(settings, "default"), configured(settings, "override")].concat();
+        self.extra.retain(|entry| entry.find_in(&named).is_none());
+    }
+
+    /// Drops the extra entries that `earlier` has too.
+    pub fn ignore_extras_of(&mut self, earlier: &Contract) {
+        let earlier = entries(earlier);
+        self.extra.retain(|entry| !earlier.contains(entry));
+    }
+
+    /// The part that another client caused after the version `base`, which registering the spec would undo.
+    pub fn since(&self, base: &Contract) -> Difference {
+        let base = entries(base);
+        let new = |all: &[Entry]| all.iter().filter(|entry| !base.contains(entry)).cloned().collect();
+        let missing = self.missing.iter().filter(|entry| entry.find_in(&base).is_some()).cloned().collect();
+        Difference { missing, changed: new(&self.changed), extra: new(&self.extra) }
+    }
+
+    /// The way from the declared contract to the stored one.
+    pub fn changes(&self) -> Changes {
+        let described = |all: &[Entry]| all.iter().map(Entry::describe).collect();
+        Changes { added: described(&self.extra), removed: described(&self.missing), changed: described(&self.changed) }
+    }
+
+    /// The spec fields that differ, for messages.
+    pub fn fields(&self) -> &'static str {
+        match (self.entries().any(|entry| !entry.is_rule()), self.entries().any(Entry::is_rule)) {
+            (true, true) => "spec.metadata and spec.ruleSet",
+            (false, true) => "spec.ruleSet",
+            _ => "spec.metadata",
+        }
+    }
+}
+
+/// The entries of `stored` that a resource keeps without declaring them, because they were there before it.
+/// `recorded` limits them to those in status. A setting that names a property or rule supplies it instead.
+pub fn undeclared(
+    declared: &Contract,
+    stored: &Contract,
+    settings: &Settings,
+    recorded: Option<&[String]>,
+) -> Vec<Entry> {
+    let mut difference = Difference::of(declared, stored, settings);
+    let tags: Vec<_> = difference.extra.extract_if(.., |entry| entry.part == "tags").collect();
+    difference.ignore_outdated_settings(settings);
+    let mut all = [tags, difference.extra].concat();
+    all.retain(|entry| !is_cleared(declared, entry) && recorded.is_none_or(|paths| paths.contains(&entry.path())));
+    all
+}
+
+/// Whether the spec says that there are no such entries at all.
+pub fn is_cleared(declared: &Contract, entry: &Entry) -> bool {
+    declared.get(&entry.field).is_some_and(|field| normalized(&field[&entry.part]).is_null())
+}
+
+/// The contract to send. The registry replaces an object whole, so undeclared parts and `kept` entries are copied
+/// from `stored`.
+pub fn completed(declared: &Contract, stored: &Contract, kept: &[Entry]) -> Contract {
+    let mut contract = declared.clone();
+    kept.iter().for_each(|entry| entry.add_to(&mut contract));
+    for (field, value) in &mut contract {
+        if let (Some(parts), Some(Value::Object(stored))) =
+            (value.as_object_mut().filter(|parts| !parts.is_empty()), stored.get(field))
+        {
+            for (part, value) in stored {
+                parts.entry(part).or_insert_with(|| value.clone());
+            }
+        }
+    }
+    contract
+}
+
+#[cfg(test)]
+#[path = "contract_tests.rs"]
+mod tests;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::api::{Level, Reason};
+use crate::api::{Level, Reason, SchemaType};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::input_error::InputError;
 use crate::registry::{Placement, Rejection};
@@ -119,6 +119,8 @@ pub enum Refused {
     Text(String),
     /// The text uses an undefined name.
     Undefined(String),
+    /// The registry has the same text in this other format, and keeps one format for each text.
+    TypeClash(SchemaType),
     /// The registry cannot parse the text.
     Invalid(String),
     /// The registry rejects it at any level.
@@ -177,6 +179,8 @@ pub enum Blocked {
     },
     /// The mode forbids writes.
     ReadOnly(String),
+    /// Requests with this candidate repeatedly time out.
+    TimesOut,
     /// The registry repeatedly returns an error for this candidate.
     RegistryFails {
         /// The registry's message.
@@ -220,7 +224,7 @@ impl Blocked {
             Blocked::OverwritesForeign { .. } => Reason::OverwritesForeign,
             Blocked::LevelNotHeld { .. } => Reason::NotHeld,
             Blocked::ReadOnly(_) => Reason::RegistryReadOnly,
-            Blocked::RegistryFails { .. } => Reason::RegistryError,
+            Blocked::TimesOut | Blocked::RegistryFails { .. } => Reason::RegistryError,
         }
     }
 }

@@ -11,8 +11,7 @@ use crate::reconcile::dependencies::subject_of;
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::object::key_of;
-use crate::registry::Stored;
-use crate::schema::{SchemaId, Version};
+use crate::schema::Version;
 use crate::sync::lock;
 
 /// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
@@ -67,16 +66,7 @@ async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, Regi
         history::read_listed(session, &query.subject, None, &[query.version], &mut Texts::default()).await?
     };
     let Some(dependent) = history.stored(query.version).cloned() else { return Ok(None) };
-    // The candidate may not be registered yet; its version and id are not used.
-    let candidate = Stored {
-        subject: target.subject.without_default_context().to_owned(),
-        version: Version::FIRST,
-        id: SchemaId(0),
-        schema_type: target.candidate.schema_type,
-        text: target.candidate.text.clone(),
-        references: target.stored_references(),
-        properties: Default::default(),
-    };
+    let candidate = target.as_stored();
     let referenced =
         references::resolve(&dependent.subject, &dependent.references, &session.connection, Some(&candidate));
     let Ok(referenced) = referenced.await? else { return Ok(None) };

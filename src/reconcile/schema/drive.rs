@@ -6,13 +6,12 @@ use std::time::Duration;
 use super::decision::{InSync, Plan, Step};
 use super::observed::{Observed, RegistryView};
 use super::state::SchemaState;
-use super::{apply, dependents, evaluate, normalize, observe, overrides, plan, status, target};
+use super::{apply, dependents, evaluate, normalize, observe, overrides, plan, status, target, timeouts};
 use crate::api::{Reason, Schema, SchemaStatus};
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::object::key_of;
 use crate::reconcile::state::ObjectState;
-use crate::reconcile::version_cache::PLANNED_ID;
 use crate::reconcile::written::newest;
 use crate::registry::Stored;
 use crate::schema::Version;
@@ -33,7 +32,7 @@ async fn evaluate_in_sync(
     let Some(latest) = reading.latest.as_ref().filter(|_| why != InSync::Superseded) else { return };
     let previous = before.compatibility.as_ref();
     let is_reported = before.observed_generation == Some(observed.generation)
-        && status::applied_from(before) == observed.last_applied
+        && status::has_applied(before, observed)
         && before.latest_version == Some(latest.version.number())
         && previous.is_some_and(|previous| previous.level == Some(reading.level.level))
         && (latest.version == Version::FIRST || previous.is_some_and(|previous| previous.levels.is_some()));
@@ -75,7 +74,6 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         observed.inputs.error_age = Duration::MAX;
         (observed.missing, observed.grace_left) = (None, None);
     }
-    observed.settings.override_record = before.last_override.clone();
     match (recovered, &mut observed.settings.override_record) {
         (Err(obstacle), _) => {
             let message = format!("cannot restore the level after spec.override: {obstacle}");
@@ -113,6 +111,9 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         if effect != apply::Effect::None && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_)) {
             break;
         }
+    }
+    if let Some(target) = &target {
+        timeouts::count(&target.timed_out, &observed, &plan, &mut state.own);
     }
     // Emit the event once the read-back confirms the write.
     if let (apply::Effect::None, Some(change)) = (effect, state.own.shown.take()) {
@@ -152,15 +153,7 @@ pub fn next_version(observed: &Observed) -> Version {
 
 /// Lets the other Schemas of a dry run reference this one's next version.
 fn publish_planned(observed: &Observed, target: &target::Target) {
-    let stored = Stored {
-        subject: target.subject.without_default_context().to_owned(),
-        version: next_version(observed),
-        id: PLANNED_ID,
-        schema_type: target.candidate.schema_type,
-        text: target.candidate.text.clone(),
-        references: target.stored_references(),
-        properties: Default::default(),
-    };
+    let stored = Stored { version: next_version(observed), ..target.as_stored() };
     let (all, identity) = (target.session.env.connections.all(), target.session.connection.identity());
     all.iter().filter(|it| it.identity() == identity).for_each(|it| it.versions.plan(stored.clone()));
 }

@@ -1,42 +1,61 @@
 //! Finds the spec and the last applied schema among a subject's versions, without relying on the registry's lookup.
 
 use super::canonical::form_in;
+use super::equality;
 use super::observed::{Applied, Observed};
-use super::state::SchemaState;
+use super::state::{Found, SchemaState};
 use super::target::Target;
 use crate::api::DriftPolicy;
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::registry::Stored;
-use crate::schema::Version;
+use crate::schema::{CanonicalForm, Version};
 
-/// The newest older version that equals the spec. Lookups miss versions with other metadata or comments.
+/// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
 pub async fn find_in_history(
+    observed: &Observed,
     target: &Target,
     latest: &Stored,
     state: &mut SchemaState,
-) -> Result<Option<Version>, RegistryFailure> {
+) -> Result<Found, RegistryFailure> {
+    let mut found = Found::default();
     if latest.version == Version::FIRST {
-        return Ok(None);
+        return Ok(found);
     }
     let inputs = (target.form.fingerprint(), latest.id, target.versions().await?);
     if let Some((_, found)) = state.search.as_ref().filter(|(known, _)| *known == inputs) {
         return Ok(*found);
     }
-    let mut found = None;
+    let connection = &target.session.connection;
     for &version in inputs.2.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
-        if let Some(stored) =
-            history::stored(&target.session.connection, &target.subject, version, &mut state.texts).await?
-            && form_in(target, &stored).await.as_ref() == Some(&*target.form)
-            && crate::reconcile::schema::contract::compare(target, version).await?
-                != crate::reconcile::schema::contract::Match::Different
-        {
-            found = Some(version);
+        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
+            continue;
+        };
+        let equality = equality::compare(observed, target, &stored).await?;
+        found.schema = found.schema.or(equality.has_schema.then_some(version));
+        if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
+            found.spec = Some(version);
             break;
         }
     }
     state.search = Some((inputs, found));
     Ok(found)
+}
+
+/// Recognises a version that an earlier process registered, but did not record, before the spec was edited again.
+pub async fn recover_interrupted(
+    observed: &Observed,
+    target: &Target,
+    latest: &Stored,
+    form: &CanonicalForm,
+) -> Result<Option<Applied>, RegistryFailure> {
+    let is_newer = observed.last_applied.as_ref().is_none_or(|applied| latest.version > applied.version);
+    let is_earlier_spec = |candidate: &_| is_newer && observed.spec.fingerprint.as_ref() != Ok(candidate);
+    let Some(fingerprint) = observed.provenance.interrupted.clone().filter(is_earlier_spec) else { return Ok(None) };
+    let is_ours = form.clone().with_contract(target.contract.clone()).has_fingerprint(fingerprint.as_str())
+        && equality::compare_contract(observed, target, latest.version).await?.holds();
+    let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
+    Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
 /// Corrects `last_applied` for a resource whose status was restored or lost, and whose spec is not the latest version.
@@ -65,29 +84,6 @@ pub async fn recover_applied(
     {
         observed.last_applied =
             Some(Applied { fingerprint: form.fingerprint(), version: latest, id: stored.id, stored: None });
-    }
-    Ok(())
-}
-
-/// Migrates `status.lastApplied` to the current fingerprint algorithm by fetching and hashing the version that it names.
-pub async fn migrate_applied(observed: &mut Observed, target: &Target) -> Result<(), RegistryFailure> {
-    let Some(applied) = &mut observed.last_applied else { return Ok(()) };
-    let recorded = applied.stored.as_ref().unwrap_or(&applied.fingerprint);
-    if recorded.is_of_present_algorithm() {
-        return Ok(());
-    }
-    let Some(stored) = target.version(applied.version).await?.filter(|stored| stored.id == applied.id) else {
-        return Ok(());
-    };
-    // Algorithm 1 can be verified. For one from a later release the id has to do.
-    let is_legacy = recorded.as_str().starts_with("1:");
-    if let Some(form) =
-        form_in(target, &stored).await.filter(|form| !is_legacy || form.has_fingerprint(recorded.as_str()))
-    {
-        if !applied.fingerprint.is_of_present_algorithm() {
-            applied.fingerprint = form.fingerprint();
-        }
-        applied.stored = Some(form.fingerprint()).filter(|stored| *stored != applied.fingerprint);
     }
     Ok(())
 }

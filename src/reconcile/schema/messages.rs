@@ -1,8 +1,9 @@
 //! The condition and event messages of a `Schema`. Pure.
 
+use super::contract::{Difference, Entry};
 use super::decision::{Blocked, Change, InSync, Plan, Refused, RevertHindrance, Step, Wait};
 use super::observed::{EngineAnswer, Explained, Latest, Observed};
-use crate::api::Level;
+use crate::api::{Level, SchemaType};
 use crate::compat::diff::listed;
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::messages::registry_not_found;
@@ -73,7 +74,7 @@ fn how_to_override(observed: &Observed) -> String {
     let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
     let lead = match &observed.settings.requested_override {
         None => "to register it anyway, add to spec:",
-        Some(it) if (new, old) == (&it.fingerprint, &it.replaces_fingerprint) => {
+        Some(_) if observed.is_overridden() => {
             return "; this registry does not allow spec.override for this change".to_owned();
         }
         Some(_) => "spec.override is for another change; this one needs:",
@@ -192,6 +193,7 @@ fn refused(observed: &Observed, refused: &Refused) -> String {
         ),
         Refused::Subject(why) | Refused::Text(why) => why.clone(),
         Refused::Undefined(why) => undefined(observed, why),
+        Refused::TypeClash(other) => type_clash(observed, *other),
         Refused::Invalid(message) => {
             format!(
                 "registry {:?} cannot parse this {} schema: {message}",
@@ -206,6 +208,26 @@ fn refused(observed: &Observed, refused: &Refused) -> String {
         ),
         Refused::NotTaken(message) => format!("registry {:?} rejected this schema: {message}", observed.registry_name),
     }
+}
+
+fn type_clash(observed: &Observed, other: SchemaType) -> String {
+    let addition = match observed.spec.schema_type {
+        SchemaType::Json => r#""$schema": "http://json-schema.org/draft-07/schema#""#,
+        _ => r#"a "doc" attribute"#,
+    };
+    let latest = observed.reading().and_then(|reading| reading.latest.as_ref());
+    let type_change = match latest.filter(|latest| latest.schema_type == other) {
+        Some(latest) => format!(
+            "; version {} is {other}, so also set adoption: Update and compatibility: NONE for that one change",
+            latest.version
+        ),
+        None => String::new(),
+    };
+    format!(
+        "registry {:?} has the same text as {other}, and Karapace stores a text in only one format; add {addition} to \
+         this schema{type_change}",
+        observed.registry_name
+    )
 }
 
 fn undefined(observed: &Observed, why: &str) -> String {
@@ -379,9 +401,17 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
             how_to_adopt(observed, *latest)
         ),
         Blocked::OverwritesForeign { latest } => format!(
-            "another client registered version {latest} of subject {subject}{}; merge its changes into \
-             spec.schema, or set adoption: Update to overwrite them",
-            lost(observed)
+            "another client registered version {latest} of subject {subject}{}{}; merge its changes into {}, or set \
+             adoption: Update to overwrite them",
+            may_be_own(observed, *latest),
+            lost(observed),
+            to_merge(observed)
+        ),
+        Blocked::TimesOut => format!(
+            "registry {:?} timed out twice on this schema and stored nothing, so it is not sent again; change the \
+             schema (Karapace hangs on an escaped quote in a Protobuf option), or set the annotation \
+             schemaregistrar.dev/reconcile-requested-at to retry",
+            observed.registry_name
         ),
         Blocked::LevelNotHeld { demanded: declared } if observed.settings.required_by.is_some() => format!(
             "{} requires {declared}, but the registry enforces {} and the operator cannot check this change itself; make the two levels equal",
@@ -416,36 +446,66 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
 
 /// How the spec differs from the latest version.
 fn from_latest(observed: &Observed) -> String {
-    if observed.settings.contract_differs {
-        return " (in metadata or ruleSet)".to_owned();
-    }
-    let Some(changes) = observed.reading().and_then(|reading| reading.from_latest.as_ref()) else {
-        return String::new();
-    };
-    let part = |verb: &str, parts: &[String]| (!parts.is_empty()).then(|| format!("{verb} {}", listed(parts)));
-    let parts = [part("adds", &changes.added), part("removes", &changes.removed), part("changes", &changes.changed)];
-    let phrases: Vec<String> = parts.into_iter().flatten().collect();
+    let schema = observed.reading().and_then(|reading| reading.from_latest.clone()).unwrap_or_default();
+    let contract = observed.contract.difference.changes();
+    let phrases = phrases([
+        ("adds", [schema.added, contract.removed]),
+        ("removes", [schema.removed, contract.added]),
+        ("changes", [schema.changed, contract.changed]),
+    ]);
     if phrases.is_empty() { String::new() } else { format!(" (it {})", phrases.join("; ")) }
 }
 
 /// The external changes that the spec would undo.
 fn lost(observed: &Observed) -> String {
-    let Some(changes) = observed.reading().and_then(|reading| reading.lost.as_ref()) else { return String::new() };
-    let part = |words: &str, parts: &[String]| (!parts.is_empty()).then(|| format!("{words} {}", listed(parts)));
-    let parts = [
-        part("would drop", &changes.added),
-        part("would restore", &changes.removed),
-        part("would undo the change to", &changes.changed),
-    ];
-    let phrases: Vec<String> = parts.into_iter().flatten().collect();
+    let schema = observed.reading().and_then(|reading| reading.lost.clone()).unwrap_or_default();
+    let contract = observed.contract.lost.changes();
+    let phrases = phrases([
+        ("would drop", [contract.added, schema.added]),
+        ("would restore", [contract.removed, schema.removed]),
+        ("would undo the change to", [contract.changed, schema.changed]),
+    ]);
     if phrases.is_empty() { String::new() } else { format!(", and this schema {}", phrases.join(" and ")) }
+}
+
+/// A verb with its objects, for each verb that has any.
+fn phrases(all: [(&str, [Vec<String>; 2]); 3]) -> Vec<String> {
+    let joined = all.into_iter().map(|(verb, objects)| (verb, objects.concat()));
+    joined
+        .filter(|(_, objects)| !objects.is_empty())
+        .map(|(verb, objects)| format!("{verb} {}", listed(&objects)))
+        .collect()
+}
+
+/// The spec fields that lack external changes.
+fn to_merge(observed: &Observed) -> String {
+    let has_schema = observed.reading().is_some_and(|reading| reading.lost.as_ref().is_some_and(|it| it.is_empty()));
+    match &observed.contract.lost {
+        lost if lost.is_empty() => "spec.schema".to_owned(),
+        lost if has_schema => lost.fields().to_owned(),
+        lost => format!("spec.schema and {}", lost.fields()),
+    }
+}
+
+/// A write that was interrupted before it reached status looks external, once the spec has been edited again.
+fn may_be_own(observed: &Observed, latest: Version) -> &'static str {
+    let is_next = observed.last_applied.as_ref().is_some_and(|applied| latest.number() == applied.version.number() + 1);
+    let had_two_edits = observed.generation > 2 || observed.inputs.config_map_version.is_some();
+    if is_next && had_two_edits {
+        " (or it is this resource's own earlier edit, if the operator restarted then)"
+    } else {
+        ""
+    }
 }
 
 fn drifted(observed: &Observed, latest: Version, revert: RevertHindrance) -> String {
     let subject = subject(observed);
     let ours =
         observed.last_applied.as_ref().map(|applied| format!(" after version {}", applied.version)).unwrap_or_default();
-    let what = format!("another client registered version {latest} of subject {subject}{ours}");
+    let what = format!(
+        "another client registered version {latest} of subject {subject}{ours}{}",
+        may_be_own(observed, latest)
+    );
     match revert {
         RevertHindrance::NotAsked => {
             let can_revert = observed.reading().is_some_and(|reading| reading.can_make_latest);
@@ -522,10 +582,14 @@ fn doing(observed: &Observed, step: Step) -> String {
 
 /// Advice for an edit that the registry did not store.
 pub fn registry_ignored_change(observed: &Observed) -> Option<String> {
-    if observed.settings.contract_differs {
+    let (difference, registry) = (&observed.contract.difference, &observed.registry_name);
+    if !difference.is_empty() {
+        let entries: Vec<_> = difference.entries().map(Entry::describe).collect();
         return Some(format!(
-            "registry {:?} did not store all of metadata and ruleSet; metadata needs Confluent 7.4, and rules need Confluent Enterprise or Cloud",
-            observed.registry_name
+            "registry {registry:?} did not store {} of {}; metadata needs Confluent 7.4, and rules need Confluent \
+             Enterprise or Cloud; they are sent again with the next version",
+            listed(&entries),
+            difference.fields()
         ));
     }
     let latest = observed.reading()?.latest.as_ref()?;
@@ -568,9 +632,16 @@ fn how_to_adopt(observed: &Observed, latest: Version) -> String {
     format!("put version {latest} in spec.schema{} to adopt it", with_referred(observed))
 }
 
-/// The addition to `put version 3 in spec.schema` for a version with references.
-fn with_referred(observed: &Observed) -> &'static str {
-    if latest_refers(observed) { " and its references in spec.references" } else { "" }
+/// The addition to `put version 3 in spec.schema` for a version with references or another contract.
+fn with_referred(observed: &Observed) -> String {
+    let references = if latest_refers(observed) { " and its references in spec.references" } else { "" };
+    let Difference { changed, extra, .. } = &observed.contract.difference;
+    let theirs = Difference { changed: changed.clone(), extra: extra.clone(), missing: Vec::new() };
+    if theirs.is_empty() {
+        return references.to_owned();
+    }
+    let entries: Vec<_> = theirs.entries().map(Entry::describe).collect();
+    format!("{references} and its {} in {}", listed(&entries), theirs.fields())
 }
 
 fn latest_number(observed: &Observed) -> String {

@@ -7,18 +7,20 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::canonical::{form_of, with_references};
+use super::decision::Plan;
 use super::observed::{
-    ConfigView, Inputs, Observed, Provenance, RegistryView, Sameness, SettingsState, Spec, SubjectSnapshot,
+    ConfigView, ContractState, Inputs, Observed, Provenance, RegistryView, Sameness, SettingsState, Spec,
+    SubjectSnapshot,
 };
 use super::read_subject::{level, reading};
 use super::resolve::{self, Unresolved};
 use super::state::{ReadForm, SchemaState};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
-use super::{advice, evaluate, levels, normalize, referents};
+use super::{advice, evaluate, levels, migrate, normalize, referents, timeouts};
 use crate::api::{
     DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig,
-    VerdictChoice,
+    VerdictChoice, condition, find_condition,
 };
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::RegistryFailure;
@@ -31,7 +33,7 @@ use crate::reconcile::session::{self, NoSession};
 use crate::reconcile::state::{ObjectState, within_the_hour};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
-use crate::schema::{Subject, Version, comment_hides_definitions};
+use crate::schema::{Fingerprint, Subject, Version, comment_hides_definitions};
 use crate::sync::lock;
 
 /// A rejection is not reported for this long after a change of spec or level.
@@ -87,8 +89,10 @@ pub async fn observe(
         settings: SettingsState {
             requested_override: schema.spec.breaking_change.clone(),
             override_failed: state.own.override_failed.is_some(),
+            override_record: before.last_override.clone(),
             ..SettingsState::default()
         },
+        contract: ContractState { recorded_undeclared: before.undeclared_entries.clone(), ..ContractState::default() },
         provenance,
         unread_write: None,
         missing: None,
@@ -110,12 +114,7 @@ pub async fn observe(
     let (Ok((form, _)), Ok(subject), None) = (form, observed.spec.subject.clone(), &observed.inputs.error) else {
         return Observation { observed, target: None };
     };
-    // An unchanged spec must not look like a change because its fingerprint is from an earlier algorithm.
-    if let Some(applied) = observed.last_applied.as_mut().filter(|it| !it.fingerprint.is_of_present_algorithm())
-        && form.has_fingerprint(applied.fingerprint.as_str())
-    {
-        applied.fingerprint = form.fingerprint();
-    }
+    migrate::by_spec(&mut observed, || with_references((*form).clone(), &subject, &before.references));
     match referents::declared(schema, &subject, env) {
         Ok(declared) => observed.inputs.declared = declared,
         Err(error) => {
@@ -141,6 +140,7 @@ pub async fn observe(
     };
     state.own.failures.begin(&session.connection, state.is_requested);
     state.own.level_failures.begin(&session.connection, state.is_requested);
+    state.own.timeouts.begin(&session.connection, state.is_requested);
     state.own.rejection.take_if(|_| state.is_requested);
     let guard = session.lock(&subject).await;
     // The resource may have changed while waiting for the permit and the lock.
@@ -161,6 +161,7 @@ pub async fn observe(
         (observed.settings.is_replica, observed.spec.drift_policy, observed.last_applied) =
             (true, DriftPolicy::Ignore, None);
     }
+    observed.inputs.times_out = timeouts::is_exhausted(&observed, &state.own);
     let is_key = crate::compat::advice::names_a_key(subject.as_str())
         || schema.spec.subject_naming.as_ref().is_some_and(|it| it.role == RecordRole::Key);
     let contract = crate::reconcile::schema::contract::declared(&schema.spec);
@@ -174,6 +175,8 @@ pub async fn observe(
         references: Vec::new(),
         form,
         compared: Default::default(),
+        may_send: !observed.inputs.times_out,
+        timed_out: Default::default(),
         _lock: guard,
     };
     if let Err(unresolved) = resolve::resolve(&mut observed, &mut target, &before.references, age).await {
@@ -184,6 +187,7 @@ pub async fn observe(
                 observed.registry = RegistryView::Away(target.session.connection.classify(error).await)
             }
         }
+        timeouts::count(&target.timed_out, &observed, &Plan::Keep, &mut state.own);
         return Observation { observed, target: None };
     }
     read(&mut observed, &target, state).await;
@@ -269,6 +273,9 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
         epoch: identity::epoch(env, &key_of(schema).registry(&schema.spec.registry_ref)),
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
+        interrupted: (before.candidate.as_deref().map(Fingerprint::from_status))
+            .filter(|_| find_condition(&before.conditions, condition::RECONCILING).is_some()),
+        former: Default::default(),
     }
 }
 

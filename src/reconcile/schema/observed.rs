@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
+use super::contract::{Difference, Entry};
 use crate::api::{
     Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management,
     Mode, Override, OverrideStatus, ReferenceStatus, SchemaType,
@@ -56,6 +57,8 @@ pub struct Observed {
     pub inputs: Inputs,
     /// The declared levels and settings, and their state in the registry.
     pub settings: SettingsState,
+    /// The declared data contract, relative to the latest version.
+    pub contract: ContractState,
     /// How far the stored status and the last read can be trusted.
     pub provenance: Provenance,
     /// A write that has not been read back.
@@ -86,6 +89,30 @@ pub struct Provenance {
     pub(crate) last_read: Option<Version>,
     /// For how long reads have returned an older latest version than that.
     pub(crate) regressed_for: Option<Duration>,
+    /// The candidate of a status that was written while a change was under way.
+    pub(crate) interrupted: Option<Fingerprint>,
+    pub(crate) former: FormerFingerprints,
+}
+
+/// Fingerprints of algorithm 2, which an `override` block from an earlier release names.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct FormerFingerprints {
+    pub spec: Option<Fingerprint>,
+    pub latest: Option<Fingerprint>,
+    /// The current fingerprint of the last applied spec, and the former one that status keeps in its place.
+    pub kept: Option<(Fingerprint, Fingerprint)>,
+}
+
+/// A Schema's declared data contract, relative to the latest version of its subject.
+#[derive(Clone, Debug, Default)]
+pub struct ContractState {
+    pub(crate) difference: Difference,
+    /// The part of the difference that another client caused.
+    pub(crate) lost: Difference,
+    /// `status.undeclaredEntries`.
+    pub(crate) recorded_undeclared: Vec<String>,
+    /// Those that the latest version has, if it was read.
+    pub(crate) undeclared: Option<Vec<Entry>>,
 }
 
 /// The declared levels and settings of a Schema's subject, and their state in the registry.
@@ -105,8 +132,6 @@ pub struct SettingsState {
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
     pub(crate) is_replica: bool,
-    /// Whether the latest version lacks part of the declared data contract.
-    pub(crate) contract_differs: bool,
     pub(crate) requested_override: Option<Override>,
     /// Whether the registry rejected this generation even at NONE.
     pub(crate) override_failed: bool,
@@ -144,6 +169,10 @@ pub struct Inputs {
     pub(crate) declared: Vec<Declared>,
     /// The version chosen for each entry of `declared`.
     pub(crate) resolved: Option<Vec<ReferenceStatus>>,
+    /// Whether requests with this text keep timing out, so that it is no longer sent.
+    pub(crate) times_out: bool,
+    /// The format as which the registry has, or would store, the same text.
+    pub(crate) type_clash: Option<SchemaType>,
     /// None if the dependents were not evaluated.
     pub(crate) broken_dependents: Option<Vec<BrokenDependent>>,
 }
@@ -421,6 +450,25 @@ impl Observed {
             self.spec.fingerprint.as_ref().ok()?.as_str(),
             applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?.as_str(),
         ))
+    }
+
+    /// Whether an override names the spec, by the current algorithm or the former one.
+    pub(crate) fn is_override_of_spec(&self, request: &Override) -> bool {
+        self.spec.fingerprint.iter().chain(&self.provenance.former.spec).any(|it| it.as_str() == request.fingerprint)
+    }
+
+    /// Whether `spec.override` names the pending change. The latest version has several fingerprints: that of the
+    /// spec that registered it, and that of the stored text, which is all that `plan` knows.
+    pub(crate) fn is_overridden(&self) -> bool {
+        let Some((request, (_, replaced))) = self.settings.requested_override.as_ref().zip(self.override_pair()) else {
+            return false;
+        };
+        let former = &self.provenance.former;
+        let kept = former.kept.iter().filter(|(current, _)| current.as_str() == replaced).map(|(_, kept)| kept);
+        let stored = self.reading().and_then(|reading| reading.latest.as_ref()?.stored.as_ref());
+        let replaced = Fingerprint::from_status(replaced);
+        let mut names = [&replaced].into_iter().chain(stored).chain(&former.latest).chain(kept);
+        self.is_override_of_spec(request) && names.any(|name| name.has_same_hash(&request.replaces_fingerprint))
     }
 
     /// Whether the spec differs from the last applied schema.

@@ -44,6 +44,7 @@ const RULES: &[Rule] = &[
     version_missing,
     drifted,
     undefined,
+    type_clash,
     not_adopted,
     overwrites_foreign,
     rollback,
@@ -54,6 +55,7 @@ const CHANGE_RULES: &[ChangeRule] = &[
     read_only,
     level_first,
     type_is_fixed,
+    times_out,
     failing,
     evaluate_first,
     level_not_held,
@@ -80,15 +82,10 @@ fn make(observed: &Observed, change: Change) -> Plan {
 
 /// `spec.override` names exactly this change.
 fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
-    let request = observed
-        .settings
-        .requested_override
-        .as_ref()
-        .filter(|_| !observed.settings.override_failed && observed.is_pending())?;
     let reading = reading(observed).filter(|it| it.level_is_known)?;
     let changes_fixed_type = reading.one_type_a_subject && latest(observed)?.schema_type != observed.spec.schema_type;
     let applies =
-        observed.override_pair()? == (&request.fingerprint, &request.replaces_fingerprint) && !changes_fixed_type;
+        observed.is_overridden() && observed.is_pending() && !observed.settings.override_failed && !changes_fixed_type;
     applies.then_some(match reading.management {
         Management::Full => Plan::Override(change),
         Management::Observe => Plan::Planned(Step::Register(change)),
@@ -259,6 +256,11 @@ fn undefined(observed: &Observed) -> Option<Plan> {
     observed.undefined.clone().map(|why| Plan::Refused(Refused::Undefined(why)))
 }
 
+/// The registry would serve the text as another format.
+fn type_clash(observed: &Observed) -> Option<Plan> {
+    observed.inputs.type_clash.map(|other| Plan::Refused(Refused::TypeClash(other)))
+}
+
 /// A new resource whose spec is an older version, or not in the history: stale YAML never moves a subject backwards.
 fn not_adopted(observed: &Observed) -> Option<Plan> {
     if observed.last_applied.is_some() {
@@ -278,7 +280,7 @@ fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
     let latest = latest(observed)?.version;
     let SubjectSnapshot { lost, spec_at, can_make_latest, .. } = reading(observed)?;
-    let keeps_all = lost.as_ref().is_some_and(Changes::is_empty);
+    let keeps_all = lost.as_ref().is_some_and(Changes::is_empty) && observed.contract.lost.is_empty();
     let may_go_over = spec_at.is_none_or(|spec_at| spec_at <= applied && *can_make_latest);
     let foreign = latest > applied && observed.spec.adoption != Adoption::Update && !keeps_all && may_go_over;
     foreign.then_some(Plan::Blocked(Blocked::OverwritesForeign { latest }))
@@ -325,6 +327,11 @@ fn type_is_fixed(observed: &Observed, _: Change) -> Option<Plan> {
             "the schema type changes from {from} to {to}, and this registry keeps one type for a subject, whatever the level; register it as another subject"
         )))
     })
+}
+
+/// Requests with this candidate timed out twice, and may block the registry for everyone.
+fn times_out(observed: &Observed, _: Change) -> Option<Plan> {
+    observed.inputs.times_out.then_some(Plan::Blocked(Blocked::TimesOut))
 }
 
 /// The registry returned an error for this candidate, and the backoff has not expired.

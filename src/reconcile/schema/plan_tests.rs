@@ -83,6 +83,7 @@ fn given() -> Scenario {
         undefined: None,
         inputs: Default::default(),
         settings: Default::default(),
+        contract: Default::default(),
         provenance: Default::default(),
         unread_write: None,
         missing: None,

@@ -1,17 +1,16 @@
 //! Reads one subject, and locates the spec and the last applied version in it.
 
 use super::canonical::{form_in, references_of, with_references};
-use super::contract::{self, Match};
-use super::identify;
 use super::observed::{Applied, Latest, Observed, Sameness, SubjectSnapshot};
-use super::state::SchemaState;
+use super::state::{Found, SchemaState};
 use super::target::Target;
+use super::{equality, identify, migrate, type_clash};
 use crate::api::{Adoption, Level, Mode};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::profile::choose;
 use crate::reconcile::{identity, trust};
-use crate::registry::{Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored};
+use crate::registry::{Implementation, LevelInForce, LevelSource, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
 /// The placeholder for a level that may not be read.
@@ -35,57 +34,24 @@ pub async fn reading(
     {
         state.take_in_earlier_write(observed, stored, form.as_ref());
     }
-    identify::migrate_applied(observed, target).await?;
-    let (mut latest, mut spec_at) = (None, None);
-    if let Some(stored) = &stored {
-        let is_spec = form.as_ref() == Some(&*target.form);
-
-        let stored_as =
-            form.as_ref().filter(|_| !is_spec || !target.contract.is_empty()).map(CanonicalForm::fingerprint);
-        let found = if is_spec {
-            (Sameness::Same, None)
-        } else {
-            sameness(observed, target, stored, stored_as.as_ref()).await?
-        };
-        spec_at = found.1;
-        // Normalization qualifies imported type names, which the canonical form can only guess.
-        let is_qualified = found.0 == Sameness::SameToRegistry
-            && session.server.implementation == Implementation::Confluent
-            && (stored.schema_type, target.candidate.normalize) == (crate::api::SchemaType::Protobuf, Some(true))
-            && !target.references.is_empty();
-        let mut sameness = if is_qualified { Sameness::Same } else { found.0 };
-        if sameness != Sameness::Other {
-            sameness = with_contract(sameness, observed, target, stored, stored_as.as_ref()).await?;
-        }
-        // The lookup ignores the contract.
-        if let Some(version) = spec_at
-            && contract::compare(target, version).await? == Match::Different
-        {
-            spec_at = None;
-        }
-        latest = Some(Latest {
-            version: stored.version,
-            id: stored.id,
-            schema_type: stored.schema_type,
-            sameness,
-            refers: !stored.references.is_empty(),
-            has_same_text: form.as_ref().is_some_and(|form| form.canonical() == target.form.canonical()),
-            stored: stored_as,
-        });
+    migrate::by_stored(observed, target, stored.as_ref()).await?;
+    migrate::for_override(observed, &target.form, form.as_ref());
+    if let (Some(stored), Some(form)) = (&stored, &form)
+        && let Some(own) = identify::recover_interrupted(observed, target, stored, form).await?
+    {
+        (state.unreported, observed.last_applied) = (Some(own.clone()), Some(own));
     }
+    let (latest, spec_at) = match &stored {
+        Some(stored) => locate(observed, target, stored, form.as_ref(), state).await.map(|it| (Some(it.0), it.1))?,
+        None => (None, None),
+    };
     let is_spec = latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
-    match stored.as_ref().filter(|_| !is_spec) {
-        Some(latest) => {
-            state.texts.keep(latest);
-            if spec_at.is_none() && (observed.is_pending() || observed.provenance.is_restored) {
-                spec_at = identify::find_in_history(target, latest, state).await?;
-            }
-            identify::recover_applied(observed, target, latest.version, spec_at).await?;
-        }
-        None => {
-            state.texts.forget();
-            state.judged = None;
-        }
+    if is_spec || latest.is_none() {
+        state.texts.forget();
+        state.judged = None;
+    }
+    if !is_spec && spec_at.is_none() && observed.is_pending() {
+        observed.inputs.type_clash = type_clash::find(target, stored.as_ref()).await;
     }
     let applied_is_there = is_spec || applied_is_there(observed, target, stored.as_ref(), spec_at).await?;
     // The registry may have restarted since the session began.
@@ -138,26 +104,69 @@ pub async fn reading(
     })
 }
 
-/// Takes the declared contract into account for a latest version whose text matches.
-async fn with_contract(
-    of_text: Sameness,
+/// Compares the spec with the latest version. If they differ, also returns the older version that is the spec.
+async fn locate(
     observed: &mut Observed,
     target: &Target,
-    latest: &Stored,
-    stored_as: Option<&Fingerprint>,
-) -> Result<Sameness, RegistryFailure> {
-    let found = contract::compare(target, latest.version).await?;
-    observed.settings.contract_differs = found != Match::Equal;
-    Ok(match found {
-        Match::Equal => of_text,
-        _ if found == Match::Unsupported || was_registered_as(observed, latest, stored_as) => Sameness::SameToRegistry,
+    stored: &Stored,
+    form: Option<&CanonicalForm>,
+    state: &mut SchemaState,
+) -> Result<(Latest, Option<Version>), RegistryFailure> {
+    let stored_as = form.map(CanonicalForm::fingerprint).filter(|it| observed.spec.fingerprint.as_ref() != Ok(it));
+    let was_registered = was_registered_as(observed, stored, stored_as.as_ref());
+    let has_schema = match form {
+        Some(form) => equality::is_same_schema(target, &target.form, form, stored).await?,
+        None => false,
+    };
+    let contract = equality::compare_contract(observed, target, stored.version).await?;
+    let is_known = has_schema || was_registered || target.has_planned_reference();
+    let looked_up = if is_known { None } else { target.lookup(&target.references).await? };
+    let is_taken_for_schema = has_schema || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
+    let sameness = match is_taken_for_schema && contract.holds() {
+        true if has_schema && contract.difference.is_empty() => Sameness::Same,
+        is_taken if is_taken || was_registered => Sameness::SameToRegistry,
         _ => Sameness::Other,
-    })
+    };
+    (observed.contract.difference, observed.contract.undeclared) = (contract.difference, Some(contract.undeclared));
+    let latest = Latest {
+        version: stored.version,
+        id: stored.id,
+        schema_type: stored.schema_type,
+        sameness,
+        refers: !stored.references.is_empty(),
+        has_same_text: form.is_some_and(|form| form.has_same_text(&target.form)),
+        stored: stored_as,
+    };
+    if sameness != Sameness::Other {
+        return Ok((latest, None));
+    }
+    state.texts.keep(stored);
+    let mut found = Found { spec: None, schema: looked_up.filter(|version| *version != stored.version) };
+    // The lookup ignores the contract.
+    if let Some(version) = found.schema {
+        let contract = equality::compare_contract(observed, target, version).await?;
+        found.spec = (contract.holds() || contract.lacks_only_rules()).then_some(version);
+    }
+    if found.spec.is_none() && (observed.is_pending() || observed.provenance.is_restored) {
+        let Found { spec, schema } = identify::find_in_history(observed, target, stored, state).await?;
+        found = Found { spec, schema: schema.or(found.schema) };
+    }
+    identify::recover_applied(observed, target, stored.version, found.spec).await?;
+    // Another contract does not make the text of an older version new.
+    let is_stale = observed.last_applied.is_none() && !is_taken_for_schema && !observed.settings.is_replica;
+    Ok((latest, found.spec.or(found.schema.filter(|_| is_stale))))
+}
+
+/// Whether a lookup's match counts. It may ignore the format, or match the resolved text without its references.
+fn may_be_taken_for(target: &Target, stored: &Stored) -> bool {
+    let registered = with_references((*target.form).clone(), &target.subject, &references_of(stored));
+    stored.schema_type == target.candidate.schema_type
+        && (target.references.is_empty() || registered.references() == target.form.references())
 }
 
 /// The differences between the spec and an external latest version, and the external changes that would be lost.
 async fn differences(
-    observed: &Observed,
+    observed: &mut Observed,
     target: &Target,
     latest: &Stored,
     is_ignored: bool,
@@ -167,19 +176,34 @@ async fn differences(
         _ if is_ignored => None,
         Some(applied) if is_foreign(applied) => {
             let Some(stored) = target.version(applied.version).await? else { return Ok((None, None)) };
-            form_in(target, &stored).await
+            if !observed.contract.difference.is_empty() {
+                observed.contract.lost =
+                    observed.contract.difference.since(&target.stored_contract(stored.version).await?);
+            }
+            linked_form(target, &stored).await?
         }
         Some(_) => return Ok((None, None)),
         None => None,
     };
-    let Some(theirs) = form_in(target, latest).await else { return Ok((None, None)) };
-    let ours = target.form.clone();
+    let Some(theirs) = linked_form(target, latest).await? else { return Ok((None, None)) };
+    let ours = equality::linked(target, (*target.form).clone(), &target.as_stored()).await?;
     let diff = target.session.blocking(move || {
         let (their_content, our_content) = (Content::of(&theirs)?, Content::of(&ours)?);
-        let lost = base.and_then(|base| their_content.changes_that_are_not_in(&Content::of(&base)?, &our_content));
+        let lost = base.and_then(|base| match base == theirs {
+            // The other client changed only the contract.
+            true => Some(Changes::default()),
+            false => their_content.changes_that_are_not_in(&Content::of(&base)?, &our_content),
+        });
         Some((diff_references(their_content.changes_to(&our_content), &theirs, &ours), lost))
     });
     Ok(diff.await.flatten().map_or((None, None), |(from_latest, lost)| (Some(from_latest), lost)))
+}
+
+async fn linked_form(target: &Target, stored: &Stored) -> Result<Option<CanonicalForm>, RegistryFailure> {
+    match form_in(target, stored).await {
+        Some(form) => equality::linked(target, form, stored).await.map(Some),
+        None => Ok(None),
+    }
 }
 
 /// Adds the references that differ to a list of changes.
@@ -208,46 +232,6 @@ async fn mode(target: &Target, latest: Option<&Latest>) -> Result<Mode, Registry
     }
     let connection = &target.session.connection;
     connection.track(connection.client.mode(&target.subject).await)
-}
-
-/// Looks the spec up in the registry. Returns whether it matches the latest version, and otherwise the version that
-/// does.
-async fn sameness(
-    observed: &Observed,
-    target: &Target,
-    latest: &Stored,
-    stored_as: Option<&Fingerprint>,
-) -> Result<(Sameness, Option<Version>), RegistryFailure> {
-    if was_registered_as(observed, latest, stored_as) {
-        return Ok((Sameness::SameToRegistry, None));
-    }
-    if target.has_planned_reference() {
-        return Ok((Sameness::Other, None));
-    }
-    let normalize = target.candidate.normalize.unwrap_or(false);
-    // A registry that stored one form can miss a lookup of the other.
-    for normalize in [normalize, !normalize] {
-        let connection = &target.session.connection;
-        let lookup = connection.client.lookup_submission(&target.subject, target.submission(), normalize).await;
-        // The register call will hit the same error, and its failures are counted.
-        if let Err(RegistryError::CandidateFailed { .. }) = lookup {
-            break;
-        }
-        match connection.track(lookup)? {
-            // A version that is served as another format never equals the spec.
-            Lookup::Found(version) if version == latest.version => {
-                // A lookup may match on the resolved text alone; declared references still have to be registered.
-                let registered = with_references((*target.form).clone(), &target.subject, &references_of(latest));
-                let has_references = target.references.is_empty() || registered == *target.form;
-                let is_same = latest.schema_type == target.candidate.schema_type && has_references;
-                return Ok((if is_same { Sameness::SameToRegistry } else { Sameness::Other }, None));
-            }
-            Lookup::Found(version) => return Ok((Sameness::Other, Some(version))),
-            Lookup::Absent => {}
-            Lookup::Invalid(_) => break,
-        }
-    }
-    Ok((Sameness::Other, None))
 }
 
 /// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry
@@ -289,8 +273,7 @@ async fn applied_is_there(
 async fn is_applied(applied: &Applied, target: &Target, stored: &Stored) -> bool {
     let Some(form) = form_in(target, stored).await else { return stored.id == applied.id };
 
-    let stored_as = form.fingerprint();
-    stored_as == applied.fingerprint || applied.stored == Some(stored_as)
+    applied.stored.iter().chain([&applied.fingerprint]).any(|recorded| form.has_fingerprint(recorded.as_str()))
 }
 
 #[cfg(test)]

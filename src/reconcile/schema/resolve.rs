@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::canonical::{form_in, references_of, with_references};
+use super::equality::is_same_schema;
 use super::observed::Observed;
 use super::target::Target;
 use crate::api::{Follow, ReferenceStatus};
@@ -11,7 +12,7 @@ use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::Named;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
-use crate::registry::{Lookup, RegistryError, Stored, Submission};
+use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Subject, Version};
 
 /// One apply may edit a Schema before the Schemas that it references. Their edits get this long to arrive.
@@ -120,20 +121,13 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
     if !satisfies(&target.subject, declared, &references) {
         return Ok(None);
     }
-    if form_in(target, &latest).await.is_some_and(|form| form.without_references() == *target.form) {
-        return Ok(Some(references));
-    }
-    // The registry may have rewritten the text.
-    for normalize in [false, true] {
-        let submission = Submission { candidate: &target.candidate, references: &references, contract: None };
-        let lookup = connection.client.lookup_submission(&target.subject, submission, normalize).await;
-        if !matches!(lookup, Err(RegistryError::CandidateFailed { .. }))
-            && connection.track(lookup)? == Lookup::Found(latest.version)
-        {
-            return Ok(Some(references));
-        }
-    }
-    Ok(None)
+    let ours = with_references((*target.form).clone(), &target.subject, &references);
+    let is_same = match form_in(target, &latest).await {
+        Some(theirs) => is_same_schema(target, &ours, &theirs, &latest).await?,
+        None => false,
+    };
+    // The registry may ignore the difference.
+    Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
 }
 
 /// Reads a referenced version, or the latest one.

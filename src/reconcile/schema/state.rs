@@ -71,6 +71,8 @@ pub struct SchemaState {
     pub came_after: Option<Vec<Version>>,
     /// The registry's errors for a candidate at a level.
     pub failures: Failures<(Fingerprint, Level)>,
+    /// The requests that timed out for a text digest and generation, since its last result.
+    pub(crate) timeouts: Failures<([u8; 32], i64)>,
     /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
 }
@@ -84,6 +86,8 @@ pub struct UnreadWrite {
     pub id: Option<SchemaId>,
     /// The request's error.
     pub said: Option<String>,
+    /// Whether that error was a timeout.
+    pub(crate) timed_out: bool,
     /// The intended change.
     pub change: Change,
     /// The time of the first read that did not return it.
@@ -238,7 +242,15 @@ pub struct EvaluationKey {
 }
 
 /// A search of the history: its inputs and its result.
-pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Option<Version>);
+pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Found);
+
+/// The newest older versions that match the spec.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Found {
+    pub spec: Option<Version>,
+    /// Whatever its contract.
+    pub schema: Option<Version>,
+}
 
 /// The first violation of each dependent, if it has one.
 pub type Cache = HashMap<Query, Option<String>>;
@@ -300,6 +312,7 @@ pub(crate) mod tests {
             undefined: None,
             inputs: Default::default(),
             settings: Default::default(),
+            contract: Default::default(),
             provenance: Default::default(),
             unread_write: None,
             missing: None,
@@ -319,6 +332,7 @@ pub(crate) mod tests {
                 fingerprint: int.fingerprint(),
                 id: id.map(SchemaId),
                 said: None,
+                timed_out: false,
                 change: Change::Next,
                 absent_since: None,
             }),

@@ -2,8 +2,9 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
+use super::contract::Entry;
 use super::decision::{Blocked, InSync, Plan, Refused, Wait};
-use super::observed::{Applied, Declarer, Explained, Observed, RegistryView, Sameness};
+use super::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView, Sameness};
 use super::{advice, messages, status};
 use crate::api::{
     CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, OverrideStatus, Reason, Schema,
@@ -52,10 +53,11 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     let (latest_version, id) = if is_confirmed { latest(observed, before) } else { (before.latest_version, before.id) };
     let reading = observed.reading().filter(|_| is_confirmed);
     let provenance = &observed.provenance;
-    let last_applied_status = last_applied.as_ref().map(applied_status);
+    let last_applied_status = last_applied.as_ref().map(|applied| applied_status(applied, provenance));
     // Earlier results stay valid while the schema and the versions are unchanged.
-    let described = before.candidate.as_ref().or(before.last_applied.as_ref().map(|applied| &applied.fingerprint));
-    let is_reported = fingerprint.map(Fingerprint::as_str) == described.map(String::as_str)
+    let candidate = fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned());
+    let is_reported = candidate == before.candidate
+        && (fingerprint.is_some() || before.last_applied.is_none())
         && before.last_applied == last_applied_status
         && (is_applied || before.latest_version == latest_version);
     let previous = is_reported.then_some(before);
@@ -90,13 +92,17 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             Some(_) => observed.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
             None => before.inherited_settings.clone(),
         },
+        undeclared_entries: match observed.contract.undeclared.as_ref().filter(|_| is_applied) {
+            Some(all) => all.iter().map(Entry::path).collect(),
+            None => before.undeclared_entries.clone(),
+        },
         config_map_version: observed.inputs.config_map_version.clone(),
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         id,
-        last_override: override_record(observed, last_applied_status.as_ref()),
+        last_override: override_record(observed, last_applied.as_ref()),
         last_applied: last_applied_status,
-        candidate: fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned()),
+        candidate,
         compatibility,
         plan: match plan {
             Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
@@ -134,10 +140,14 @@ fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i6
 }
 
 /// Adds the version once it is registered, and drops an override that was withdrawn before that.
-fn override_record(observed: &Observed, applied: Option<&LastApplied>) -> Option<OverrideStatus> {
+fn override_record(observed: &Observed, applied: Option<&Applied>) -> Option<OverrideStatus> {
     let mut record = observed.settings.override_record.clone()?;
-    record.version =
-        record.version.or(applied.filter(|it| it.fingerprint == record.request.fingerprint).map(|it| it.version));
+    let is_requested = |applied: &&Applied| {
+        let is_spec = observed.spec.fingerprint.as_ref() == Ok(&applied.fingerprint);
+        applied.fingerprint.as_str() == record.request.fingerprint
+            || (is_spec && observed.is_override_of_spec(&record.request))
+    };
+    record.version = record.version.or(applied.filter(is_requested).map(|applied| applied.version.number()));
     Some(record).filter(|it| {
         it.version.is_some()
             || it.restore_level.is_some()
@@ -268,13 +278,20 @@ fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
         .collect()
 }
 
-fn applied_status(applied: &Applied) -> LastApplied {
+fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
+    let kept = provenance.former.kept.as_ref().filter(|(current, _)| *current == applied.fingerprint);
+    let stored = applied.stored.as_ref().or(kept.map(|(current, _)| current));
     LastApplied {
-        fingerprint: applied.fingerprint.as_str().to_owned(),
+        fingerprint: kept.map_or(&applied.fingerprint, |(_, former)| former).as_str().to_owned(),
         version: applied.version.number(),
         id: applied.id.0,
-        stored: applied.stored.as_ref().map(|stored| stored.as_str().to_owned()),
+        stored: stored.map(|stored| stored.as_str().to_owned()),
     }
+}
+
+/// Whether a status already records the observed last applied version.
+pub fn has_applied(status: &SchemaStatus, observed: &Observed) -> bool {
+    status.last_applied == observed.last_applied.as_ref().map(|applied| applied_status(applied, &observed.provenance))
 }
 
 /// Parses `status.lastApplied`.
@@ -364,7 +381,11 @@ fn refused_reason(refused: &Refused) -> Reason {
         Refused::Incompatible { .. } => Reason::Incompatible,
         Refused::ByEngine => Reason::RefusedByEngine,
         Refused::Subject(_) => Reason::InvalidSubject,
-        Refused::Text(_) | Refused::Undefined(_) | Refused::Invalid(_) | Refused::NotTaken(_) => Reason::InvalidSchema,
+        Refused::Text(_)
+        | Refused::Undefined(_)
+        | Refused::TypeClash(_)
+        | Refused::Invalid(_)
+        | Refused::NotTaken(_) => Reason::InvalidSchema,
     }
 }
 

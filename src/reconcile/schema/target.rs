@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{self, Named, Unresolved};
 use crate::reconcile::session::Session;
 use crate::reconcile::subject_lock::SubjectGuard;
 use crate::reconcile::version_cache::PLANNED_ID;
-use crate::registry::{Candidate, Implementation, Stored, StoredReference, Submission};
+use crate::registry::contract::Contract;
+use crate::registry::{Candidate, Implementation, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
 
 /// Where and what to register.
@@ -17,7 +19,7 @@ pub struct Target {
     pub subject: Subject,
     pub candidate: Candidate,
     /// The declared metadata and rule set.
-    pub contract: crate::registry::contract::Contract,
+    pub contract: Contract,
     pub is_key: bool,
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
@@ -25,6 +27,9 @@ pub struct Target {
     pub form: Arc<CanonicalForm>,
     /// The inputs of the first comparison.
     pub compared: std::sync::OnceLock<Arc<crate::reconcile::schema::evaluate::Work>>,
+    /// Whether the candidate may still be sent to the registry.
+    pub may_send: bool,
+    pub timed_out: TimedOut,
     /// Excludes other reconciles of the subject.
     pub _lock: SubjectGuard,
 }
@@ -42,6 +47,36 @@ impl Target {
         connection.track(connection.client.version(&self.subject, version).await)
     }
 
+    /// The metadata and rule set of a version.
+    pub async fn stored_contract(&self, version: Version) -> Result<Contract, RegistryFailure> {
+        let connection = &self.session.connection;
+        connection.track(connection.client.contract(&self.subject, version).await)
+    }
+
+    /// The version that the registry takes the candidate for, with these references.
+    pub async fn lookup(&self, references: &[ReferenceStatus]) -> Result<Option<Version>, RegistryFailure> {
+        if !self.may_send {
+            return Ok(None);
+        }
+        let (connection, submission) = (&self.session.connection, Submission { references, ..self.submission() });
+        let normalize = self.candidate.normalize.unwrap_or(false);
+        // A registry that stored one form can miss a lookup of the other.
+        for normalize in [normalize, !normalize] {
+            let result = connection.client.lookup_submission(&self.subject, submission, normalize).await;
+            self.timed_out.record(&result);
+            // The register call will hit the same error, and its failures are counted.
+            if let Err(RegistryError::CandidateFailed { .. }) = result {
+                break;
+            }
+            match connection.track(result)? {
+                Lookup::Found(version) => return Ok(Some(version)),
+                Lookup::Absent => {}
+                Lookup::Invalid(_) => break,
+            }
+        }
+        Ok(None)
+    }
+
     /// Apicurio stores a JSON Schema of draft 2019-09 or later, but fails when it compares one.
     pub fn has_unsupported_draft(&self) -> bool {
         let uses = |draft| self.candidate.text.contains(&format!("json-schema.org/draft/{draft}/schema"));
@@ -57,6 +92,19 @@ impl Target {
 
     pub fn submission(&self) -> Submission<'_> {
         Submission { candidate: &self.candidate, references: &self.references, contract: None }
+    }
+
+    /// The candidate as a version of the subject. It may not be registered yet, so its number and id mean nothing.
+    pub fn as_stored(&self) -> Stored {
+        Stored {
+            subject: self.subject.without_default_context().to_owned(),
+            version: Version::FIRST,
+            id: PLANNED_ID,
+            schema_type: self.candidate.schema_type,
+            text: self.candidate.text.clone(),
+            references: self.stored_references(),
+            properties: Default::default(),
+        }
     }
 
     /// The direct references, as the registry would store them.

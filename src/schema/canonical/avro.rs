@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
 /// Folds a whole schema.
 pub(crate) fn fold(schema: Value) -> Value {

@@ -1,56 +1,70 @@
 //! The canonical form, which decides whether two texts are the same schema.
 //!
-//! Avro and JSON Schema are compared as parsed values without key order, and Protobuf as parsed statements. A registry
-//! may treat more texts as equal, so its lookup is used too.
+//! Avro and JSON Schema are compared as parsed values without key order, and Protobuf as parsed statements. Every use
+//! of a name is written in full, so that a text equals whatever a registry stores for it.
 
 pub(crate) mod avro;
+mod avro_uses;
+mod fingerprint;
 pub(crate) mod json;
 pub(crate) mod numbers;
 pub(crate) mod protobuf;
+#[cfg(test)]
+mod recorded_tests;
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 
+use super::reference::Reference;
 use super::subject::Subject;
 use super::text::{TextError, reject_blank};
 use crate::api::SchemaType;
+use fingerprint::References;
 use json::parse_json;
 
-/// The version of the canonical form. A fingerprint with another number is recomputed from the stored schema.
-const ALGORITHM: u32 = 2;
+pub use fingerprint::Fingerprint;
 
 /// A schema without its formatting. Equal forms are the same schema.
 #[derive(Clone, Debug, Eq)]
 pub struct CanonicalForm {
-    /// Protobuf only: replaces `text` in comparisons. Algorithm 1 did not have it.
-    statements: Option<String>,
     schema_type: SchemaType,
+    /// The text without formatting, in the author's spelling.
     text: String,
-    /// Name, qualified subject and version of each reference. Their order does not matter.
-    references: BTreeSet<(String, String, i64)>,
+    /// The text in one spelling, if that differs. Imported Protobuf names are guessed.
+    respelled: Option<String>,
+    /// Protobuf with references: replaces `respelled`, and guesses no name.
+    linked: Option<String>,
+    references: References,
+    /// The context of the subject that has these references.
+    context: Option<String>,
     /// The declared data contract. Part of the fingerprint, but not of equality.
     contract: Option<String>,
 }
-
-/// The hash of a canonical form, as in status: `2:sha256:…`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Fingerprint(String);
 
 impl CanonicalForm {
     /// Canonicalizes a text. Does not validate it as a schema.
     pub fn read(schema_type: SchemaType, text: &str) -> Result<CanonicalForm, TextError> {
         let text = text.trim_start_matches('\u{feff}');
         reject_blank(text)?;
-        let text = match schema_type {
-            SchemaType::Avro => written(&avro::fold(parse_json(text, true)?)),
-            SchemaType::Json => written(&parse_json(text, false)?),
-            SchemaType::Protobuf => protobuf::tokens(text)?,
+        let respell = |mut value: Value, rewrite: fn(&mut Value)| {
+            let text = written(&value);
+            rewrite(&mut value);
+            (text, Some(written(&value)))
         };
-        let statements = (schema_type == SchemaType::Protobuf).then(|| protobuf::canonical(&text)).flatten();
-        Ok(CanonicalForm { schema_type, statements, text, references: BTreeSet::new(), contract: None })
+        let (text, respelled) = match schema_type {
+            SchemaType::Avro => respell(avro::fold(parse_json(text, true)?), avro_uses::respell),
+            SchemaType::Json => respell(parse_json(text, false)?, numbers::drop_zero_fractions),
+            SchemaType::Protobuf => {
+                let tokens = protobuf::tokens(text)?;
+                let statements = protobuf::canonical(&tokens, None);
+                (tokens, statements)
+            }
+        };
+        let respelled = respelled.filter(|respelled| *respelled != text);
+        let (linked, references, context, contract) = Default::default();
+        Ok(CanonicalForm { schema_type, text, respelled, linked, references, context, contract })
     }
 
     /// The same text as a version of `subject` with these references: name, subject and version.
@@ -60,16 +74,36 @@ impl CanonicalForm {
         references: impl IntoIterator<Item = (&'a str, &'a str, i64)>,
     ) -> CanonicalForm {
         let qualified = references.into_iter().map(|(name, to, version)| (name.into(), subject.qualify(to), version));
-        CanonicalForm { references: qualified.collect(), ..self }
+        let context = subject.context().map(str::to_owned);
+        let form = CanonicalForm { references: qualified.collect(), context, linked: None, ..self };
+        if form.references.is_empty() { form } else { form.linked_with(&[]) }
+    }
+
+    /// Writes in full the Protobuf names that these texts declare. Other imported names stay as they are written.
+    /// Avro needs no such step, because the enclosing namespace alone gives a name its meaning.
+    pub(crate) fn linked_with(self, referenced: &[Reference<'_>]) -> CanonicalForm {
+        let is_protobuf = self.schema_type == SchemaType::Protobuf;
+        let linked = is_protobuf.then(|| protobuf::canonical(&self.text, Some(referenced))).flatten();
+        CanonicalForm { linked, ..self }
     }
 
     pub(crate) fn with_contract(self, contract: serde_json::Map<String, Value>) -> CanonicalForm {
         CanonicalForm { contract: (!contract.is_empty()).then(|| written(&contract.into())), ..self }
     }
 
-    /// The same form without its references.
-    pub(crate) fn without_references(&self) -> CanonicalForm {
-        CanonicalForm { references: BTreeSet::new(), ..self.clone() }
+    /// Whether [`CanonicalForm::linked_with`] can change it.
+    pub(crate) fn has_imported_names(&self) -> bool {
+        self.linked.is_some()
+    }
+
+    /// Whether the two differ in a way that [`CanonicalForm::linked_with`] could remove.
+    pub(crate) fn may_equal_when_linked(&self, other: &CanonicalForm) -> bool {
+        self.has_imported_names() && other.has_imported_names() && self.references == other.references && self != other
+    }
+
+    /// Whether the texts are equal, whatever they reference.
+    pub(crate) fn has_same_text(&self, other: &CanonicalForm) -> bool {
+        self.schema_type == other.schema_type && self.unlinked() == other.unlinked()
     }
 
     /// Name, qualified subject and version of each reference.
@@ -94,36 +128,53 @@ impl CanonicalForm {
 
     /// The fingerprint of this form.
     pub fn fingerprint(&self) -> Fingerprint {
-        self.hashed(ALGORITHM, self.canonical(), &self.references)
+        self.hashed(fingerprint::ALGORITHM, self.canonical(), &self.references)
     }
 
     /// The text that decides equality.
     pub(crate) fn canonical(&self) -> &str {
-        self.statements.as_ref().unwrap_or(&self.text)
+        self.linked.as_deref().unwrap_or(self.unlinked())
     }
 
-    /// Whether a fingerprint from a status describes this form, by the current algorithm or by algorithm 1.
+    /// That text as JSON, where the format is written in it.
+    pub(crate) fn canonical_json(&self) -> Option<Value> {
+        if self.schema_type == SchemaType::Protobuf { None } else { parse_json(self.canonical(), false).ok() }
+    }
+
+    fn unlinked(&self) -> &str {
+        self.respelled.as_deref().unwrap_or(&self.text)
+    }
+
+    /// The fingerprint under algorithm 2, which printed `override` blocks may still name.
+    pub(crate) fn former_fingerprint(&self) -> Fingerprint {
+        self.hashed(2, self.former_text(), &self.references)
+    }
+
+    fn former_text(&self) -> &str {
+        if self.schema_type == SchemaType::Protobuf { self.unlinked() } else { &self.text }
+    }
+
+    /// Whether a recorded fingerprint describes this form, by the algorithm that it names.
     pub(crate) fn has_fingerprint(&self, recorded: &str) -> bool {
-        self.fingerprint().0 == recorded || self.hashed(1, &self.text, &BTreeSet::new()).0 == recorded
+        let is = |computed: Fingerprint| computed.as_str() == recorded;
+        match Fingerprint::from_status(recorded).algorithm() {
+            Some(1) => is(self.hashed(1, &self.text, &References::new())),
+            Some(2) => is(self.former_fingerprint()) || is(self.hashed(2, self.former_text(), &self.in_own_context())),
+            _ => is(self.fingerprint()),
+        }
     }
 
-    fn hashed(&self, algorithm: u32, text: &str, references: &BTreeSet<(String, String, i64)>) -> Fingerprint {
-        let mut hash = Sha256::new();
-        hash.update(self.schema_type.spelling());
-        hash.update(b"\n");
-        hash.update(text);
-        for (name, subject, version) in references {
-            hash.update(format!("\0{}:{name}{}:{subject}{version}", name.len(), subject.len()));
-        }
-        if let Some(contract) = &self.contract {
-            hash.update(format!("\0contract{contract}"));
-        }
-        let mut written = format!("{algorithm}:sha256:");
-        for byte in hash.finalize() {
-            // Writing to a String cannot fail.
-            let _ = write!(written, "{byte:02x}");
-        }
-        Fingerprint(written)
+    /// Algorithm 2 placed an unqualified reference in the subject's context, even on a registry without contexts.
+    fn in_own_context(&self) -> References {
+        let place = |(name, subject, version): (String, String, i64)| match &self.context {
+            Some(context) if !subject.starts_with(":.") => (name, format!(":.{context}:{subject}"), version),
+            _ => (name, subject, version),
+        };
+        self.references.iter().cloned().map(place).collect()
+    }
+
+    fn hashed(&self, algorithm: u32, text: &str, references: &References) -> Fingerprint {
+        Fingerprint::of(algorithm, self.schema_type, text, references, self.contract.as_deref())
     }
 }
 
@@ -132,23 +183,6 @@ impl PartialEq for CanonicalForm {
         self.schema_type == other.schema_type
             && self.canonical() == other.canonical()
             && self.references == other.references
-    }
-}
-
-impl Fingerprint {
-    /// Wraps a fingerprint from a status.
-    pub fn from_status(written: &str) -> Fingerprint {
-        Fingerprint(written.to_owned())
-    }
-
-    /// Whether the current algorithm produced it. Others cannot be compared.
-    pub fn is_of_present_algorithm(&self) -> bool {
-        self.0.split_once(':').is_some_and(|(algorithm, _)| algorithm == ALGORITHM.to_string())
-    }
-
-    /// The text for status.
-    pub fn as_str(&self) -> &str {
-        &self.0
     }
 }
 

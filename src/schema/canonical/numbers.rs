@@ -1,4 +1,6 @@
-//! Preserves JSON numbers that would be rounded in 64 bits, so that they stay distinct.
+//! Keeps different JSON numbers distinct, even beyond 64 bits, and makes spellings of one number equal.
+
+use serde_json::Value;
 
 /// The significant digits that a double preserves.
 const EXACT_DIGITS: usize = 15;
@@ -15,6 +17,20 @@ pub(super) fn as_string(token: &str) -> Option<String> {
         let sign = if number.is_negative { "-" } else { "" };
         format!("\0{kind} {sign}{}e{}", number.digits, number.exponent)
     })
+}
+
+/// Writes `1.0` as `1`. JSON Schema does not tell them apart, and registries store `1e0` as either.
+pub(super) fn drop_zero_fractions(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(drop_zero_fractions),
+        Value::Object(members) => members.values_mut().for_each(drop_zero_fractions),
+        Value::Number(number) if number.is_f64() => {
+            if let Some(whole) = number.as_f64().and_then(|float| float.to_string().parse::<i64>().ok()) {
+                *number = whole.into();
+            }
+        }
+        _ => {}
+    }
 }
 
 /// `digits` times ten to the power of `exponent`.

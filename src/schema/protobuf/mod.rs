@@ -61,6 +61,11 @@ pub fn outline(text: &str) -> Result<Schema, ParseError> {
     Ok(Schema::read(text)?.0)
 }
 
+/// Whether a full name is that of a built-in type, such as `google.protobuf.Timestamp`.
+pub(crate) fn is_well_known(full_name: &str) -> bool {
+    well_known::find(full_name).is_some()
+}
+
 impl Schema {
     /// The schema itself, without what it refers to.
     pub fn main(&self) -> &File {

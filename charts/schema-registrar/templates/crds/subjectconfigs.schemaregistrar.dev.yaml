@@ -117,6 +117,7 @@ spec:
                     maxProperties: 256
                     type: object
                 type: object
+                x-kubernetes-map-type: atomic
               defaultRuleSet:
                 description: Rules that a new version gets unless it sets its own.
                 properties:
@@ -340,6 +341,7 @@ spec:
                     maxItems: 64
                     type: array
                 type: object
+                x-kubernetes-map-type: atomic
               deletionPolicy:
                 description: >-
                   The effect of deleting this resource. Retain (default) keeps the settings.
@@ -391,6 +393,7 @@ spec:
                     maxProperties: 256
                     type: object
                 type: object
+                x-kubernetes-map-type: atomic
               overrideRuleSet:
                 description: Rules that take precedence over a new version's.
                 properties:
@@ -614,6 +617,7 @@ spec:
                     maxItems: 64
                     type: array
                 type: object
+                x-kubernetes-map-type: atomic
               registryRef:
                 default:
                   kind: SchemaRegistry

@@ -1,5 +1,6 @@
 //! The canonical form of a Protobuf text: its tokens, and its statements in a fixed order and spelling.
 
+mod names;
 mod normalize;
 mod options;
 mod statements;

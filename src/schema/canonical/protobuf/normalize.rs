@@ -3,62 +3,26 @@
 //! Statements are sorted, except where order has a meaning: the wire format indexes messages, and an enum's first
 //! constant is its default. Type names are written in full, and map entry messages as maps.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
+use super::names::Names;
 use super::options::assignments;
 use super::statements::{Statement, parse};
+use crate::schema::reference::Reference;
 
-/// A scope is repeated in every type name, and searched for each.
-const MAX_SCOPE_BYTES: usize = 512;
-const MAX_SCOPE_DEPTH: usize = 32;
-
-/// The canonical text for the output of `tokens`. None if it is malformed or too deeply nested.
-pub(crate) fn canonical(tokens: &str) -> Option<String> {
+/// The canonical text for the output of `tokens`. None if it is malformed or too deeply nested. Imported names are
+/// guessed without `referenced`.
+pub(crate) fn canonical(tokens: &str, referenced: Option<&[Reference<'_>]>) -> Option<String> {
     let statements = parse(tokens)?;
-    let package =
-        statements.iter().find_map(|it| it.head.strip_prefix(&["package"])?.first().copied()).unwrap_or_default();
-    let root = if package.is_empty() { String::new() } else { format!(".{package}") };
-    let mut file = File { package, root: &root, declared: HashSet::new() };
-    file.declare(&root, &statements)?;
-    file.declared.extend(enclosing(&root).map(str::to_owned));
-    file.block(&root, &statements, false)
+    let file = File { names: Names::of(&statements, referenced)? };
+    file.block(file.names.root(), &statements, false)
 }
 
-struct File<'a> {
-    package: &'a str,
-    /// The package as a scope: empty, or with a leading dot.
-    root: &'a str,
-    /// The full names of the file's types and of the packages around them.
-    declared: HashSet<String>,
+struct File {
+    names: Names,
 }
 
-impl File<'_> {
-    fn declare(&mut self, scope: &str, statements: &[Statement]) -> Option<()> {
-        if scope.len() > MAX_SCOPE_BYTES || enclosing(scope).count() > MAX_SCOPE_DEPTH {
-            return None;
-        }
-        for statement in statements {
-            if let (["message" | "enum", name] | [_, "group", name, ..], Some(body)) =
-                (&statement.head[..], &statement.body)
-            {
-                self.declare(&format!("{scope}.{name}"), body)?;
-                self.declared.insert(format!("{scope}.{name}"));
-            }
-        }
-        Some(())
-    }
-
-    /// Imports are not available, so an unknown `Name` is assumed to be in this package, and `a.Name` in package `a`.
-    fn qualified(&self, scope: &str, name: &str) -> String {
-        let first = name.split('.').next().unwrap_or_default();
-        if first.is_empty() || crate::schema::protobuf::Scalar::named(name).is_some() {
-            return name.to_owned();
-        }
-        let has_package = first != name && first.starts_with(char::is_lowercase);
-        let found = enclosing(scope).find(|outer| self.declared.contains(&format!("{outer}.{first}")));
-        format!("{}.{name}", found.unwrap_or(if has_package { "" } else { self.root }))
-    }
-
+impl File {
     fn block(&self, scope: &str, statements: &[Statement], is_enum: bool) -> Option<String> {
         let maps = self.map_entries(scope, statements);
         let (mut syntax, mut sorted, mut ordered, mut options, mut constants) =
@@ -85,11 +49,11 @@ impl File<'_> {
                     sorted.push(format!("{} {{{}}}", head.join(" "), inner(scope)?))
                 }
                 (["extend", name], true) => {
-                    sorted.push(format!("extend {} {{{}}}", self.qualified(scope, name), inner(scope)?))
+                    sorted.push(format!("extend {} {{{}}}", self.names.qualified(scope, name), inner(scope)?))
                 }
                 (["rpc", _, "(", .., ")"], _) => {
                     let word = |pair: &[&str]| {
-                        if pair[1] == ")" { self.qualified(scope, pair[0]) } else { pair[0].to_owned() }
+                        if pair[1] == ")" { self.names.qualified(scope, pair[0]) } else { pair[0].to_owned() }
                     };
                     sorted.push(format!(
                         "{} ) {{{}}}",
@@ -106,7 +70,7 @@ impl File<'_> {
         // Confluent's normalization sorts aliases by name, so only the number of the default is kept in front.
         let default = constants.first().map(|(number, _)| *number);
         constants.sort_by_cached_key(|(number, text)| (Some(*number) != default, *number, text.clone()));
-        let options = assignments(&options, self.package)?.into_iter().map(|option| format!("option {option};"));
+        let options = assignments(&options, &self.names)?.into_iter().map(|option| format!("option {option};"));
         let all =
             syntax.into_iter().chain(options).chain(sorted).chain(constants.into_iter().map(|it| it.1)).chain(ordered);
         Some(all.collect::<Vec<_>>().join("\n"))
@@ -120,9 +84,9 @@ impl File<'_> {
         let (name, field_type) = declaration.split_last()?;
         let field_type = match field_type {
             [] => String::new(),
-            ["map", "<", key, ",", value, ">"] => format!("map<{key}, {}>", self.qualified(scope, value)),
+            ["map", "<", key, ",", value, ">"] => format!("map<{key}, {}>", self.names.qualified(scope, value)),
             [label @ .., written] => {
-                let full = self.qualified(scope, written);
+                let full = self.names.qualified(scope, written);
                 maps.get(&full)
                     .filter(|_| label == ["repeated"])
                     .cloned()
@@ -131,7 +95,7 @@ impl File<'_> {
         };
         let options = match options {
             [] => String::new(),
-            ["[", options @ .., "]"] => format!(" [{}]", assignments(options, self.package)?.join(", ")),
+            ["[", options @ .., "]"] => format!(" [{}]", assignments(options, &self.names)?.join(", ")),
             _ => return None,
         };
         Some((number, format!("{field_type} {name} = {number}{options};")))
@@ -148,16 +112,11 @@ impl File<'_> {
                 |field, number| body.iter().find_map(|it| it.head.strip_suffix(&[field, "=", number])?.last().copied());
             Some((
                 format!("{scope}.{name}"),
-                format!("map<{}, {}>", type_of("key", "1")?, self.qualified(scope, type_of("value", "2")?)),
+                format!("map<{}, {}>", type_of("key", "1")?, self.names.qualified(scope, type_of("value", "2")?)),
             ))
         };
         statements.iter().filter_map(entry).collect()
     }
-}
-
-/// The scopes to search, innermost first: `.a.b`, `.a` and the empty scope.
-fn enclosing(scope: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(scope), |scope| Some(scope.rsplit_once('.')?.0))
 }
 
 fn integer(text: &str) -> Option<i64> {

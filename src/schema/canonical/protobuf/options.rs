@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use super::names::Names;
+
 const MAX_DEPTH: usize = 16;
 /// A name is repeated for every value below it.
 const MAX_NAME_BYTES: usize = 256;
@@ -15,39 +17,38 @@ enum Value {
 }
 
 /// Reads `name = value` pairs, with or without commas between them. None if they are malformed.
-pub fn assignments(mut tokens: &[&str], package: &str) -> Option<Vec<String>> {
-    let entries = entries(&mut tokens, package, 0).filter(|_| tokens.is_empty())?;
+pub fn assignments(mut tokens: &[&str], names: &Names) -> Option<Vec<String>> {
+    let entries = entries(&mut tokens, names, 0).filter(|_| tokens.is_empty())?;
     let mut all = flattened("", &entries)?;
     all.sort_by(|one, other| one.0.cmp(&other.0));
     Some(all.into_iter().map(|(name, value)| format!("{name} = {value}")).collect())
 }
 
-fn entries(tokens: &mut &[&str], package: &str, depth: usize) -> Option<Entries> {
+fn entries(tokens: &mut &[&str], names: &Names, depth: usize) -> Option<Entries> {
     let mut all = Entries::new();
     while !matches!(tokens.first(), None | Some(&"}")) {
         if take(tokens, ",") || take(tokens, ";") {
             continue;
         }
         let length = tokens.iter().position(|token| matches!(*token, "=" | ":" | "{"))?;
-        // `(.package.name)`, `(package.name)` and `(name)` are the same extension.
-        let name = tokens.split_off(..length)?.concat().replace("(.", "(").replace(&format!("({package}."), "(");
+        let name = names.option(&tokens.split_off(..length)?.concat());
         let _ = take(tokens, "=") || take(tokens, ":");
         let values = all.entry(name).or_default();
         if !take(tokens, "[") {
-            values.push(value(tokens, package, depth)?);
+            values.push(value(tokens, names, depth)?);
             continue;
         }
         while !take(tokens, "]") {
-            values.push(value(tokens, package, depth)?);
+            values.push(value(tokens, names, depth)?);
             take(tokens, ",");
         }
     }
     Some(all)
 }
 
-fn value(tokens: &mut &[&str], package: &str, depth: usize) -> Option<Value> {
+fn value(tokens: &mut &[&str], names: &Names, depth: usize) -> Option<Value> {
     if take(tokens, "{") {
-        let inner = (depth < MAX_DEPTH).then(|| entries(tokens, package, depth + 1))??;
+        let inner = (depth < MAX_DEPTH).then(|| entries(tokens, names, depth + 1))??;
         return take(tokens, "}").then_some(Value::Message(inner));
     }
     let mut text = (*tokens.split_off_first()?).to_owned();

@@ -1,0 +1,98 @@
+use rstest::rstest;
+
+use super::*;
+
+fn contract(value: Value) -> Contract {
+    value.as_object().unwrap().clone()
+}
+
+fn encrypt(params: Value) -> Value {
+    json!({"name": "e", "type": "ENCRYPT", "params": params})
+}
+
+fn stored() -> Contract {
+    let params = json!({"encrypt.kms.key.id": "arn:k", "encrypt.kek.name": "k", "encrypt.kms.type": "aws-kms"});
+    contract(json!({
+        "metadata": {"properties": {"a": "1", "team": "x"}, "tags": {"id": ["A", "B"]}},
+        "ruleSet": {
+            "domainRules": [{"name": "r", "disabled": false}, {"name": "s"}],
+            "encodingRules": [encrypt(params)],
+        },
+    }))
+}
+
+fn settings(all: Value) -> Settings {
+    serde_json::from_value(all).unwrap()
+}
+
+/// Missing, changed and extra entries are marked -, ~ and +.
+fn marked(difference: &Difference) -> String {
+    let all = [('-', &difference.missing), ('~', &difference.changed), ('+', &difference.extra)];
+    let names = all.iter().flat_map(|(mark, all)| all.iter().map(move |entry| format!("{mark}{}", entry.name)));
+    names.collect::<Vec<_>>().join(" ")
+}
+
+#[rstest]
+#[case::unset(json!({}), "")]
+#[case::cleared(json!({"metadata": {}}), "+a +id")]
+#[case::unset_part(json!({"metadata": {"properties": {"a": "1", "team": "x"}}}), "")]
+#[case::default_is_merged(json!({"metadata": {"properties": {"a": "1"}}}), "")]
+#[case::removed_property(json!({"metadata": {"properties": {"team": "x"}}}), "+a")]
+#[case::added_and_changed(json!({"metadata": {"properties": {"a": "2", "b": "1"}}}), "-b ~a")]
+#[case::empty_part(json!({"metadata": {"tags": {}}}), "+id")]
+#[case::order_of_tags(json!({"metadata": {"tags": {"id": ["B", "A"]}}}), "")]
+#[case::default_tags_are_replaced(json!({"metadata": {"tags": {"id": ["A"]}}}), "~id")]
+#[case::sensitive(json!({"metadata": {"sensitive": ["a"]}}), "-a")]
+#[case::rules(json!({"ruleSet": {"domainRules": [{"name": "r"}, {"name": "s"}]}}), "")]
+#[case::order_of_rules(json!({"ruleSet": {"domainRules": [{"name": "s"}, {"name": "r"}]}}), "~r")]
+#[case::derived_params(json!({"ruleSet": {"encodingRules": [encrypt(json!({"encrypt.kms.key.id": "arn:k"}))]}}), "")]
+#[case::declared_kek(
+    json!({"ruleSet": {"encodingRules": [encrypt(json!({"encrypt.kms.key.id": "arn:k", "encrypt.kek.name": "o"}))]}}),
+    "~e"
+)]
+fn only_declared_parts_are_compared(#[case] declared: Value, #[case] expected: &str) {
+    let defaults = json!({"defaultMetadata": {"properties": {"team": "x"}, "tags": {"id": ["B"]}}});
+    assert_eq!(marked(&Difference::of(&contract(declared), &stored(), &settings(defaults))), expected);
+}
+
+#[test]
+fn an_overridden_value_is_not_compared() {
+    let declared = contract(json!({"metadata": {"properties": {"a": "2", "team": "x"}}}));
+    let overrides = settings(json!({"overrideMetadata": {"properties": {"a": "3"}}}));
+    assert!(Difference::of(&declared, &stored(), &overrides).is_empty());
+}
+
+#[test]
+fn an_earlier_value_of_a_default_can_be_ignored() {
+    let declared = contract(json!({"metadata": {"properties": {"a": "1"}}}));
+    let defaults = settings(json!({"defaultMetadata": {"properties": {"team": "y"}}}));
+    let mut difference = Difference::of(&declared, &stored(), &defaults);
+    assert_eq!(marked(&difference), "+team");
+    difference.ignore_outdated_settings(&defaults);
+    assert!(difference.is_empty());
+}
+
+#[test]
+fn an_edit_undoes_only_what_another_client_changed() {
+    let base = contract(json!({"metadata": {"properties": {"a": "0", "gone": "1", "team": "x"}}}));
+    let declared = json!({"metadata": {"properties": {"a": "0", "gone": "1", "new": "1"}, "tags": {"k": ["K"]}}});
+    let difference = Difference::of(&contract(declared), &stored(), &Settings::new());
+    assert_eq!(marked(&difference.since(&base)), "-gone ~a +id");
+}
+
+#[rstest]
+#[case::new_resource(json!({"a": "2"}), None, json!({"a": "2", "team": "x"}))]
+#[case::recorded(json!({"a": "2"}), Some("metadata.properties.team"), json!({"a": "2", "team": "x"}))]
+#[case::removed_by_an_edit(json!({"a": "2"}), Some("metadata.properties.other"), json!({"a": "2"}))]
+#[case::cleared(json!({}), Some("metadata.properties.team"), json!({}))]
+fn the_next_version_keeps_undeclared_entries(
+    #[case] properties: Value,
+    #[case] recorded: Option<&str>,
+    #[case] expected: Value,
+) {
+    let declared = contract(json!({"metadata": {"properties": properties}}));
+    let recorded = recorded.map(|path| vec![path.to_owned()]);
+    let kept = undeclared(&declared, &stored(), &Settings::new(), recorded.as_deref());
+    let expected = json!({"metadata": {"properties": expected, "tags": {"id": ["A", "B"]}}});
+    assert_eq!(completed(&declared, &stored(), &kept), contract(expected));
+}
