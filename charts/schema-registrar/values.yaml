@@ -25,6 +25,9 @@ log:
 # Allow registry and token URLs with link-local addresses, where cloud metadata services listen.
 allowLinkLocal: false
 
+# Allow only ClusterSchemaRegistries, so that no team can avoid their access rules with a connection of its own.
+denyNamespacedRegistries: false
+
 # One replica reconciles; the others take over and serve the webhook.
 replicaCount: 2
 # Release 0.1.0 takes no lease, so choose RollingUpdate only after upgrading from it.

@@ -85,6 +85,9 @@ pub struct RunArguments {
     /// Ignore ClusterSchemaRegistries and Namespace objects, for an account without cluster rights.
     #[arg(long, requires = "watch_namespace", env = "SCHEMA_REGISTRAR_NAMESPACED")]
     namespaced: bool,
+    /// Deny every namespaced SchemaRegistry, so that only ClusterSchemaRegistries and their access rules apply.
+    #[arg(long, conflicts_with = "namespaced", env = "SCHEMA_REGISTRAR_DENY_NAMESPACED_REGISTRIES")]
+    deny_namespaced_registries: bool,
     /// Reconcile only while holding a Lease in $POD_NAMESPACE.
     #[arg(long, env = "SCHEMA_REGISTRAR_LEADER_ELECT")]
     leader_elect: bool,

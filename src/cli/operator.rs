@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use super::RunArguments;
 use crate::controller::webhook::server::{Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
+use crate::reconcile::installation::Installation;
 use crate::registry::network::PROXY;
 use crate::telemetry::{self, Metrics};
 
@@ -75,7 +76,10 @@ async fn operate(arguments: &RunArguments) -> Result<(), RunError> {
     let options = Options {
         allow_link_local: arguments.allow_link_local,
         lease: arguments.leader_elect.then(|| arguments.lease_name.clone()),
-        is_namespaced: arguments.namespaced,
+        installation: Installation {
+            is_namespaced: arguments.namespaced,
+            denies_namespaced_registries: arguments.deny_namespaced_registries,
+        },
     };
     let controllers = controller::run_with(client, &settings, options, metrics, readiness, stopped);
     let mut terminate = signal(SignalKind::terminate())?;

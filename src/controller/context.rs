@@ -5,10 +5,12 @@ use std::sync::{Arc, Mutex};
 
 use super::cluster::Cluster;
 use super::events::Events;
+use super::forbidden::Forbidden;
 use super::registry_state::RegistryState;
 use super::triggers::Queue;
 use crate::api::{Reason, condition, find_condition};
 use crate::reconcile::env::Env;
+use crate::reconcile::installation::Installation;
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::ownership::Ownership;
 use crate::reconcile::schema::state::SchemaState;
@@ -28,8 +30,7 @@ pub struct Options {
     pub allow_link_local: bool,
     /// The name of the Lease, with leader election.
     pub lease: Option<String>,
-    /// Whether cluster-scoped kinds are ignored.
-    pub is_namespaced: bool,
+    pub installation: Installation,
 }
 
 /// The state that all controllers share.
@@ -42,6 +43,7 @@ pub struct Context {
     pub metrics: Arc<Metrics>,
     /// None without leader election.
     pub gate: Option<WriteGate>,
+    pub forbidden: Arc<Forbidden>,
     /// When a watch last failed with 401 or 403.
     pub rejected_at: Mutex<Option<std::time::Instant>>,
 }
@@ -72,7 +74,7 @@ impl Context {
 
     /// Whether the API server rejects our credentials. A failing watch retries more often than this expires.
     pub fn is_rejected(&self) -> bool {
-        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10)
+        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10) || self.forbidden.is_everything()
     }
 
     pub fn enqueue_everything(&self) {
@@ -96,12 +98,21 @@ impl Context {
         self.queues.schemas.enqueue_all(of(&self.env.schema_claims));
     }
 
+    /// Enqueues every resource that names one of these subjects. It ignores the registry, because the registry resource
+    /// that would tell may be gone.
+    pub fn enqueue_claimants(&self, subjects: impl IntoIterator<Item = String>) {
+        for subject in subjects {
+            self.queues.configs.enqueue_all(lock(&self.env.config_claims).of_subject(&subject));
+            self.queues.schemas.enqueue_all(lock(&self.env.schema_claims).of_subject(&subject));
+        }
+    }
+
     /// Enqueues the resources that a ClusterSchemaRegistry governs or has denied, after a change to it.
     pub fn enqueue_governed(&self) {
         let is_denied = |all: &[_]| {
             find_condition(all, condition::READY).is_some_and(|it| it.reason == Reason::AccessDenied.as_str())
         };
-        let governed = self.cluster.registries.keys_where(|it| !self.env.governing(it).is_empty());
+        let governed = self.cluster.registries.keys_where(|it| self.env.registry_id(it).is_governed());
         governed.iter().for_each(|registry| self.enqueue_dependents(registry));
         self.queues.registries.enqueue_all(self.cluster.registries.keys_where(|it| it.spec.global.is_some()));
         self.queues.configs.enqueue_all(

@@ -18,6 +18,7 @@ use tokio::sync::watch;
 use tracing::Instrument;
 
 use super::context::Context;
+use super::forbidden::{Forbidden, namespace_events};
 use super::invalid_object;
 use super::kind::Kind;
 use super::lanes::Lanes;
@@ -31,6 +32,9 @@ use crate::sync::lock;
 const MAX_RUNNING: u16 = 1024;
 /// The retry delay after a reconcile panicked.
 const AFTER_PANIC: Duration = Duration::from_secs(60);
+
+/// The retry delay while another kind of the namespace cannot be listed.
+const WHILE_FORBIDDEN: Duration = Duration::from_secs(5);
 
 /// Waits for all initial lists, which ownership depends on. Returns false on shutdown.
 pub async fn synced(context: &Context) -> bool {
@@ -51,8 +55,12 @@ pub struct Inputs<K: Kind> {
 
 type Source<K> = (Scope, stores::Events<Guarded<K>>);
 
-pub fn sources<K: Kind>(client: &Client, scopes: &[Scope]) -> Vec<Source<K>> {
-    scopes.iter().map(|scope| (scope.clone(), stores::events(scope.api(client)))).collect()
+pub fn sources<K: Kind>(client: &Client, scopes: &[Scope], forbidden: &Arc<Forbidden>) -> Vec<Source<K>> {
+    let events = |scope: &Scope| match scope {
+        Scope::Namespace(name) if scopes.len() > 1 => namespace_events(scope.api(client), name, forbidden.clone()),
+        _ => stores::events(scope.api(client)),
+    };
+    scopes.iter().map(|scope| (scope.clone(), events(scope))).collect()
 }
 
 pub fn inputs<K: Kind>(sources: Vec<Source<K>>) -> ((Stores<K>, Queue), Vec<Inputs<K>>) {
@@ -117,6 +125,10 @@ async fn admit<K: Kind>(
 ) -> Result<Action, Infallible> {
     if !context.is_leader() || !synced(&context).await {
         return Ok(Action::await_change());
+    }
+    // The other kinds of a namespace that has just come back may not be listed yet.
+    if context.forbidden.contains(&key_of(&*object).namespace) {
+        return Ok(Action::requeue(WHILE_FORBIDDEN));
     }
     // A finalizer's deadline must not wait behind a dead registry.
     let lane = object

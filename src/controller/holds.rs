@@ -6,7 +6,7 @@ use tokio::time::{Instant, sleep};
 
 use super::context::Context;
 use crate::reconcile::connection::Connection;
-use crate::reconcile::identity;
+use crate::reconcile::data_loss;
 use crate::reconcile::object::is_paused;
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -22,8 +22,8 @@ pub async fn monitor(connection: &Connection, context: &Context) {
         if connection.client.is_loading().await != Ok(false) {
             continue;
         }
-        let Ok(evidence) = identity::gather(connection, &context.env).await else { continue };
-        let next = hold.next(evidence, &identity::epoch(&context.env, registry), Instant::now());
+        let Ok(evidence) = data_loss::gather(connection, &context.env).await else { continue };
+        let next = hold.next(evidence, &data_loss::epoch(&context.env, registry), Instant::now());
         if next.as_ref() != Some(&hold) {
             // The cached global level may have been read while the registry was incomplete.
             if let Ok(global) = connection.client.global().await {

@@ -9,6 +9,7 @@ mod dispatch;
 mod events;
 mod figures;
 mod finalizer;
+mod forbidden;
 mod holds;
 mod invalid_object;
 mod kind;

@@ -108,11 +108,11 @@ async fn first_probe(connection: &Connection, context: &Context) {
         while is_registry_paused(connection, context) {
             sleep(PAUSE_POLL).await;
         }
-        let before = context.env.identity(&connection.registry);
+        let before = context.env.registry_id(&connection.resource);
         let found = connection.probe().await;
         context.queues.registries.enqueue(connection.registry.clone());
         if found.is_ok() {
-            if before != context.env.identity(&connection.registry) {
+            if before != context.env.registry_id(&connection.resource) {
                 if connection.registry.is_cluster_scoped() {
                     context.enqueue_governed();
                 }
@@ -184,10 +184,10 @@ async fn recover(connection: &Connection, context: &Context) {
 
 /// A new release re-evaluates rejected Schemas; a new identity re-evaluates ownership.
 async fn probe_again(connection: &Connection, context: &Context) -> Result<(), RegistryFailure> {
-    let (identity, before) = (connection.identity(), connection.cached_server());
+    let (identity, before) = (context.env.registry_id(&connection.resource), connection.cached_server());
     let now = connection.probe().await?;
     context.queues.registries.enqueue(connection.registry.clone());
-    if connection.identity() != identity {
+    if context.env.registry_id(&connection.resource) != identity {
         context.enqueue_contested();
         context.enqueue_dependents(&connection.registry);
     }

@@ -13,6 +13,7 @@ use super::config_maps::ConfigMaps;
 use super::context::{Context, Options, Queues, States};
 use super::dispatch::{controllers, inputs, sources, synced};
 use super::events::Events;
+use super::forbidden::Forbidden;
 use super::lease::Elector;
 use super::stores::{self, Scope, Stores};
 use super::{config_map_watch, monitor};
@@ -86,7 +87,7 @@ pub(crate) async fn run_with(
         _ = join_all(controllers) => true,
         () = hand_over(stop.clone()), if options.lease.is_some() => true,
         () = config_map_watch::watch(&context, &settings.scopes) => true,
-        () = crate::controller::namespaces::watch(&context), if !options.is_namespaced => true,
+        () = crate::controller::namespaces::watch(&context), if !options.installation.is_namespaced => true,
         };
         context.gate.iter().for_each(|gate| gate.open_until(None));
         context.env.connections.clear();
@@ -124,15 +125,16 @@ fn start(
     metrics: Arc<Metrics>,
     stop: &watch::Receiver<bool>,
 ) -> (Arc<Context>, Vec<BoxFuture<'static, ()>>) {
+    let forbidden = Arc::new(Forbidden::among(scopes.len()));
     // The empty namespace stands for the cluster-scoped kind.
     let shared = (
         Scope::Namespace(String::new()),
-        if options.is_namespaced { stores::no_events() } else { stores::cluster_registry_events(&client) },
+        if options.installation.is_namespaced { stores::no_events() } else { stores::cluster_registry_events(&client) },
     );
     let (registries, registry_ends) =
-        inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes)).collect());
-    let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes));
-    let (schemas, schema_ends) = inputs::<Schema>(sources(&client, scopes));
+        inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes, &forbidden)).collect());
+    let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes, &forbidden));
+    let (schemas, schema_ends) = inputs::<Schema>(sources(&client, scopes, &forbidden));
     let events = Events::new(client.clone());
     let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
     let cluster = Arc::new(Cluster {
@@ -140,7 +142,7 @@ fn start(
         registries: registries.0,
         cluster_registries: Stores::new(vec![registry_ends[0].store.clone()], Vec::new()),
         namespaces: Default::default(),
-        namespaces_synced: watch::Sender::new(options.is_namespaced),
+        namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
         configs: configs.0,
         schemas: schemas.0,
         config_maps: ConfigMaps::default(),
@@ -154,7 +156,8 @@ fn start(
             }
             None => std::future::ready(()).boxed(),
         });
-        let env = Arc::new(Env::new(cluster.clone(), connections, RunMode::Continuous));
+        let env = Env::new(cluster.clone(), connections, RunMode::Continuous);
+        let env = Arc::new(Env { installation: options.installation, ..env });
         Context {
             cluster,
             env,
@@ -163,6 +166,7 @@ fn start(
             events,
             metrics,
             gate: options.lease.as_ref().map(|_| WriteGate::default()),
+            forbidden,
             rejected_at: Default::default(),
         }
     });

@@ -1,5 +1,7 @@
 //! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
 
+use std::sync::Mutex;
+
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
@@ -7,6 +9,7 @@ use super::context::Context;
 use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 use crate::reconcile::dependencies::Dependency;
 use crate::reconcile::object::{ObjectKey, is_paused, key_of};
+use crate::reconcile::ownership::Ownership;
 use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
 use crate::sync::lock;
@@ -55,6 +58,10 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
             refresh_claims(context, |_| true);
             let indexed = lock(&context.env.dependencies).keys();
             indexed.iter().filter(|key| !exists(key)).for_each(|key| remove_dependencies(context, key));
+            // The end of another namespace's list may have removed those of this one, which were not cached yet.
+            for schema in context.cluster.schemas.all().iter().flat_map(|it| &it.0) {
+                lock(&context.env.dependencies).set(schema);
+            }
             forget_unreadable::<Schema>(context, exists);
             context.queues.schemas.enqueue_all(rivals);
         }
@@ -110,10 +117,9 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
         }
         Event::Delete(object) => {
             let key = key_of(object);
-            let schema = context.env.schema_of(&key);
-            let rivals = lock(&context.env.config_claims).remove(&key);
-            context.queues.configs.enqueue_all(rivals);
-            context.queues.schemas.enqueue_all(schema);
+            let subject = lock(&context.env.config_claims).claimant(&key).map(|claim| claim.subject.clone());
+            lock(&context.env.config_claims).remove(&key);
+            context.enqueue_claimants(subject);
             context.states.configs.forget(&key);
             forget_unreadable::<SubjectConfig>(context, |known| *known != key);
         }
@@ -177,7 +183,11 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
     context.states.registries.forget(registry);
     context.metrics.forget_registry(&registry.namespace, &registry.name);
     forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
-    context.enqueue_dependents(registry);
+    // Its resources no longer own their subjects, which affects those of other registry resources too.
+    let subjects = |claims: &Mutex<Ownership>| {
+        lock(claims).of_registry(registry).map(|claim| claim.subject.clone()).collect::<Vec<_>>()
+    };
+    context.enqueue_claimants([&context.env.config_claims, &context.env.schema_claims].map(subjects).concat());
     if registry.is_cluster_scoped() {
         context.enqueue_governed();
     }

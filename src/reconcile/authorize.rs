@@ -87,13 +87,14 @@ impl Env {
         object: &impl Managed,
         subject: &Subject,
     ) -> Result<(), RegistryFailure> {
+        self.installation.allows(&key_of(registry))?;
         let mut request = object.request(subject);
         request.subjects.insert(0, subject.without_default_context().to_owned());
         self.check_access(registry, &key_of(object).namespace, &request)
             .map_err(|(by, denied)| RegistryFailure::permanent(Reason::AccessDenied, denial(&by, request.kind, denied)))
     }
 
-    /// The registry's own rules must permit the request, and so must one of the ClusterSchemaRegistries that govern it.
+    /// The registry's own rules must permit the request, and so must the ClusterSchemaRegistries that govern it.
     pub fn check_access(
         &self,
         registry: &SchemaRegistry,
@@ -114,6 +115,7 @@ impl Env {
         if registry.spec.access.is_some() || key_of(registry).is_cluster_scoped() {
             check(registry)?;
         }
-        self.governing(registry).iter().flat_map(|it| &it.0).map(check).reduce(Result::or).unwrap_or(Ok(()))
+        let check_shared = |key: &ObjectKey| self.with_registry(key, check).unwrap_or(Ok(()));
+        self.registry_id(registry).denied_by(|key| check_shared(key).is_ok()).map_or(Ok(()), check_shared)
     }
 }

@@ -7,6 +7,7 @@ use super::env::Env;
 use super::naming::{config_subject, context_of, schema_subject};
 use super::object::{ObjectKey, key_of};
 use super::ownership::{Claim, Claimant, Ownership, claimant, name_for};
+use super::registry_id::RegistryId;
 use crate::api::{ManagedKind, RegistryRef, Schema, SubjectConfig};
 use crate::sync::lock;
 
@@ -43,17 +44,18 @@ impl Env {
     }
 
     /// The resources that claim a subject of a registry and have access to it, oldest first.
-    pub fn claimants(&self, kind: ManagedKind, subject: &str, identity: &str) -> Vec<ObjectKey> {
+    pub fn claimants(&self, kind: ManagedKind, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
         let claims = lock(self.claims(kind));
         let mut all: Vec<_> = claims.of_subject(subject).iter().filter_map(|it| claims.claimant(it).cloned()).collect();
         drop(claims);
         // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
         let request = Request { kind, subjects: vec![subject.to_owned()], ..Request::default() };
         all.retain(|claim| {
-            let registry = self.resources.registry(&claim.registry);
-            registry.iter().flat_map(|it| &it.0).any(|it| {
-                self.identity_of(it) == identity && self.check_access(it, &claim.object.namespace, &request).is_ok()
-            })
+            let has_access = |it: &_| {
+                self.registry_id(it).is_same(id) && self.check_access(it, &claim.object.namespace, &request).is_ok()
+            };
+            self.installation.allows(&claim.registry).is_ok()
+                && self.with_registry(&claim.registry, has_access) == Some(true)
         });
         all.sort_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)));
         all.into_iter().map(|it| it.object).collect()
@@ -62,7 +64,7 @@ impl Env {
     /// The claimants of kind `wanted` for the subject of one resource.
     fn rivals(&self, kind: ManagedKind, key: &ObjectKey, wanted: ManagedKind) -> Option<Vec<ObjectKey>> {
         let claim = lock(self.claims(kind)).claimant(key).cloned()?;
-        Some(self.claimants(wanted, &claim.subject, &self.identity(&claim.registry)?))
+        Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))
     }
 
     /// A resource without access is not in conflict; it is denied later.

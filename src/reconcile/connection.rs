@@ -9,20 +9,23 @@ use tokio::time::Instant;
 use super::error::RegistryFailure;
 use super::hold::Hold;
 use super::object::{ObjectKey, key_of, registry_name};
+use super::registry_id::Reported;
 use super::version_cache::VersionCache;
-use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry, SchemaRegistrySpec, VerdictChoice};
+use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
-use crate::registry::settings::GROUP_HEADER;
 use crate::registry::{
-    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, GlobalSettings, Implementation,
-    Permits, RegistryError, ServerInfo,
+    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Detection, GlobalSettings,
+    Implementation, Permits, RegistryError, ServerInfo,
 };
 use crate::schema::Fingerprint;
 use crate::sync::lock;
 
 /// Enough attempts for the request rate to fall below Confluent Cloud's limits.
 const RATE_LIMIT_RETRIES: u32 = 4;
+
+/// After this many failed probes, `spec.implementation` is trusted over a gateway that fails on detection routes.
+const DETECTION_TRIES: u32 = 3;
 
 /// The number, id and fingerprint of each subject's latest version.
 pub type Listing = std::collections::HashMap<String, (i64, i64, Fingerprint)>;
@@ -41,7 +44,6 @@ pub struct Connection {
     /// Allows one comparison at a time for this registry.
     pub comparing: Semaphore,
     pub management: Management,
-    pub verdict: VerdictChoice,
     /// The interval between drift checks.
     pub drift_check: Duration,
     /// Notified when the breaker opens, or the registry's status changes otherwise.
@@ -52,13 +54,10 @@ pub struct Connection {
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
     pub versions: VersionCache,
-    /// Equal for connections that reach the same registry by the same URL.
-    pub url_identity: String,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// The Schemas with the highest ids, and when to search for them again.
     pub newest_schemas: Mutex<Option<(Instant, Vec<ObjectKey>)>>,
-    declared_identity: Option<String>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -68,6 +67,9 @@ pub struct Connection {
 struct State {
     breaker: Breaker,
     server: Option<Arc<ServerInfo>>,
+    ignores_group: bool,
+    /// The consecutive probes that have failed.
+    failed_probes: u32,
     failure: Option<RegistryFailure>,
     /// Why there are no usable credentials. No request is sent meanwhile.
     credentials_error: Option<RegistryFailure>,
@@ -116,21 +118,20 @@ impl Connection {
             management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
             resource: resource.clone(),
             global_pending: spec.global.is_some().into(),
-            verdict: spec.verdict,
             drift_check: Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1))),
             status_changed: Notify::new(),
             global_stale: Notify::new(),
             reconnect: Notify::new(),
             versions: VersionCache::default(),
-            url_identity: url_identity(spec),
             listing: Default::default(),
             newest_schemas: Mutex::default(),
-            declared_identity: spec.identity.clone(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::new(State {
                 breaker: Breaker::new(),
                 server: None,
+                ignores_group: false,
+                failed_probes: 0,
                 failure: None,
                 credentials_error: None,
                 hold: None,
@@ -150,6 +151,7 @@ impl Connection {
             ..Connection::new(&self.resource, true)?
         };
         copy.state().server = Some(server);
+        copy.state().ignores_group = self.state().ignores_group;
         copy.probed.send_replace(true);
         Ok(copy)
     }
@@ -301,14 +303,27 @@ impl Connection {
 
     /// Detects the product and its capabilities.
     pub async fn probe(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
-        let result = self.client.probe().await;
-        if let Err(error) = &result {
-            let reported = self.describe(error);
-            self.state().failure = Some(reported);
+        let is_hidden =
+            self.implementation != ImplementationChoice::Auto && self.state().failed_probes >= DETECTION_TRIES;
+        let result = self.detect(if is_hidden { Detection::BestEffort } else { Detection::Required }).await;
+        match &result {
+            Ok(_) => self.state().failed_probes = 0,
+            Err(error) => {
+                let reported = self.describe(error);
+                let mut state = self.state();
+                (state.failure, state.failed_probes) = (Some(reported), state.failed_probes.saturating_add(1));
+            }
         }
         let server = self.track(result).map(|server| self.store_server(server));
         self.probed.send_replace(true);
         server
+    }
+
+    async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
+        let server = self.client.probe_with(detection).await?;
+        let ignores_group = self.client.ignores_group(server.implementation).await?;
+        self.state().ignores_group = ignores_group;
+        Ok(server)
     }
 
     fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
@@ -375,10 +390,10 @@ impl Connection {
         self.state().breaker.may_call(Instant::now().into_std())
     }
 
-    /// The ownership key, equal for all resources that reach this registry.
-    pub fn identity(&self) -> String {
-        let cluster = self.cached_server().and_then(|server| server.cluster_id.clone());
-        self.declared_identity.clone().or(cluster).unwrap_or_else(|| self.url_identity.clone())
+    /// The facts that identify the registry, once it has been probed.
+    pub fn reported(&self) -> Option<Reported> {
+        let state = self.state();
+        Some(Reported { cluster_id: state.server.as_ref()?.cluster_id.clone(), ignores_group: state.ignores_group })
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
@@ -386,46 +401,7 @@ impl Connection {
     }
 }
 
-/// The identity of a registry that reports no cluster id. The order of its URLs does not matter.
-pub fn url_identity(spec: &SchemaRegistrySpec) -> String {
-    let urls = spec.urls.iter().map(|url| BaseUrl::parse(url).map_or_else(|_| url.clone(), |base| base.identity()));
-    let group = spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(GROUP_HEADER));
-    let cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
-    let parts = [urls.min(), group.and_then(|header| header.value.clone()), cluster];
-    parts.into_iter().flatten().collect::<Vec<_>>().join("#")
-}
-
-/// Whether two specs may reach the same subjects. Ignores the scheme and Apicurio's API version.
-pub fn shares_server(one: &SchemaRegistrySpec, other: &SchemaRegistrySpec) -> bool {
-    let servers = |spec: &SchemaRegistrySpec| -> Vec<_> {
-        let urls = spec.urls.iter().flat_map(|url| BaseUrl::parse(url));
-        urls.map(|base| {
-            let url = base.url();
-            let host = url
-                .host_str()
-                .unwrap_or_default()
-                .trim_end_matches('.')
-                .trim_end_matches(".cluster.local")
-                .trim_end_matches(".svc");
-            (
-                host.to_owned(),
-                url.port(),
-                url.path().split("/apis/ccompat").next().unwrap_or_default().trim_matches('/').to_owned(),
-            )
-        })
-        .collect()
-    };
-    // None for a value from a Secret, which could be any group. Only Apicurio has groups.
-    let group = |spec: &SchemaRegistrySpec| {
-        let header = spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(GROUP_HEADER));
-        let group = header.map_or(Some("default".to_owned()), |it| Some(it.value.as_ref()?.trim().to_owned()));
-        group.filter(|it| !it.is_empty() && spec.urls.iter().all(|url| url.contains("/apis/ccompat")))
-    };
-    servers(one).iter().any(|it| servers(other).contains(it))
-        && group(one).zip(group(other)).is_none_or(|(one, other)| one == other)
-}
-
-fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {
+pub fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {
     match choice {
         ImplementationChoice::Auto => None,
         ImplementationChoice::Confluent => Some(Implementation::Confluent),

@@ -11,7 +11,7 @@ use super::inheritance::is_unchanged_copy;
 use super::object::{key_of, registry_name};
 use super::session::Session;
 use super::subject_lock::SubjectGuard;
-use super::{identity, settings};
+use super::{data_loss, settings};
 use crate::api::{DeletionPolicy, Level, ManagedKind, Management, Reason, Schema, SubjectConfig};
 use crate::registry::Priority;
 use crate::registry::admin::{LEVEL, MODE, Scope, Section, Written};
@@ -88,6 +88,8 @@ async fn open_as_owner(
     if let Some(by) = env.paused_by(object, object.registry_ref()) {
         return Err(Obstacle::Blocked(format!("{by} is paused")));
     }
+    let registry = key_of(object).registry(object.registry_ref());
+    env.installation.allows(&registry).map_err(|denied| Obstacle::Keep(denied.message))?;
     let (session, guard) = open(env, object, subject).await?;
     env.authorize(&session.connection.resource, object, subject).map_err(|denied| Obstacle::Keep(denied.message))?;
     let kind = object.request(subject).kind;
@@ -95,7 +97,7 @@ async fn open_as_owner(
         ManagedKind::Schema => env.with_schema(key, |it| it.metadata.deletion_timestamp.is_none()),
         ManagedKind::SubjectConfig => env.with_config(key, |it| it.metadata.deletion_timestamp.is_none()),
     };
-    let claimants = env.claimants(kind, subject.without_default_context(), &session.identity());
+    let claimants = env.claimants(kind, subject.without_default_context(), &session.registry_id());
     if claimants.iter().any(|key| stays(key) == Some(true)) {
         return Err(Obstacle::Keep(format!("another {kind:?} claims it")));
     }
@@ -124,7 +126,7 @@ pub async fn delete_subject(schema: &Schema, env: &Arc<Env>) -> Result<String, O
     let Some(version) = version else { return Ok(format!("subject {:?} is already deleted", subject.as_str())) };
     if version != applied.version
         || latest.is_some_and(|it| it.id.0 != applied.id)
-        || !identity::is_intact(schema, connection).await?
+        || !data_loss::is_intact(schema, connection).await?
     {
         return Err(Obstacle::Keep(format!(
             "its latest version ({version}) is not the one that this resource applied"

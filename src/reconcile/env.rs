@@ -7,15 +7,17 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
-use super::connection::{Connection, shares_server, url_identity};
+use super::connection::Connection;
 use super::dependencies::Dependencies;
 use super::error::RegistryFailure;
+use super::installation::Installation;
 use super::object::{ObjectKey, is_paused, key_of, registry_name};
 use super::ownership::Ownership;
 use super::pool::Connections;
+use super::registry_id::{Address, RegistryId, Reported};
 use super::resources::{Guarded, Resources};
 use super::subject_lock::SubjectLocks;
-use crate::api::{RegistryRef, Role, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
 const PARSERS: usize = 8;
@@ -33,6 +35,7 @@ pub enum RunMode {
 pub struct Env {
     pub resources: Arc<dyn Resources>,
     pub mode: RunMode,
+    pub installation: Installation,
     /// Whether a Schema without `lastApplied` counts as having registered the latest version.
     pub assumes_ownership: bool,
     pub connections: Connections,
@@ -50,6 +53,7 @@ impl Env {
             resources,
             mode,
             connections,
+            installation: Installation::default(),
             assumes_ownership: false,
             schema_claims: Mutex::default(),
             config_claims: Mutex::default(),
@@ -73,8 +77,14 @@ impl Env {
         self.resources.config(key)?.0.as_ref().ok().map(read)
     }
 
+    /// Applies a function to a registry resource, if it exists and decodes.
+    pub fn with_registry<T>(&self, key: &ObjectKey, read: impl FnOnce(&SchemaRegistry) -> T) -> Option<T> {
+        self.resources.registry(key)?.0.as_ref().ok().map(read)
+    }
+
     /// Returns the connection of a SchemaRegistry, and opens it on first use.
     pub fn connect(&self, registry: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
+        self.installation.allows(&key_of(registry))?;
         let connection = self.connections.get(registry)?;
         // The delete event may have been handled before the connection existed.
         if self.resources.registry(&connection.registry).is_none() {
@@ -125,37 +135,27 @@ impl Env {
             && self.paused_by(&*now, reference).is_none()
     }
 
-    /// The ownership key of a registry resource, if it exists.
-    pub fn identity(&self, registry: &ObjectKey) -> Option<String> {
-        Some(self.identity_of(self.resources.registry(registry)?.0.as_ref().ok()?))
+    /// The registry behind a registry resource, if that exists.
+    pub fn registry_id_at(&self, key: &ObjectKey) -> Option<RegistryId> {
+        self.with_registry(key, |registry| self.registry_id(registry))
     }
 
-    /// A governed SchemaRegistry cannot choose its own identity. A replica may report its primary's cluster id.
-    pub fn identity_of(&self, registry: &SchemaRegistry) -> String {
-        let governing = self.governing(registry);
-        let identity = self.connections.identity(governing.iter().flat_map(|it| &it.0).next().unwrap_or(registry));
-        if registry.spec.role == Some(Role::Replica) {
-            format!("{identity}#replica:{}", url_identity(&registry.spec))
-        } else {
-            identity
-        }
+    /// The registry behind a registry resource, which may have been deleted.
+    pub fn registry_id(&self, registry: &SchemaRegistry) -> RegistryId {
+        let shared =
+            if key_of(registry).is_cluster_scoped() { Vec::new() } else { self.resources.cluster_registries() };
+        let shared = shared.iter().flat_map(|it| &it.0).map(|shared| (key_of(shared), self.address(shared)));
+        RegistryId::new(self.address(registry), registry.spec.role, shared)
     }
 
-    /// The ClusterSchemaRegistries for the same registry as a namespaced resource, by name.
-    pub fn governing(&self, registry: &SchemaRegistry) -> Vec<Arc<Guarded<SchemaRegistry>>> {
-        if key_of(registry).is_cluster_scoped() {
-            return Vec::new();
-        }
-        let mut all = self.resources.cluster_registries();
-        all.retain(|it| {
-            it.0.as_ref().is_ok_and(|shared| {
-                let identity = self.connections.identity(shared);
-                shares_server(&shared.spec, &registry.spec)
-                    || identity == self.connections.identity(registry)
-                    || Some(identity) == self.connections.cluster_id(&key_of(registry))
-            })
-        });
-        all.sort_by_key(|it| it.name_any());
-        all
+    /// Falls back to the cluster id in status, so that neither an outage nor a restart changes the address.
+    pub fn address(&self, registry: &SchemaRegistry) -> Address {
+        let probed = self.connections.existing(registry).and_then(|connection| connection.reported());
+        let recorded = || {
+            let name = registry.status.as_ref().and_then(|status| status.identity.clone());
+            let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
+            Reported { cluster_id, ignores_group: false }
+        };
+        Address::of(&registry.spec, probed.unwrap_or_else(recorded))
     }
 }

@@ -14,6 +14,8 @@ pub enum Evidence {
     Intact,
     /// All that could be checked are lost. Zero if nothing is recorded.
     Lost(usize),
+    /// Versions are recorded, but none could be read.
+    Unreadable,
 }
 
 /// Why no resource may use a connection.
@@ -27,16 +29,23 @@ pub enum Hold {
     IdentityChanged { epoch: Option<String> },
 }
 
+/// The command that makes the operator forget the versions recorded so far.
+pub fn accept_command(registry: &ObjectKey) -> String {
+    let kind = if registry.is_cluster_scoped() { "rcregistry" } else { "rregistry" };
+    format!("kubectl annotate --overwrite {kind} {} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)", registry.name)
+}
+
 impl Hold {
     pub fn error(&self, key: &ObjectKey) -> RegistryFailure {
-        let (registry, kind) = (&key.name, if key.is_cluster_scoped() { "rcregistry" } else { "rregistry" });
+        let registry = &key.name;
         let (reason, problem) = match self {
             Hold::Loading => (Reason::RegistryUnavailable, "is still loading its schemas".to_owned()),
             Hold::Suspect { .. } => (Reason::RegistryUnavailable, "does not return versions that it had".to_owned()),
             Hold::IdentityChanged { .. } => (
                 Reason::RegistryIdentityChanged,
                 format!(
-                    "has lost versions that it had, so new schemas could reuse the ids in existing messages; restore its data, or allow writes again with: kubectl annotate --overwrite {kind} {registry} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)"
+                    "has lost versions that it had, so new schemas could reuse the ids in existing messages; restore its data, or allow writes again with: {}",
+                    accept_command(key)
                 ),
             ),
         };

@@ -165,8 +165,10 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
 
 fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
     let mut claims = lock(claims);
-    let owner =
-        env.identity(&claimant.registry).and_then(|it| claims.owner(&claimant.subject, &it, |key| env.identity(key)));
+    let own = env.registry_id_at(&claimant.registry);
+    let is_same =
+        |other: &&Claimant| env.registry_id_at(&other.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
+    let owner = claims.of_subject(&claimant.subject).iter().filter_map(|key| claims.claimant(key)).find(is_same);
     if let Some(first) = owner.or(claims.claimant(&claimant.object)) {
         return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
     }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use futures::future::BoxFuture;
 use kube::ResourceExt;
 
-use super::connection::{Connection, url_identity};
+use super::connection::Connection;
 use super::error::RegistryFailure;
 use super::object::{ObjectKey, key_of};
 use crate::api::{SchemaRegistry, SchemaRegistrySpec};
@@ -94,24 +94,17 @@ impl Connections {
         lock(&self.retired).get(key).cloned()
     }
 
-    /// The probed cluster id, regardless of `spec.identity`.
-    pub fn cluster_id(&self, key: &ObjectKey) -> Option<String> {
-        self.lock().get(key)?.connection.cached_server()?.cluster_id.clone()
-    }
-
     /// Closes the connection of a deleted resource.
     pub fn remove(&self, key: &ObjectKey) {
         self.lock().remove(key);
     }
 
-    /// The registry's identity: declared, probed, from status, or by URL. An outage does not change it.
-    pub fn identity(&self, resource: &SchemaRegistry) -> String {
-        let probed = self
-            .lock()
-            .get(&key_of(resource))
-            .and_then(|entry| entry.connection.cached_server().map(|_| entry.connection.identity()));
-        let reported = || resource.status.as_ref().and_then(|status| status.identity.clone());
-        resource.spec.identity.clone().or(probed).or_else(reported).unwrap_or_else(|| url_identity(&resource.spec))
+    /// The open or retired connection of a resource, without opening one.
+    pub fn existing(&self, resource: &SchemaRegistry) -> Option<Arc<Connection>> {
+        let key = key_of(resource);
+        let is_of_resource = |connection: &Arc<Connection>| connection.resource.uid() == resource.uid();
+        let open = self.lock().get(&key).map(|entry| entry.connection.clone());
+        open.filter(is_of_resource).or_else(|| self.retired(&key).filter(is_of_resource))
     }
 
     /// Every connection, for metrics.

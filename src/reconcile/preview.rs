@@ -21,7 +21,7 @@ pub async fn preview(
     let connection = live.connect(registry)?.read_only().await?;
     let env = Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot));
     for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
-        for key in live.claimants(kind, subject.without_default_context(), &live.identity_of(registry)) {
+        for key in live.claimants(kind, subject.without_default_context(), &live.registry_id(registry)) {
             let claim = lock(live.claims(kind)).claimant(&key).cloned();
             claim.into_iter().for_each(|it| drop(lock(env.claims(kind)).set(it)));
         }

@@ -10,10 +10,11 @@ use super::env::{Env, RunMode};
 use super::error::RegistryFailure;
 use super::inheritance::Inheritance;
 use super::messages::without_values;
+use super::registry_id::RegistryId;
 use super::state::ObjectState;
 use super::subject_lock::SubjectGuard;
-use super::trust;
-use crate::api::{Reason, RegistryRef};
+use super::{governance, trust};
+use crate::api::{Reason, RegistryRef, VerdictChoice};
 use crate::registry::settings::Settings;
 use crate::registry::{Permit, Priority, RegistryError, ServerInfo};
 use crate::schema::Subject;
@@ -22,6 +23,8 @@ use crate::schema::Subject;
 pub struct Session {
     pub connection: Arc<Connection>,
     pub server: Arc<ServerInfo>,
+    /// The checks that a change must pass.
+    pub verdict: VerdictChoice,
     pub env: Arc<Env>,
     _permit: Permit,
 }
@@ -35,17 +38,17 @@ impl Session {
     ) -> Result<Session, RegistryFailure> {
         let permit = connection.permits.acquire(priority).await;
         let server = connection.server().await?;
+        let (server, verdict) = governance::terms(env, &connection.resource, server)?;
         trust::check_ready(&connection).await?;
-        Ok(Session { connection, server, env: env.clone(), _permit: permit })
+        Ok(Session { connection, server, verdict, env: env.clone(), _permit: permit })
     }
 
-    /// The registry's ownership key.
-    pub fn identity(&self) -> String {
-        self.env.identity_of(&self.connection.resource)
+    pub fn registry_id(&self) -> RegistryId {
+        self.env.registry_id(&self.connection.resource)
     }
 
     pub async fn lock(&self, subject: &Subject) -> SubjectGuard {
-        self.env.subject_locks.acquire(&self.identity(), subject).await
+        self.env.subject_locks.acquire(self.registry_id().lock_keys(), subject).await
     }
 
     /// In a dry run, the supported settings that a subject's SubjectConfig would apply before its Schema.
@@ -56,7 +59,7 @@ impl Session {
         let owners = self.env.claimants(
             crate::api::ManagedKind::SubjectConfig,
             subject.without_default_context(),
-            &self.identity(),
+            &self.registry_id(),
         );
         let spec = owners.first().and_then(|key| self.env.with_config(key, |it| it.spec.clone()));
         let all = spec.into_iter().flat_map(|it| {
@@ -119,7 +122,7 @@ impl Session {
             });
         }
         trust::check_ready(&self.connection).await?;
-        trust::check_identity(&self.connection, &self.env, 1).await
+        trust::check_intact(&self.connection, &self.env).await
     }
 
     /// Runs CPU-heavy work on a blocking thread, one job per registry. Returns None if it panicked.

@@ -1,6 +1,6 @@
 //! A mutex per subject, so that two resources that claim it cannot both find it empty.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
 use tokio::sync::OwnedMutexGuard;
@@ -8,7 +8,7 @@ use tokio::sync::OwnedMutexGuard;
 use crate::schema::Subject;
 use crate::sync::lock;
 
-/// A registry's identity, and a subject without the default context.
+/// One of a registry's lock keys, and a subject without the default context.
 type Key = (String, String);
 
 #[derive(Debug, Default)]
@@ -16,20 +16,25 @@ pub struct SubjectLocks(Mutex<HashMap<Key, Arc<tokio::sync::Mutex<()>>>>);
 
 /// Exclusive access to a subject until it is dropped.
 #[derive(Debug)]
-pub struct SubjectGuard(#[expect(dead_code, reason = "held, not read")] OwnedMutexGuard<()>);
+pub struct SubjectGuard(#[expect(dead_code, reason = "held, not read")] Vec<OwnedMutexGuard<()>>);
 
 impl SubjectLocks {
-    pub async fn acquire(&self, registry: &str, subject: &Subject) -> SubjectGuard {
-        let key = (registry.to_owned(), subject.without_default_context().to_owned());
-        let mutex = {
-            let mut all = lock(&self.0);
-            // Drops unused locks before the map would grow.
-            if all.len() >= all.capacity() {
-                all.retain(|_, mutex| Arc::strong_count(mutex) > 1);
-            }
-            all.entry(key).or_default().clone()
-        };
-        SubjectGuard(mutex.lock_owned().await)
+    /// Locks the subject under each key. Their order prevents deadlocks.
+    pub async fn acquire(&self, registry: BTreeSet<&str>, subject: &Subject) -> SubjectGuard {
+        let mut guards = Vec::new();
+        for key in registry {
+            guards.push(self.mutex((key.to_owned(), subject.without_default_context().to_owned())).lock_owned().await);
+        }
+        SubjectGuard(guards)
+    }
+
+    fn mutex(&self, key: Key) -> Arc<tokio::sync::Mutex<()>> {
+        let mut all = lock(&self.0);
+        // Drops unused locks before the map would grow.
+        if all.len() >= all.capacity() {
+            all.retain(|_, mutex| Arc::strong_count(mutex) > 1);
+        }
+        all.entry(key).or_default().clone()
     }
 }
 
@@ -43,25 +48,25 @@ mod tests {
     async fn a_subject_of_a_registry_is_looked_at_by_one_at_a_time() {
         let subject_locks = SubjectLocks::default();
         let orders = Subject::parse("orders").unwrap();
-        let first = subject_locks.acquire("one", &orders).await;
+        let first = subject_locks.acquire(["one"].into(), &orders).await;
         assert!(
-            subject_locks.acquire("one", &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(),
+            subject_locks.acquire(["one"].into(), &Subject::parse(":.:orders").unwrap()).now_or_never().is_none(),
             "the same subject"
         );
-        assert!(subject_locks.acquire("two", &orders).now_or_never().is_some(), "another registry");
+        assert!(subject_locks.acquire(["two"].into(), &orders).now_or_never().is_some(), "another registry");
         assert!(
-            subject_locks.acquire("one", &Subject::parse("payments").unwrap()).now_or_never().is_some(),
+            subject_locks.acquire(["one"].into(), &Subject::parse("payments").unwrap()).now_or_never().is_some(),
             "another subject"
         );
         drop(first);
-        assert!(subject_locks.acquire("one", &orders).now_or_never().is_some());
+        assert!(subject_locks.acquire(["one"].into(), &orders).now_or_never().is_some());
     }
 
     #[tokio::test]
     async fn unused_locks_are_dropped() {
         let subject_locks = SubjectLocks::default();
         for number in 0..10_000 {
-            subject_locks.acquire("one", &Subject::parse(&format!("s{number}")).unwrap()).await;
+            subject_locks.acquire(["one"].into(), &Subject::parse(&format!("s{number}")).unwrap()).await;
         }
         assert!(lock(&subject_locks.0).len() < 100, "{} are kept", lock(&subject_locks.0).len());
     }

@@ -3,10 +3,11 @@
 use tokio::time::Instant;
 
 use super::connection::Connection;
+use super::data_loss;
 use super::env::Env;
 use super::error::RegistryFailure;
-use super::hold::{Evidence, Hold};
-use super::identity;
+use super::hold::{Evidence, Hold, accept_command};
+use crate::api::Reason;
 
 /// Fails, and suspends the connection, if the registry is loading.
 pub async fn check_ready(connection: &Connection) -> Result<(), RegistryFailure> {
@@ -18,12 +19,26 @@ pub async fn check_ready(connection: &Connection) -> Result<(), RegistryFailure>
 }
 
 /// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.
-pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<(), RegistryFailure> {
-    let epoch = identity::epoch(env, &connection.registry);
-    match identity::gather(connection, env).await? {
+pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<Evidence, RegistryFailure> {
+    let epoch = data_loss::epoch(env, &connection.registry);
+    match data_loss::gather(connection, env).await? {
         Evidence::Lost(lost) if lost >= threshold => {
             Err(connection.suspend(Hold::Suspect { since: Instant::now(), epoch }))
         }
-        _ => Ok(()),
+        evidence => Ok(evidence),
     }
+}
+
+/// Must pass before a write. Unlike a read, a write needs proof that the recorded versions are still there.
+pub async fn check_intact(connection: &Connection, env: &Env) -> Result<(), RegistryFailure> {
+    if check_identity(connection, env, 1).await? != Evidence::Unreadable {
+        return Ok(());
+    }
+    let message = format!(
+        "registry {:?} returns none of the versions that other Schemas recorded, so it may have lost its data; let its \
+         account read those subjects, or if nothing is lost, run: {}",
+        connection.registry.name,
+        accept_command(&connection.registry)
+    );
+    Err(RegistryFailure::transient(Reason::RegistryError, message))
 }

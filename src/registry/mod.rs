@@ -42,6 +42,7 @@ pub(crate) use client::{ClientOptions, Submission};
 pub use config::{Comparison, GlobalSettings, LevelInForce, LevelSource, SetLevel};
 pub use error::{Cause, Problem, RegistryError, Unknown};
 pub use limits::{Bucket, Permit, Permits, Priority};
+pub(crate) use probe::Detection;
 pub use register::Register;
 pub use rejection::{Rejection, Violation};
 pub use released::*;

@@ -1,4 +1,4 @@
-//! Detects the registry product. Each request may fail, because gateways and ACLs can hide these routes.
+//! Detects the registry product. Gateways and ACLs can hide these routes, but a failure does not show that one is absent.
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -8,6 +8,7 @@ use super::client::Client;
 use super::error::RegistryError;
 use super::reply::Reply;
 use super::server_info::{Capabilities, Implementation, ServerInfo};
+use super::settings::GROUP_HEADER;
 use super::text::one_line;
 
 /// The prefix of Apicurio's Confluent-compatible API.
@@ -61,11 +62,24 @@ struct Identity {
     cluster_id: Option<String>,
 }
 
+/// The meaning of a server error on a detection route.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Detection {
+    /// The probe fails. A wrong product or a missing cluster id would change verdicts and ownership.
+    Required,
+    /// The route is absent.
+    BestEffort,
+}
+
 impl Client {
     /// Detects the product and reads the global settings. Does not call [`learn`](Client::learn).
     ///
-    /// Fails if the settings cannot be read.
+    /// Fails if the settings cannot be read, or if a detection request fails in a way that may pass.
     pub async fn probe(&self) -> Result<ServerInfo, RegistryError> {
+        self.probe_with(Detection::Required).await
+    }
+
+    pub(crate) async fn probe_with(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
         // Test the credentials first, so that a wrong password costs one failed login instead of five.
         if self.channel()?.sends_secrets() {
             let reply = self.get(Route::GetGlobalLevel, "/config", "").await?;
@@ -73,7 +87,7 @@ impl Client {
                 return Err(reply.error());
             }
         }
-        let Identity { implementation, version, cluster_id } = self.identify().await?;
+        let Identity { implementation, version, cluster_id } = self.identify(detection).await?;
         let capabilities = Capabilities::of(implementation, version.as_deref());
         let global = self.global_of(&capabilities).await?;
         if global.level.is_none() {
@@ -96,26 +110,36 @@ impl Client {
         }
     }
 
-    async fn identify(&self) -> Result<Identity, RegistryError> {
+    async fn identify(&self, detection: Detection) -> Result<Identity, RegistryError> {
         if self.base().path().contains(APICURIO_PREFIX) {
-            return self.apicurio().await;
+            return self.apicurio(detection).await;
         }
-        if let Some(confluent) = self.confluent().await? {
+        if let Some(confluent) = self.confluent(detection).await? {
             return Ok(confluent);
         }
-        if let Some(karapace) = self.karapace().await? {
+        if let Some(karapace) = self.karapace(detection).await? {
             return Ok(karapace);
         }
-        self.redpanda().await
+        self.redpanda(detection).await
     }
 
-    async fn apicurio(&self) -> Result<Identity, RegistryError> {
-        let mut info: Option<VersionBody> = hint(self.get_native("v3/system/info").await)?;
+    async fn apicurio(&self, detection: Detection) -> Result<Identity, RegistryError> {
+        let mut info: Option<VersionBody> = hint(self.get_native("v3/system/info").await, detection)?;
         if info.is_none() {
-            info = hint(self.get_native("v2/system/info").await)?;
+            info = hint(self.get_native("v2/system/info").await, detection)?;
         }
         let version = info.and_then(|info| info.version).map(|version| one_line(&version));
         Ok(Identity { implementation: Implementation::Apicurio, version, cluster_id: None })
+    }
+
+    /// Whether Apicurio ignores the group header that this client sends. It does in group-concat mode, where it also
+    /// rejects a subject without a group.
+    pub(crate) async fn ignores_group(&self, implementation: Implementation) -> Result<bool, RegistryError> {
+        if implementation != Implementation::Apicurio || !self.channel()?.headers.contains_key(GROUP_HEADER) {
+            return Ok(false);
+        }
+        let reply = self.get(Route::Versions, "/subjects/probe/versions", "").await;
+        Ok(answered(reply, Detection::Required)?.is_some_and(|reply| reply.status == 400))
     }
 
     /// Reads from Apicurio's native API.
@@ -133,9 +157,9 @@ impl Client {
         Ok(reply.object::<KarapaceHealth>().unwrap_or_default().is_ready().map_or(reply.status == 503, |ready| !ready))
     }
 
-    async fn confluent(&self) -> Result<Option<Identity>, RegistryError> {
-        let version: Option<VersionBody> = hint(self.get_detection(Route::MetadataVersion).await)?;
-        let id: Option<IdBody> = hint(self.get_detection(Route::MetadataId).await)?;
+    async fn confluent(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
+        let version: Option<VersionBody> = hint(self.get_detection(Route::MetadataVersion).await, detection)?;
+        let id: Option<IdBody> = hint(self.get_detection(Route::MetadataId).await, detection)?;
         if version.is_none() && id.is_none() {
             return Ok(None);
         }
@@ -144,11 +168,13 @@ impl Client {
         Ok(Some(Identity { implementation: Implementation::Confluent, version, cluster_id }))
     }
 
-    async fn karapace(&self) -> Result<Option<Identity>, RegistryError> {
-        // While it starts, it sends the same body with status 503.
-        let reply = self.get_detection(Route::KarapaceHealth).await.map(|reply| Reply { status: 200, ..reply });
-        let health =
-            hint::<KarapaceHealth>(reply)?.filter(|it| it.karapace_version.is_some() || it.is_ready().is_some());
+    async fn karapace(&self, detection: Detection) -> Result<Option<Identity>, RegistryError> {
+        let is_karapace = |it: &KarapaceHealth| it.karapace_version.is_some() || it.is_ready().is_some();
+        let health = match self.get_detection(Route::KarapaceHealth).await {
+            // While it starts, it sends the same body with status 503.
+            Ok(reply) if reply.object().is_ok_and(|health| is_karapace(&health)) => reply.object().ok(),
+            other => answered(other, detection).map(|_| None::<KarapaceHealth>)?,
+        };
         Ok(health.map(|health| Identity {
             implementation: Implementation::Karapace,
             version: health.karapace_version.as_deref().map(one_line),
@@ -157,11 +183,8 @@ impl Client {
     }
 
     /// Redpanda is recognisable only by its Seastar `Server` header.
-    async fn redpanda(&self) -> Result<Identity, RegistryError> {
-        let reply = match self.get_detection(Route::RedpandaReady).await {
-            Err(error @ RegistryError::Unreachable { .. }) => return Err(error),
-            reply => reply.ok(),
-        };
+    async fn redpanda(&self, detection: Detection) -> Result<Identity, RegistryError> {
+        let reply = answered(self.get_detection(Route::RedpandaReady).await, detection)?;
         let seastar = reply.is_some_and(|reply| {
             reply.status == 200 && reply.server.is_some_and(|server| server.starts_with("Seastar"))
         });
@@ -174,13 +197,24 @@ impl Client {
     }
 }
 
-/// Parses a detection response. Only an unreachable registry is an error.
-fn hint<T: DeserializeOwned>(reply: Result<Reply, RegistryError>) -> Result<Option<T>, RegistryError> {
+/// The response of a detection route, if it has a usable one. Fails if another attempt might get one.
+fn answered(reply: Result<Reply, RegistryError>, detection: Detection) -> Result<Option<Reply>, RegistryError> {
     match reply {
-        Ok(reply) if reply.status == 200 => Ok(reply.object().ok()),
+        // 501 is a server's way to say that it has no such route.
+        Ok(reply) if matches!(reply.status, 408 | 429 | 500 | 502..) && detection == Detection::Required => {
+            Err(reply.error())
+        }
         Err(error @ RegistryError::Unreachable { .. }) => Err(error),
-        _ => Ok(None),
+        other => Ok(other.ok()),
     }
+}
+
+/// Parses a detection response.
+fn hint<T: DeserializeOwned>(
+    reply: Result<Reply, RegistryError>,
+    detection: Detection,
+) -> Result<Option<T>, RegistryError> {
+    Ok(answered(reply, detection)?.filter(|reply| reply.status == 200).and_then(|reply| reply.object().ok()))
 }
 
 fn cluster_id(clusters: Clusters) -> Option<String> {

@@ -1,6 +1,6 @@
 //! Metrics of the operator's current state, which are collected at each scrape and so leave no stale series.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::OnceLock;
 
@@ -15,6 +15,8 @@ pub struct OperatorFigures {
     pub resources: BTreeMap<(&'static str, String, &'static str), i64>,
     /// With the namespace and name of the registry resource.
     pub latencies: Vec<(String, String, Histogram)>,
+    /// The watched namespaces that cannot be listed.
+    pub forbidden: BTreeSet<String>,
 }
 
 #[derive(Default)]
@@ -36,6 +38,11 @@ impl prometheus_client::collector::Collector for StateCollector {
             encoder.encode_descriptor("resources", "Resources, by the reason of Ready", None, MetricType::Gauge)?;
         for ((kind, reason, state), count) in &figures.resources {
             resources.encode_family(&[("kind", *kind), ("reason", reason), ("state", state)])?.encode_gauge(count)?;
+        }
+        let help = "A watched namespace that cannot be listed";
+        let mut forbidden = encoder.encode_descriptor("namespace_forbidden", help, None, MetricType::Gauge)?;
+        for namespace in &figures.forbidden {
+            forbidden.encode_family(&[("namespace", namespace.as_str())])?.encode_gauge(&1_i64)?;
         }
         let mut seconds = encoder.encode_descriptor(
             "registry_request_seconds",

@@ -51,6 +51,12 @@ spec:
         {{- if .Values.allowLinkLocal }}
         - --allow-link-local
         {{- end }}
+        {{- if .Values.denyNamespacedRegistries }}
+        {{- if (.Values.rbac).namespaced }}
+        {{- fail "rbac.namespaced ignores ClusterSchemaRegistries, so denyNamespacedRegistries would leave no registry; unset one of them" }}
+        {{- end }}
+        - --deny-namespaced-registries
+        {{- end }}
         - --leader-elect
         - --lease-name={{ include "schema-registrar.fullname" . }}
         {{- with include "schema-registrar.namespaces" . }}

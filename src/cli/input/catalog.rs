@@ -12,12 +12,12 @@ use super::validate::prune;
 use crate::api::{RegistryRef, Schema, SchemaReference, SchemaRegistry, SubjectConfig};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
-use crate::reconcile::connection::url_identity;
 use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::naming::{config_subject, context_of, schema_subject};
 use crate::reconcile::object::ObjectKey;
 use crate::reconcile::references::pinned_version;
+use crate::reconcile::registry_id::Address;
 use crate::reconcile::resources::schema_text;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
@@ -136,7 +136,8 @@ impl Catalog {
     pub fn share_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
         Some(
             one.registry() == other.registry()
-                || url_identity(&self.registry(one)?.spec) == url_identity(&self.registry(other)?.spec),
+                || Address::unprobed(&self.registry(one)?.spec)
+                    .is_same_tenant(&Address::unprobed(&self.registry(other)?.spec)),
         )
     }
 

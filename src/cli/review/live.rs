@@ -1,6 +1,6 @@
 //! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
@@ -17,10 +17,10 @@ use crate::cli::error::CliError;
 use crate::cli::input::catalog::{Catalog, Object};
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
-use crate::reconcile::connection::url_identity;
 use crate::reconcile::naming::context_of;
 use crate::reconcile::object::{ObjectKey, key_of};
 use crate::reconcile::one_shot::{self, Manifests, Planned};
+use crate::reconcile::registry_id::Address;
 use crate::reconcile::schema::observed::Explained;
 use crate::reconcile::settings;
 use crate::registry::admin::Scope;
@@ -42,12 +42,16 @@ pub async fn review(
     base: Option<&Catalog>,
     flags: &RegistryFlags,
 ) -> Result<Vec<String>, CliError> {
-    let urls: BTreeSet<_> =
-        checked.iter().filter_map(|it| catalog.registry(&it.0)).map(|it| url_identity(&it.spec)).collect();
-    if urls.len() > 1 {
+    let mut used: Vec<Address> = Vec::new();
+    for address in checked.iter().filter_map(|it| catalog.registry(&it.0)).map(|it| Address::unprobed(&it.spec)) {
+        if !used.iter().any(|known| known.is_same_tenant(&address)) {
+            used.push(address);
+        }
+    }
+    if used.len() > 1 {
         return Err(CliError::Usage(format!(
             "the resources use {} registries; select one with --registry-name or by path",
-            urls.len()
+            used.len()
         )));
     }
     let remote = flags.connect().await?;
@@ -78,7 +82,7 @@ pub async fn review(
                 report_ready(&status.conditions, &mut details);
                 entry.summary = status.plan.unwrap_or_default();
             }
-            Object::Registry(it) if urls.is_empty() || urls.contains(&url_identity(&it.spec)) => {
+            Object::Registry(it) if used.iter().all(|used| used.is_same_tenant(&Address::unprobed(&it.spec))) => {
                 report_global(&it.spec, entry, &remote).await?
             }
             _ => {}

@@ -59,8 +59,10 @@ async fn converge(
 /// Only the oldest resource manages a scope, and never one that a ClusterSchemaRegistry governs.
 fn check_owner(registry: &SchemaRegistry, context: &Context) -> Result<(), RegistryFailure> {
     let env = &context.env;
-    if let Some(shared) = env.governing(registry).first() {
-        let message = format!("this registry is managed by {}; remove spec.global", registry_name(&key_of(&**shared)));
+    let (address, id) = (env.address(registry), env.registry_id(registry));
+    let shared = context.cluster.cluster_registries.keys_where(|it| env.address(it).has_global_settings_of(&address));
+    if let Some(shared) = shared.iter().min().filter(|_| !key_of(registry).is_cluster_scoped()) {
+        let message = format!("this registry is managed by {}; remove spec.global", registry_name(shared));
         return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
     }
     let rank =
@@ -71,7 +73,7 @@ fn check_owner(registry: &SchemaRegistry, context: &Context) -> Result<(), Regis
             && it.spec.management == Management::Full
             && rank(it) < rank(registry)
             && context_of(&it.spec) == context_of(&registry.spec)
-            && env.identity_of(it) == env.identity_of(registry)
+            && env.registry_id(it).is_same(&id)
     };
     if context.cluster.registries.keys_where(outranks).is_empty() {
         return Ok(());

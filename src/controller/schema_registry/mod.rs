@@ -52,7 +52,7 @@ async fn observe(
             None => {
                 let global = global::apply(&connection, context, &mut state.own.unconfirmed).await.err();
                 Observed::Connected {
-                    identity: connection.identity(),
+                    identity: context.env.address(registry).name().to_owned(),
                     server: connection.cached_server().unwrap_or(server),
                     global,
                 }

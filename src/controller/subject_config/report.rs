@@ -5,7 +5,7 @@ use std::sync::Arc;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use crate::api::{SubjectConfig, SubjectConfigStatus, condition, find_condition};
+use crate::api::{ConfigDeletionPolicy, SubjectConfig, SubjectConfigStatus, condition, find_condition};
 use crate::controller::context::Context;
 use crate::controller::events::Transition;
 use crate::controller::status_write::{self, Importance, StatusError};
@@ -28,7 +28,13 @@ pub async fn report(
     context: &Arc<Context>,
     state: &mut ObjectState<ConfigState>,
 ) -> Action {
-    let next = status::status(observed, plan, before).filter(|next| next != before);
+    let mut next = status::status(observed, plan, before);
+    if let (Some(next), Some(ConfigDeletionPolicy::Reset), false) =
+        (&mut next, config.spec.deletion_policy, *plan == Plan::Paused)
+    {
+        next.advice.extend(context.env.installation.finalizer_advice());
+    }
+    let next = next.filter(|next| next != before);
     let told = match next {
         Some(next) => match write(config, next, set, context, state).await {
             Ok(written) => written,

@@ -9,6 +9,7 @@ use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, 
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::conditions::one_line;
 use crate::reconcile::inheritance::SETTINGS_LOST;
+use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
 use crate::reconcile::messages::advice_status;
 use crate::schema::Version;
 
@@ -29,7 +30,8 @@ const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
 /// The registry cannot compare this JSON Schema draft.
 pub const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
 /// Advice that is derived again in every reconcile.
-const DERIVED: [&str; 7] = [
+const DERIVED: [&str; 8] = [
+    FINALIZER_NEEDS_ROLE,
     REGISTRY_IGNORED_CHANGE,
     REFERENCE_BEHIND,
     NOT_NORMALIZED,

@@ -154,6 +154,7 @@ pub fn next_version(observed: &Observed) -> Version {
 /// Lets the other Schemas of a dry run reference this one's next version.
 fn publish_planned(observed: &Observed, target: &target::Target) {
     let stored = Stored { version: next_version(observed), ..target.as_stored() };
-    let (all, identity) = (target.session.env.connections.all(), target.session.connection.identity());
-    all.iter().filter(|it| it.identity() == identity).for_each(|it| it.versions.plan(stored.clone()));
+    let (env, id) = (&target.session.env, target.session.registry_id());
+    let all = env.connections.all();
+    all.iter().filter(|it| env.registry_id(&it.resource).is_same(&id)).for_each(|it| it.versions.plan(stored.clone()));
 }

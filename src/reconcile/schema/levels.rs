@@ -58,8 +58,8 @@ pub async fn observe(
     let mut rivals = lock(&env.config_claims).of_subject(target.subject.without_default_context());
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {
-        let identity = env.identity(&key.registry(&config.spec.registry_ref))?;
-        declared_level(config, env).filter(|_| identity == target.session.identity())
+        let id = env.registry_id_at(&key.registry(&config.spec.registry_ref))?;
+        declared_level(config, env).filter(|_| id.is_same(&target.session.registry_id()))
     };
     settings
         .required

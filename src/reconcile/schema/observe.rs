@@ -19,12 +19,12 @@ use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
 use super::{advice, evaluate, levels, migrate, normalize, referents, timeouts};
 use crate::api::{
-    DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig,
-    VerdictChoice, condition, find_condition,
+    DeletionPolicy, DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType,
+    SubjectConfig, VerdictChoice, condition, find_condition,
 };
+use crate::reconcile::data_loss;
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::identity;
 use crate::reconcile::input_error::InputError;
 use crate::reconcile::naming::{NamingError, schema_subject};
 use crate::reconcile::object::key_of;
@@ -69,6 +69,7 @@ pub async fn observe(
     // A syntax error explains a missing record name better.
     inputs.error = inputs.error.or(error.filter(|_| form.is_ok()).map(InputError::Naming));
     state.own.override_failed.take_if(|failed| state.is_requested || *failed != generation);
+    let has_deletion_policy = schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain;
     let mut observed = Observed {
         generation,
         now: env.now(),
@@ -89,6 +90,7 @@ pub async fn observe(
         settings: SettingsState {
             requested_override: schema.spec.breaking_change.clone(),
             override_failed: state.own.override_failed.is_some(),
+            advice: env.installation.finalizer_advice().filter(|_| has_deletion_policy).into_iter().collect(),
             override_record: before.last_override.clone(),
             ..SettingsState::default()
         },
@@ -217,7 +219,7 @@ async fn assume_planned_settings(observed: &mut Observed, target: &Target) {
     }
     // The registry would check under its current settings, so the engine decides alone.
     reading.can_check &= planned.is_empty();
-    reading.engine_binds |= !planned.is_empty() && target.session.connection.verdict != VerdictChoice::Registry;
+    reading.engine_binds |= !planned.is_empty() && target.session.verdict != VerdictChoice::Registry;
     let global = target.session.connection.resource.spec.global.as_ref().and_then(|it| it.compatibility);
     if let Some(level) = global.filter(|it| reading.level.own.is_none() && *it != reading.level.level) {
         reading.level = LevelInForce { level, source: LevelSource::Planned, own: None };
@@ -270,7 +272,7 @@ fn provenance(schema: &Schema, before: &SchemaStatus, env: &Env, state: &SchemaS
     Provenance {
         uid: schema.uid(),
         is_restored: is_replaced || has_other_uid || before.observed_generation > schema.metadata.generation,
-        epoch: identity::epoch(env, &key_of(schema).registry(&schema.spec.registry_ref)),
+        epoch: data_loss::epoch(env, &key_of(schema).registry(&schema.spec.registry_ref)),
         last_read: before.latest_version.and_then(Version::new),
         regressed_for: None,
         interrupted: (before.candidate.as_deref().map(Fingerprint::from_status))
@@ -391,7 +393,7 @@ async fn undefined(
         return Ok(None);
     }
     let referring = latest.filter(|latest| latest.refers && target.references.is_empty());
-    if referring.is_none() && target.session.connection.verdict == VerdictChoice::Registry {
+    if referring.is_none() && target.session.verdict == VerdictChoice::Registry {
         return Ok(None);
     }
     let undefined = evaluate::undefined(target, referring.is_some()).await?;

@@ -34,7 +34,7 @@ pub fn journal(observed: &Observed) -> Option<OverrideStatus> {
 /// Without a ClusterSchemaRegistry's rule that grants it, a team cannot override another namespace's level.
 pub fn check_allowed(schema: &Schema, session: &Session) -> Result<(), RegistryFailure> {
     let (env, key, connection) = (&session.env, key_of(schema), &session.connection);
-    let is_granted = connection.registry.is_cluster_scoped() || !env.governing(&connection.resource).is_empty();
+    let is_granted = connection.registry.is_cluster_scoped() || session.registry_id().is_governed();
     if is_granted || env.config_of(&key).is_none_or(|config| config.namespace == key.namespace) {
         return Ok(());
     }

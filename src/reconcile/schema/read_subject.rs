@@ -9,7 +9,7 @@ use crate::api::{Adoption, Level, Mode};
 use crate::compat::diff::{Changes, Content};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::profile::choose;
-use crate::reconcile::{identity, trust};
+use crate::reconcile::{data_loss, trust};
 use crate::registry::{Implementation, LevelInForce, LevelSource, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
@@ -64,7 +64,7 @@ pub async fn reading(
         .zip(stored.as_ref())
         .is_some_and(|(applied, latest)| latest.version <= applied.version && latest.id != applied.id);
     if !applied_is_there || has_other_id {
-        trust::check_identity(connection, &session.env, identity::CONCLUSIVE).await?;
+        trust::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
     }
     // A read-back reuses the level and mode from before the write.
     let known = observed.reading().map(|before| (before.level_is_known.then_some(before.level), before.mode));
@@ -76,7 +76,7 @@ pub async fn reading(
     let lags = spec_at > latest.as_ref().map(|latest| latest.version);
     let management = connection.management;
     let server = &session.server;
-    let engine_binds = choose(server.implementation, server.version.as_deref()).binds(connection.verdict);
+    let engine_binds = choose(server.implementation, server.version.as_deref()).binds(session.verdict);
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
     let needs_review = !is_spec && spec_at.is_none() && observed.spec.adoption == Adoption::IfLatest;
     let differs = stored.as_ref().filter(|_| needs_review || is_ignored);

@@ -57,7 +57,11 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
 /// Whether two Schemas use the same registry, possibly through different SchemaRegistry resources.
 pub fn share_registry(one: &Schema, other: &Schema, env: &Env) -> bool {
     let [one, other] = [one, other].map(|schema| key_of(schema).registry(&schema.spec.registry_ref));
-    one == other || env.identity(&one) == env.identity(&other)
+    one == other
+        || match (env.registry_id_at(&one), env.registry_id_at(&other)) {
+            (Some(one), Some(other)) => one.is_same(&other),
+            (one, other) => one == other,
+        }
 }
 
 /// The subject and the state of the Schema `name`.

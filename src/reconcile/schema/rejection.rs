@@ -3,6 +3,7 @@
 use super::observed::{Answer, Observed};
 use super::target::Target;
 use crate::api::Level;
+use crate::reconcile::registry_id::RegistryId;
 use crate::registry::settings::Settings;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
@@ -17,7 +18,7 @@ pub struct CachedRejection {
 struct Circumstances {
     generation: i64,
     candidate: Fingerprint,
-    registry: (String, Option<String>),
+    registry: (RegistryId, Option<String>),
     level: Level,
     settings: Settings,
     versions: Vec<Version>,
@@ -44,7 +45,7 @@ async fn circumstances(observed: &Observed, target: &Target) -> Option<Circumsta
     Some(Circumstances {
         generation: observed.generation,
         candidate: observed.spec.fingerprint.clone().ok()?,
-        registry: (connection.url_identity.clone(), target.session.server.version.clone()),
+        registry: (target.session.registry_id(), target.session.server.version.clone()),
         level: observed.known_level()?,
         settings: connection.track(connection.client.effective_settings(&target.subject).await).ok()?,
         versions: target.versions().await.ok()?,

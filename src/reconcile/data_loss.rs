@@ -15,11 +15,15 @@ use super::hold::Evidence;
 use super::object::{ObjectKey, is_paused, key_of};
 use super::version_cache::PLANNED_ID;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
+use crate::registry::RegistryError;
 use crate::schema::{CanonicalForm, SchemaId, Version};
 use crate::sync::lock;
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
 pub const CONCLUSIVE: usize = 2;
+
+/// The number of versions that may fail to be read before the check gives up.
+const MAX_UNREADABLE: usize = 8;
 /// With more Schemas than this, a scan serves all writes for [`RESCAN`]. One scan per write would be quadratic.
 const ALWAYS_SCANNED: usize = 500;
 const RESCAN: Duration = Duration::from_secs(1);
@@ -29,13 +33,14 @@ pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
     env.resources.registry(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
 }
 
-/// Checks the highest ids recorded through any connection to the same URL. A restore from a backup loses those.
+/// Checks the highest ids recorded through any connection to the same storage. A restore from a backup loses those.
 pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, RegistryFailure> {
     let is_accepted = epoch(env, &connection.registry).is_some();
+    let id = env.registry_id(&connection.resource);
     let mut peers = env.connections.all();
     peers.retain(|other| {
         !is_accepted
-            && other.url_identity == connection.url_identity
+            && (other.registry == connection.registry || env.registry_id(&other.resource).shares_storage(&id))
             && !other.is_open()
             && env.resources.registry(&other.registry).is_some_and(|registry| !is_paused(&*registry))
     });
@@ -65,15 +70,15 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
             recorded
                 .iter()
                 .filter(move |it| (it.2.registry == connection.registry) == is_own)
-                .take(8)
+                .take(MAX_UNREADABLE)
                 .map(|it| key_of(it.1))
         };
         *lock(&connection.newest_schemas) =
             Some((Instant::now() + RESCAN, highest(true).chain(highest(false)).collect()));
     }
-    let mut lost = 0;
-    let mut checked = 0;
-    while checked < CONCLUSIVE
+    let (mut lost, mut unreadable) = (0, 0);
+    while lost < CONCLUSIVE
+        && unreadable < MAX_UNREADABLE
         && let Some(highest) = (0..recorded.len()).max_by_key(|at| recorded[*at].0)
     {
         let (_, schema, source) = recorded.swap_remove(highest);
@@ -83,15 +88,13 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
             // Another account's error must neither block this connection nor replace its check.
             Err(_) if source.registry != connection.registry => {
                 recorded.retain(|(.., other)| other.registry != source.registry);
-                continue;
             }
-            // An error for one subject proves nothing, and must not block the others.
-            Err(error) if error.is_of_subject => {}
+            // An error for one subject proves nothing, so the next one is asked.
+            Err(error) if error.is_of_subject => unreadable += 1,
             Err(error) => return Err(error),
         }
-        checked += 1;
     }
-    Ok(Evidence::Lost(lost))
+    Ok(if lost == 0 && unreadable > 0 { Evidence::Unreadable } else { Evidence::Lost(lost) })
 }
 
 /// Whether the recorded id still means the recorded schema.
@@ -109,7 +112,12 @@ pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool,
         }
         None => {
             let references = status.references.into_iter().map(|it| (it.name, it.subject, it.version));
-            (connection.track(client.text_by_id(&subject, id).await)?, references.collect())
+            let text = match client.text_by_id(&subject, id).await {
+                // Redpanda with ACLs answers 403 for an unknown id. The version is gone, and nothing shows the id.
+                Err(RegistryError::Forbidden { .. }) => None,
+                result => connection.track(result)?,
+            };
+            (text, references.collect())
         }
     };
     let Some(text) = text else { return Ok(false) };

@@ -1,0 +1,39 @@
+//! The settings of an installation that affect its resources. Pure.
+
+use super::error::RegistryFailure;
+use super::object::ObjectKey;
+use crate::api::{AdviceStatus, Reason};
+
+/// The advice code for a finalizer that may outlive the operator's Role.
+pub const FINALIZER_NEEDS_ROLE: &str = "FinalizerNeedsRole";
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Installation {
+    /// Whether the operator has only Roles, and so ignores cluster-scoped kinds.
+    pub is_namespaced: bool,
+    /// Whether only ClusterSchemaRegistries may be used.
+    pub denies_namespaced_registries: bool,
+}
+
+impl Installation {
+    /// Fails for a registry resource of a kind that may not be used.
+    pub fn allows(self, registry: &ObjectKey) -> Result<(), RegistryFailure> {
+        if registry.is_cluster_scoped() || !self.denies_namespaced_registries {
+            return Ok(());
+        }
+        let message = format!(
+            "SchemaRegistry {:?} cannot be used, because this installation allows only ClusterSchemaRegistries; ask \
+             its administrator for access to one",
+            registry.name
+        );
+        Err(RegistryFailure::permanent(Reason::AccessDenied, message))
+    }
+
+    /// The warning for a resource with a deletion policy.
+    pub fn finalizer_advice(self) -> Option<AdviceStatus> {
+        let message = "deleting this namespace also deletes the operator's Role, so the finalizer of deletionPolicy \
+                       would keep it Terminating; delete this resource first, or set deletionPolicy: Retain";
+        let advice = AdviceStatus { code: FINALIZER_NEEDS_ROLE.to_owned(), message: message.to_owned(), path: None };
+        self.is_namespaced.then_some(advice)
+    }
+}
