@@ -6,14 +6,23 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: test-extra test-operations bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
 
 ## test: lints and the main suites; installs the servers and tools that it needs
-test: lint test-debug
+test: lint test-debug test-fakes
+
+## test-registry: the behaviour suite on the empty registry at REGISTRY_URL; ONLY selects tests, RECORD names a file
+test-registry:
+	@test -n "$$REGISTRY_URL" || { echo "usage: make test-registry REGISTRY_URL=http://localhost:8081" >&2; exit 2; }
+	cargo test --locked --test cluster -- --ignored --exact --quiet qualify::any_registry
+
+## test-fakes: the behaviour suite on the fakes of Confluent and Karapace
+test-fakes:
+	cargo test --locked --test cluster -- --ignored --test-threads=1 qualify::the_fake
 
 ## test-extra: the further suites that CI runs
 test-extra:
@@ -36,7 +45,7 @@ test-release:
 
 ## test-long: the export and adoption of 2,000 subjects
 test-long:
-	cargo test --locked --test commands -- --ignored
+	cargo test --locked --test cluster -- --ignored two_thousand_subjects
 
 ## test-soak: 20 minutes of random changes and faults, with flat memory
 test-soak:

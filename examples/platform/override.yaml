@@ -6,8 +6,8 @@ metadata:
   name: quotes-value
 spec:
   override:
-    fingerprint: "2:sha256:NEW"
-    replacesFingerprint: "2:sha256:LATEST"
+    fingerprint: "3:sha256:NEW"
+    replacesFingerprint: "3:sha256:LATEST"
     reason: The topic is empty and has no consumers yet.
   schema: |
     {"type": "record", "namespace": "shop", "name": "Quote", "fields": [{"name": "id", "type": "long"}]}

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
+use super::behaviour::references::record;
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::references::record;
 use super::stage::{Stage, with_spec};
 
 /// A Schema whose text is under its own name in the ConfigMap `schemas`.

@@ -49,72 +49,6 @@ fn error(status: u16, code: i64) -> Answer {
 }
 
 #[tokio::test]
-async fn an_older_version_of_ours_is_made_the_latest_again() {
-    let (stage, fake) = stage("rollback", Flavour::Confluent).await;
-    orders(&stage, A).await;
-    orders(&stage, B).await;
-
-    let back = orders(&stage, A).await;
-    assert_eq!((back.latest(), back.applied()), (Some(3), Some(3)));
-    assert_eq!(stage.registry.texts(&stage.subject("orders")).await.len(), 3, "nothing was taken away");
-    stage.until_event("Schema", "orders", "Normal RolledBack: ").await;
-    assert_eq!(fake.count(REGISTER), 3);
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_foreign_version_is_put_aside_three_times_an_hour_and_then_reported() {
-    let (stage, fake) = stage("revert", Flavour::Confluent).await;
-    let schema = with(stage.schema("orders", A), "driftPolicy", "Revert");
-    stage.apply(&schema).await;
-    stage.until_schema_is("orders", "True", "InSync").await;
-
-    let versions_path = format!("/subjects/{}/versions", stage.subject("orders"));
-    for (round, latest) in [3, 5, 7].into_iter().enumerate() {
-        let foreign = B.replace("coupon", &format!("coupon{round}"));
-        stage.vet().await;
-        assert_eq!(fake.behind("POST", &versions_path, json!({"schema": foreign})).status, 200);
-        let reverted = stage
-            .until("Schema", "orders", &format!("put back as version {latest}"), TIMEOUT, |orders| {
-                orders.state("Ready") == "True" && orders.latest() == Some(latest)
-            })
-            .await;
-        assert_eq!(reverted.object["status"]["reverts"].as_array().map(Vec::len), Some(round + 1), "{reverted}");
-    }
-    stage.until_event("Schema", "orders", "Normal Reverted: ").await;
-
-    stage.vet().await;
-    assert_eq!(fake.behind("POST", &versions_path, json!({"schema": B.replace("coupon", "last")})).status, 200);
-    let given_up = stage.until_schema_is("orders", "False", "Drifted").await;
-    assert!(given_up.is("Stalled") && given_up.is("Drifted"), "{given_up}");
-    assert!(given_up.message().contains("3 times within an hour"), "{}", given_up.message());
-    assert_eq!(given_up.latest(), Some(8));
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
-    let (stage, fake) = stage("readonly", Flavour::Confluent).await;
-    orders(&stage, A).await;
-    for mode in ["READONLY", "READONLY_OVERRIDE"] {
-        let path = format!("/mode/{}", stage.subject("orders"));
-        assert_eq!(fake.behind("PUT", &path, json!({"mode": mode})).status, 200);
-        // A formatting change needs no write.
-        orders(&stage, &A.replace(':', ": ")).await;
-
-        stage.apply(&stage.schema("orders", B)).await;
-        let blocked = stage.until_schema_is("orders", "False", "RegistryReadOnly").await;
-        assert!(blocked.is("Stalled") && blocked.message().contains(mode), "{blocked}");
-        assert_eq!(blocked.latest(), Some(1));
-        orders(&stage, A).await;
-    }
-    let path = format!("/mode/{}", stage.subject("orders"));
-    assert_eq!(fake.behind("PUT", &path, json!({"mode": "READWRITE"})).status, 200);
-    assert_eq!(orders(&stage, B).await.latest(), Some(2));
-    stage.end().await;
-}
-
-#[tokio::test]
 async fn a_subject_that_only_a_web_page_is_answered_about_is_reported_of_where_the_others_are_not() {
     let (stage, fake) = stage("page", Flavour::Confluent).await;
     orders(&stage, A).await;
@@ -131,20 +65,6 @@ async fn a_subject_that_only_a_web_page_is_answered_about_is_reported_of_where_t
         stage.until_schema_is("orders", "True", "InSync").await;
     }
     assert_eq!(fake.count(REGISTER), 1);
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_registry_in_import_mode_is_not_written_to_and_is_once_it_is_over() {
-    let (stage, fake) = stage("import", Flavour::Confluent).await;
-    assert_eq!(fake.behind("PUT", "/mode", json!({"mode": "IMPORT"})).status, 200);
-    stage.apply(&stage.schema("orders", A)).await;
-    let blocked = stage.until_schema_is("orders", "False", "RegistryReadOnly").await;
-    assert!(blocked.is("Stalled") && blocked.message().contains("IMPORT"), "{blocked}");
-    assert_eq!(fake.count(REGISTER), 0);
-
-    assert_eq!(fake.behind("PUT", "/mode", json!({"mode": "READWRITE"})).status, 200);
-    assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(1));
     stage.end().await;
 }
 
@@ -289,21 +209,6 @@ async fn a_registry_that_fails_over_one_schema_is_asked_three_times_and_serves_t
 }
 
 #[tokio::test]
-async fn a_level_under_read_only_is_reported_and_set_once_it_is_over() {
-    let (stage, fake) = stage("level-readonly", Flavour::Confluent).await;
-    orders(&stage, A).await;
-    let path = format!("/mode/{}", stage.subject("orders"));
-    assert_eq!(fake.behind("PUT", &path, json!({"mode": "READONLY"})).status, 200);
-    stage.apply(&stage.config("orders", "FULL")).await;
-    assert!(stage.until_config_is("orders", "False", "RegistryReadOnly").await.is("Stalled"));
-
-    assert_eq!(fake.behind("PUT", &path, json!({"mode": "READWRITE"})).status, 200);
-    stage.until_config_is("orders", "True", "InSync").await;
-    assert_eq!(stage.registry.level(&stage.subject("orders")).await.as_deref(), Some("FULL"));
-    stage.end().await;
-}
-
-#[tokio::test]
 async fn a_level_before_the_first_version_is_set_first_and_judges_it() {
     let (stage, fake) = stage("level-first", Flavour::Confluent).await;
     stage.kubectl_apply(&[stage.schema("orders", A), stage.config("orders", "FULL_TRANSITIVE")]).await;
@@ -439,28 +344,6 @@ async fn who_waits_for_a_turn_is_not_written_once_the_registry_is_paused() {
         stage.until_schema_is(name, "True", "InSync").await;
     }
     assert_eq!(fake.count(REGISTER), names.len());
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn karapace_has_no_check_against_all_versions_and_is_asked_one_by_one() {
-    let (stage, fake) = stage("karapace", Flavour::Karapace).await;
-    let mut registry = stage.default_registry();
-    orders(&stage, A).await;
-    registry["spec"]["management"] = json!("Observe");
-    stage.apply(&registry).await;
-    stage.until_registry_is("default", "True", "Connected").await;
-
-    stage.apply(&stage.schema("orders", B)).await;
-    let planned = stage.until_schema_is("orders", "False", "Planned").await;
-    assert_eq!(
-        planned.text("/status/plan"),
-        format!("would register the version after 1 of subject {:?}", stage.subject("orders"))
-    );
-    stage.apply(&stage.schema("orders", C)).await;
-    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
-    assert!(rejected.message().contains("currency"), "{}", rejected.message());
-    assert_eq!(fake.count(REGISTER), 1, "management is Observe");
     stage.end().await;
 }
 

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
+use super::behaviour::references::record;
 use super::orders::{V1, WITH_COUPON};
-use super::references::record;
 use super::stage::Stage;
 use super::world::TIMEOUT;
 use crate::harness::until;

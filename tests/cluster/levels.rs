@@ -22,7 +22,7 @@ enum Verdict {
 }
 use Verdict::{Accepted, Rejected};
 
-struct Case {
+pub struct Case {
     /// What changes; part of the subjects' names.
     name: &'static str,
     schema_type: &'static str,
@@ -33,7 +33,7 @@ struct Case {
 }
 
 /// A record Order with these fields.
-fn record(fields: &str) -> String {
+pub fn record(fields: &str) -> String {
     format!(r#"{{"type": "record", "name": "Order", "fields": [{fields}]}}"#)
 }
 
@@ -52,7 +52,7 @@ fn protobuf(name: &'static str, old: &str, new: &str, expected: [Verdict; 3]) ->
 }
 
 /// Both Apicurio releases and Confluent follow the Avro specification here.
-fn avro_cases() -> Vec<Case> {
+pub fn avro_cases() -> Vec<Case> {
     const ID: &str = r#"{"name": "id", "type": "string"}"#;
     const AMOUNT: &str = r#"{"name": "id", "type": "string"}, {"name": "amount", "type": "double"}"#;
     const COUNT: &str = r#"{"name": "id", "type": "string"}, {"name": "count", "type": "int"}"#;
@@ -151,7 +151,8 @@ async fn the_tables_of_the_field_hold_on_a_real_registry() {
 #[tokio::test]
 async fn release_3_3_3_is_followed_under_every_level() {
     let stage = Stage::new("levels").await;
-    is_followed(&stage, Release::V3_3_3).await;
+    // The Avro cases are part of the behaviour suite.
+    follow(&stage, &other_cases(Release::V3_3_3)).await;
     stage.end().await;
 }
 
@@ -160,16 +161,15 @@ async fn release_3_0_9_is_followed_under_every_level() {
     let (world, registry) = tokio::join!(shared(), Registry::start("cluster-levels", Release::V3_0_9, Storage::Memory));
     let stage = Stage::bare(world, "levels-3-0-9", &registry.url()).await;
     stage.apply(&stage.default_registry()).await;
-    is_followed(&stage, Release::V3_0_9).await;
+    follow(&stage, &avro_cases().into_iter().chain(other_cases(Release::V3_0_9)).collect::<Vec<_>>()).await;
     stage.end().await;
 }
 
-async fn is_followed(stage: &Stage<'_>, release: Release) {
-    let cases = avro_cases().into_iter().chain(json_cases()).chain(protobuf_cases(release)).collect::<Vec<_>>();
-    follow(stage, &cases).await;
+fn other_cases(release: Release) -> Vec<Case> {
+    json_cases().into_iter().chain(protobuf_cases(release)).collect()
 }
 
-async fn follow(stage: &Stage<'_>, cases: &[Case]) {
+pub async fn follow(stage: &Stage<'_>, cases: &[Case]) {
     let tried: Vec<Tried> = cases.iter().flat_map(Tried::under_each_level).collect();
 
     join_all(tried.iter().map(async |tried| {
@@ -251,34 +251,6 @@ impl fmt::Display for Tried<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}.{}", self.case.schema_type.to_lowercase(), self.case.name, self.level.to_lowercase())
     }
-}
-
-/// Each step passes BACKWARD; the third breaks with the first.
-#[tokio::test]
-async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive() {
-    const A: &str = r#"{"name": "a", "type": "int"}"#;
-    const B: &str = r#"{"name": "b", "type": "int"}"#;
-    const B_OR_0: &str = r#"{"name": "b", "type": "int", "default": 0}"#;
-    let history = [record(A), record(&format!("{A}, {B_OR_0}")), record(&format!("{A}, {B}"))];
-
-    let stage = Stage::new("transitive").await;
-    for level in ["BACKWARD", "BACKWARD_TRANSITIVE"] {
-        let name = level.to_lowercase().replace('_', "-");
-        stage.apply(&stage.config(&name, level)).await;
-        stage.until_config_is(&name, "True", "InSync").await;
-        for text in &history[..2] {
-            stage.apply(&stage.schema(&name, text)).await;
-            stage.until_schema_is(&name, "True", "InSync").await;
-        }
-        stage.apply(&stage.schema(&name, &history[2])).await;
-    }
-    let step_by_step = stage.until_schema_is("backward", "True", "InSync").await;
-    assert_eq!(step_by_step.latest(), Some(3));
-    let with_all = stage.until_schema_is("backward-transitive", "False", "Incompatible").await;
-    assert_eq!(with_all.latest(), Some(2));
-    assert_eq!(with_all.text("/status/compatibility/comparedVersions"), "1, 2");
-    assert_eq!(stage.registry.versions(&stage.subject("backward-transitive")).await, [1, 2]);
-    stage.end().await;
 }
 
 /// Release 3.0.9 accepts NONE for a subject but keeps enforcing the global level.

@@ -1,6 +1,6 @@
 //! End-to-end tests with kube-apiserver, Apicurio Registry, and the operator running as its ServiceAccount.
 //!
-//! Each file covers one behaviour. [`world`] starts the servers, and [`stage`] is the per-test fixture.
+//! Each file covers one behaviour; those in [`behaviour`] run on any registry. [`world`] starts the servers, and [`stage`] is the per-test fixture.
 
 // Setup failures fail the test.
 #![allow(clippy::panic)]
@@ -12,6 +12,7 @@ mod harness;
 #[path = "../tables/mod.rs"]
 mod tables;
 
+mod features;
 mod grown;
 mod hostile;
 mod orders;
@@ -23,34 +24,33 @@ mod truth;
 mod world;
 
 mod access;
+mod apicurio;
 mod bad_input;
+mod behaviour;
 mod config_maps;
 mod confluent;
 mod connections;
-mod contracts;
 mod crash;
 mod credentials;
-mod declared_levels;
-mod deletion;
-mod demanded;
 mod diagnostics;
 mod explained;
-mod full_config;
 mod going;
+mod governed;
 mod held_back;
 mod identity;
+mod interrupted;
 mod levels;
-mod naming;
-mod others;
+mod namespace_deletion;
 mod outage;
-mod overrides;
+mod override_crash;
+mod qualify;
 mod quiet;
 mod random;
 mod recreated;
-mod references;
 mod replicas;
 mod rights;
+mod scale;
 mod settings;
-mod story;
+mod tenants;
 mod trust;
 mod upgrade;

@@ -14,3 +14,6 @@ pub const WITH_CURRENCY: &str = r#"{"type": "record", "name": "Order", "fields":
 /// Passes BACKWARD against V1, and so does V1 against it.
 pub const WITH_CURRENCY_FIXED: &str = r#"{"type": "record", "name": "Order", "fields": [
     {"name": "id", "type": "string"}, {"name": "currency", "type": "string", "default": "EUR"}]}"#;
+
+/// References `Order`.
+pub const LIST: &str = r#"{"type": "record", "name": "List", "fields": [{"name": "first", "type": "Order"}]}"#;

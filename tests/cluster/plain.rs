@@ -42,7 +42,7 @@ impl Plain {
 
     /// The live versions of a subject, none if there is no such subject.
     pub async fn versions(&self, subject: &str) -> Vec<i64> {
-        let answer = self.ask(Method::GET, &format!("/subjects/{}/versions", encoded(subject)), None).await;
+        let answer = self.send(Method::GET, &format!("/subjects/{}/versions", encoded(subject)), None).await;
         if answer.status == 404 {
             return Vec::new();
         }
@@ -51,7 +51,7 @@ impl Plain {
 
     /// A version of a subject; `version` is a number or `latest`.
     pub async fn version(&self, subject: &str, version: impl fmt::Display) -> Option<Value> {
-        let answer = self.ask(Method::GET, &format!("/subjects/{}/versions/{version}", encoded(subject)), None).await;
+        let answer = self.send(Method::GET, &format!("/subjects/{}/versions/{version}", encoded(subject)), None).await;
         if answer.status == 404 { None } else { Some(answer.ok()) }
     }
 
@@ -68,7 +68,7 @@ impl Plain {
     /// Looks up the version that matches a schema.
     pub async fn lookup(&self, subject: &str, schema_type: &str, text: &str, references: &Value) -> Option<i64> {
         let body = json!({"schema": text, "schemaType": schema_type, "references": references});
-        let answer = self.ask(Method::POST, &format!("/subjects/{}", encoded(subject)), Some(body)).await;
+        let answer = self.send(Method::POST, &format!("/subjects/{}", encoded(subject)), Some(body)).await;
         answer.body["version"].as_i64().filter(|_| answer.status == 200)
     }
 
@@ -80,33 +80,48 @@ impl Plain {
     /// Registers a schema with references: a list of `name`, `subject` and `version`.
     pub async fn register_referring(&self, subject: &str, schema_type: &str, text: &str, references: Value) -> Answer {
         let body = json!({"schema": text, "schemaType": schema_type, "references": references});
-        self.ask(Method::POST, &format!("/subjects/{}/versions", encoded(subject)), Some(body)).await
+        self.post(subject, body).await
+    }
+
+    /// Registers a version with any request body.
+    pub async fn post(&self, subject: &str, body: Value) -> Answer {
+        self.send(Method::POST, &format!("/subjects/{}/versions", encoded(subject)), Some(body)).await
+    }
+
+    /// The body of a read that must succeed.
+    pub async fn get(&self, path: &str) -> Value {
+        self.send(Method::GET, path, None).await.ok()
+    }
+
+    /// A write that must succeed.
+    pub async fn put(&self, path: &str, body: Value) {
+        self.send(Method::PUT, path, Some(body)).await.ok();
     }
 
     pub async fn delete(&self, subject: &str) {
-        self.ask(Method::DELETE, &format!("/subjects/{}", encoded(subject)), None).await.ok();
+        self.send(Method::DELETE, &format!("/subjects/{}", encoded(subject)), None).await.ok();
     }
 
     /// The level set on a subject itself, if any.
     pub async fn level(&self, subject: &str) -> Option<String> {
-        let answer = self.ask(Method::GET, &format!("/config/{}", encoded(subject)), None).await;
+        let answer = self.send(Method::GET, &format!("/config/{}", encoded(subject)), None).await;
         answer.body["compatibilityLevel"].as_str().map(ToOwned::to_owned)
     }
 
     pub async fn set_level(&self, subject: &str, level: &str) {
         let body = json!({"compatibility": level});
-        self.ask(Method::PUT, &format!("/config/{}", encoded(subject)), Some(body)).await.ok();
+        self.send(Method::PUT, &format!("/config/{}", encoded(subject)), Some(body)).await.ok();
     }
 
     /// Reads are retried once, because they can fail spuriously under load.
-    async fn ask(&self, method: Method, path: &str, body: Option<Value>) -> Answer {
-        let first = self.ask_once(&method, path, body.as_ref()).await;
+    pub async fn send(&self, method: Method, path: &str, body: Option<Value>) -> Answer {
+        let first = self.send_once(&method, path, body.as_ref()).await;
         let answer =
-            if method == Method::GET && first.is_err() { self.ask_once(&method, path, None).await } else { first };
+            if method == Method::GET && first.is_err() { self.send_once(&method, path, None).await } else { first };
         answer.unwrap_or_else(|error| panic!("the registry does not answer: {error:?}"))
     }
 
-    async fn ask_once(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Answer, reqwest::Error> {
+    async fn send_once(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Answer, reqwest::Error> {
         let mut request = self.client.request(method.clone(), format!("{}{path}", self.url));
         if let Some(body) = body {
             request = request.header("content-type", "application/json").body(body.to_string());
@@ -125,6 +140,6 @@ impl Answer {
     }
 }
 
-fn encoded(subject: &str) -> String {
+pub fn encoded(subject: &str) -> String {
     utf8_percent_encode(subject, SEGMENT).to_string()
 }

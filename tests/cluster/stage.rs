@@ -12,11 +12,12 @@ use kube::{Api, Client};
 use serde_json::{Value, json};
 
 use super::fake::{Fake, Flavour};
+use super::features::Feature;
 use super::plain::Plain;
 use super::record::{KINDS, Record, api};
 use super::snapshot::Snapshot;
 use super::truth::Truth;
-use super::world::{TIMEOUT, World, shared, shared_registry};
+use super::world::{TIMEOUT, World, registry_url, shared};
 use crate::harness::until;
 
 pub struct Stage<'world> {
@@ -42,13 +43,18 @@ impl Stage<'static> {
         (stage, fake)
     }
 
-    /// A namespace in the shared world, with the shared registry as its SchemaRegistry `default`.
+    /// A namespace in the shared world, with the registry under test as its SchemaRegistry `default`.
     pub async fn new(namespace: &str) -> Self {
-        let (world, registry) = tokio::join!(shared(), shared_registry());
-        let stage = Stage::bare(world, namespace, &registry.url()).await;
+        let (world, url) = tokio::join!(shared(), registry_url());
+        let stage = Stage::bare(world, namespace, &url).await;
         stage.apply(&stage.default_registry()).await;
         stage.until_registry_is("default", "True", "Connected").await;
         stage
+    }
+
+    /// Like [`new`](Self::new), or reports the test as skipped if the registry lacks the feature.
+    pub async fn with(namespace: &str, feature: Feature) -> Option<Self> {
+        if feature.skips().await { None } else { Some(Stage::new(namespace).await) }
     }
 }
 
@@ -188,6 +194,30 @@ impl<'world> Stage<'world> {
     pub async fn register(&self, name: &str, text: &str, version: i64) -> Arc<Snapshot> {
         self.apply(&self.schema(name, text)).await;
         self.until_version(name, version).await
+    }
+
+    /// The number of writes that the operator has sent through this namespace's registry resources.
+    pub async fn writes(&self) -> u64 {
+        let calls = async |method, route| self.world.calls(&self.namespace, method, route).await;
+        calls("POST", "/subjects/{subject}/versions").await + calls("PUT", "/").await + calls("DELETE", "/").await
+    }
+
+    /// Makes the operator check a Schema in full, through an edit that changes nothing. Returns the new status.
+    pub async fn recheck(&self, name: &str) -> Arc<Snapshot> {
+        let text = self.record.newest("Schema", name).expect("it exists").text("/spec/schema").to_owned();
+        self.patch("Schema", name, json!({"spec": {"schema": text + "\n"}})).await;
+        self.until("Schema", name, "checked again", TIMEOUT, |it| !it.is("Reconciling")).await
+    }
+
+    /// Waits until this many Schemas and SubjectConfigs are Ready.
+    pub async fn until_all_are_ready(&self, count: usize) {
+        until(&format!("{count} resources to be Ready"), TIMEOUT * 2, async || {
+            let all = self.record.all().into_iter().filter(|it| it.kind != "SchemaRegistry");
+            let newest: HashMap<_, _> = all.map(|it| (it.uid().to_owned(), it)).collect();
+            let waiting = newest.values().find(|it| !it.is("Ready")).cloned();
+            if waiting.is_none() && newest.len() == count { Ok(()) } else { Err(NotYet(waiting)) }
+        })
+        .await;
     }
 
     /// Runs kubectl in this namespace.

@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use super::fake::{Answer, Fault, Flavour};
+use super::fake::{Answer, Fake, Fault, Flavour};
 use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::Stage;
-use super::world::shared;
+use super::world::{TIMEOUT, shared};
 use crate::harness::Registry;
 
 #[tokio::test]
@@ -132,5 +132,45 @@ async fn a_rollback_that_an_old_confluent_ignores_is_sent_once() {
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "False", "NotLatest").await;
     assert_eq!(fake.count("POST /subjects/{}/versions"), 3);
+    stage.end().await;
+}
+
+/// Redpanda with ACLs answers 403 for an id that it does not have.
+#[tokio::test]
+async fn a_wipe_is_noticed_when_ids_cannot_be_read() {
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "forbidden-ids", &fake.url()).await;
+    let empty = fake.backup();
+    stage.connect(json!({})).await;
+    stage.register("old", V1, 1).await;
+    stage.vet().await;
+    fake.restore(empty);
+    fake.fail("GET /schemas/ids/{}", usize::MAX, Fault::Reply(Answer::error(403, 403, "Forbidden")));
+
+    stage.connect(json!({"driftCheckSeconds": 601})).await;
+    stage.apply(&stage.schema("new", WITH_COUPON)).await;
+
+    let judged = stage.until("Schema", "new", "judged", TIMEOUT, |it| it.is("Ready") || it.is("Stalled")).await;
+    assert_eq!((judged.reason(), fake.count("POST /subjects/{}/versions")), ("RegistryIdentityChanged", 1), "{judged}");
+    stage.end().await;
+}
+
+#[rstest::rstest]
+#[case::cluster_id(Flavour::Confluent, "GET /v1/metadata/id", "/status/identity", "fake-kafka/schema-registry")]
+#[case::product(Flavour::Karapace, "GET /_health", "/status/implementation/name", "Karapace")]
+#[tokio::test]
+async fn one_failed_probe_does_not_hide_what_a_registry_is(
+    #[case] flavour: Flavour,
+    #[case] route: &str,
+    #[case] field: &str,
+    #[case] expected: &str,
+) {
+    let fake = Fake::start(flavour).await;
+    let stage = Stage::bare(shared().await, &format!("probe-{flavour:?}").to_lowercase(), &fake.url()).await;
+    fake.fail(route, 1, Fault::Reply(Answer::empty(500)));
+
+    stage.connect(json!({})).await;
+
+    assert_eq!(stage.until_registry_is("default", "True", "Connected").await.text(field), expected);
     stage.end().await;
 }

@@ -130,6 +130,17 @@ pub async fn shared_registry() -> &'static Registry {
         .await
 }
 
+/// Names the registry of the behaviour suite. Only [`crate::qualify`] sets it, after checking that the registry is empty.
+pub const REGISTRY_VARIABLE: &str = "BEHAVIOUR_REGISTRY";
+
+/// The URL of the registry under test.
+pub async fn registry_url() -> String {
+    match std::env::var(REGISTRY_VARIABLE) {
+        Ok(url) => url,
+        Err(_) => shared_registry().await.url(),
+    }
+}
+
 fn start_operator(server: &ApiServer, kubeconfig: &Path) -> Operator {
     Operator::start(kubeconfig, &["--log=info,schema_registrar=debug"], &server.folder().join("operator.log"))
 }

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use futures::{StreamExt, stream};
 use serde_json::{Value, json};
 use tokio::sync::OnceCell;
 
 use crate::fake::{Fake, Flavour};
-use crate::harness::workspace::{Workspace, manifest, record};
+use crate::harness::workspace::{Workspace, manifest};
 use crate::harness::{ApiServer, Auth, Operator, Pki, Registry, Release, Role, Security, Storage, User, chart, until};
 
 struct Servers {
@@ -186,73 +185,6 @@ async fn two_hundred_proto_files_become_ready() {
     it.write("p/many/m1.proto", it.read("p/many/m1.proto").replace("string id", "double id"));
     it.expect(&format!("check p {}", servers.flags()), 1, "p/many/m1.proto:5:3: error[FIELD_SCALAR_KIND_CHANGED]")
         .await;
-}
-
-#[rstest::rstest]
-#[case(40)]
-#[ignore = "make test-long"]
-#[case(2000)]
-#[tokio::test]
-async fn an_exported_registry_is_adopted_without_a_write(#[case] count: usize) {
-    let (servers, it, prefix) = (servers().await, Workspace::new(), format!("export{count}"));
-    let (http, url) = (servers.registry.http(), servers.registry.url());
-    let send = async |request: reqwest::RequestBuilder, body: Value| {
-        request
-            .header("content-type", "application/json")
-            .body(body.to_string())
-            .send()
-            .await
-            .unwrap()
-            .error_for_status()
-            .unwrap();
-    };
-    let register =
-        async |name: String, body| send(http.post(format!("{url}/subjects/{prefix}{name}/versions")), body).await;
-    for fields in ["units:long", "units:long scale:int=0"] {
-        register("-money".into(), json!({"schema": record("shop.Money", fields)})).await;
-    }
-    stream::iter(1..count).for_each_concurrent(4, async |at| {
-        let name = format!("{}{}", ["-a", "-A", "_a", "%2F..%2Fa"][at % 4], at / 4);
-        let money = json!([{"name": "shop.Money", "subject": format!("{prefix}-money"), "version": 1 + at % 2}]);
-        let body = match at % 5 {
-            0 => json!({"schema": record(&format!("R{at}"), "total:shop.Money"), "references": money}),
-            1 => json!({"schemaType": "JSON", "schema": json!({"$schema": "http://json-schema.org/draft-07/schema#", "maxLength": at}).to_string()}),
-            2 => json!({"schemaType": "PROTOBUF", "schema": format!("syntax = \"proto3\";\r\nmessage R{at} {{\tstring id = 1; }} ")}),
-            _ => json!({"schema": record(&format!("R{at}"), "on:string")}),
-        };
-        register(name.clone(), body).await;
-        if at % 10 == 3 {
-            send(http.put(format!("{url}/config/{prefix}{name}")), json!({"compatibility": "FULL"})).await;
-        }
-    }).await;
-    let (before, flags) = (servers.writes(&prefix).await, servers.flags());
-    it.expect(&format!("export -d out --subject {prefix}* {flags}"), 0, &format!("out: {count}.")).await;
-    it.expect(&format!("plan out {flags}"), 0, &format!("{} unchanged", count + count / 10)).await;
-    servers.connect(&prefix).await;
-    servers.apply(&it, &prefix, 0).await;
-    assert_eq!(servers.writes(&prefix).await, before);
-    it.expect(&format!("history {prefix}-money {flags}"), 0, "FULL_TRANSITIVE      satisfied").await;
-}
-
-#[tokio::test]
-async fn contexts_and_settings_are_exported_and_a_base_revision_shows_drift() {
-    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
-    let register = |subject, fields| {
-        fake.behind("POST", &format!("/subjects/{subject}/versions"), json!({"schema": record("A", fields)}))
-    };
-    let run = async |line, code, part| it.expect(&format!("{line} --registry {}", fake.url()), code, part).await;
-    register("a", "id:int");
-    register(":.c:a", "id:long");
-    fake.behind("PUT", "/config/a", json!({"compatibility": "FULL", "validateFields": true}));
-    run("export -d out", 0, "out: 2.").await;
-    assert!(it.read("out/a.yaml").contains("validateFields: true"));
-    run("plan", 0, "3 unchanged").await;
-    it.commit();
-    register("a", "id:int n:int=0");
-    run("export -d out", 2, "add --force").await;
-    run("plan", 3, "note: assumed").await;
-    run("plan --against-git HEAD", 1, "Drifted").await;
-    assert!(fake.log().iter().all(|it| !it.request.is_write()));
 }
 
 #[tokio::test]

@@ -6,7 +6,7 @@ mod harness;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use harness::{ApiServer, Registry, Release, Storage, chart};
+use harness::{ApiServer, chart, docs};
 use tokio::sync::OnceCell;
 
 /// One control plane with the chart installed.
@@ -35,15 +35,6 @@ fn examples() -> Vec<(String, String)> {
     files.into_iter().map(read).collect()
 }
 
-/// The manifests in README.md and docs/.
-fn blocks() -> Vec<String> {
-    let docs = fs::read_dir(root().join("docs")).expect("docs/ is readable").flatten().map(|entry| entry.path());
-    let pages = docs.filter(|path| path.extension().is_some_and(|it| it == "md")).chain([root().join("README.md")]);
-    let text: String = pages.map(|page| fs::read_to_string(page).expect("pages are text")).collect();
-    let blocks = text.split("```yaml\n").skip(1).filter(|block| block.starts_with("apiVersion:"));
-    blocks.map(|rest| rest.split_once("```").expect("a block ends").0.to_owned()).collect()
-}
-
 const DRY_RUN: [&str; 5] = ["apply", "--server-side", "--dry-run=server", "--validate=strict", "--filename=-"];
 
 #[test]
@@ -70,33 +61,9 @@ async fn each_example_fits_the_definitions() {
 
 #[tokio::test]
 async fn each_block_of_yaml_in_the_docs_fits_the_definitions() {
-    let all = blocks();
+    let all = docs::manifests();
     assert!(all.iter().any(|block| block.contains("kind: Schema\n")), "a first Schema is shown");
     for block in all {
         server().await.kubectl(&DRY_RUN, &block).await.ok();
-    }
-}
-
-#[tokio::test]
-async fn all_examples_become_ready_together() {
-    let server = server().await;
-    let registry = Registry::start("examples-registry", Release::V3_3_3, Storage::Memory).await;
-    let _operator = chart::start_operator(server).await;
-    server.kubectl(&["create", "namespace", "examples"], "").await.ok();
-    let texts: Vec<String> = examples().into_iter().map(|(_, text)| text).collect();
-    let all = texts.join("\n---\n").replace("http://localhost:8081", &registry.url());
-    server.kubectl(&["apply", "--namespace=examples", "--filename=-"], &all).await.ok();
-    for (kind, short) in [("SchemaRegistry", "rregistry"), ("SubjectConfig", "rsubject"), ("Schema", "rschema")] {
-        let wait = ["wait", "--namespace=examples", "--for=condition=Ready", "--timeout=60s", "--all", short];
-        let ready = server.kubectl(&wait, "").await.ok().lines().count();
-        assert_eq!(ready, all.matches(&format!("kind: {kind}\n")).count(), "each {kind} of the examples is ready");
-    }
-    for (flag, folder, names) in
-        [("-f", "references", ["money", "refunds-value"]), ("-k", "kustomize", ["reviews-value", "stock-value"])]
-    {
-        let folder = root().join("examples").join(folder).display().to_string();
-        server.kubectl(&["apply", "--namespace=examples", flag, &folder], "").await.ok();
-        let wait = ["wait", "--namespace=examples", "--for=condition=Ready", "--timeout=60s", "rschema"];
-        server.kubectl(&[&wait[..], &names].concat(), "").await.ok();
     }
 }

@@ -126,6 +126,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         identity,
         metadata: None,
         references: Vec::new(),
+        referenced: Vec::new(),
         deleted: false,
         ts: 0,
     };
@@ -155,7 +156,16 @@ fn incompatibilities(store: &Store, judge: &Judge, subject: &str, schema_type: &
         _ => &[true, false],
     };
     let differences = targets.flat_map(|old| {
-        directions.iter().flat_map(|&backward| judge(&Comparison { schema_type, new: raw, old: &old.text, backward }))
+        directions.iter().flat_map(|&backward| {
+            judge(&Comparison {
+                schema_type,
+                new: raw,
+                old: &old.text,
+                new_references: &[],
+                old_references: &[],
+                backward,
+            })
+        })
     });
     differences.map(|difference: Difference| difference.apicurio()).collect()
 }

@@ -13,6 +13,9 @@ pub struct Comparison<'a> {
     pub new: &'a str,
     /// The stored version's text.
     pub old: &'a str,
+    /// Name and text of everything that each side references.
+    pub new_references: &'a [(String, String)],
+    pub old_references: &'a [(String, String)],
     /// BACKWARD: the new schema reads. Otherwise the old one does.
     pub backward: bool,
 }

@@ -19,6 +19,7 @@ struct Sent {
     schema_type: String,
     raw: String,
     references: Vec<Value>,
+    referenced: Vec<(String, String)>,
     canonical: Canonical,
 }
 
@@ -194,7 +195,7 @@ fn sent(store: &Store, request: &Request, unresolved: Answer) -> Answered<Sent> 
     }
     let Linked { references, texts } = link(store, &body["references"]).map_err(|_| unresolved)?;
     match text::karapace(&schema_type, &raw, &texts) {
-        Ok(canonical) => Ok(Sent { schema_type, raw, references, canonical }),
+        Ok(canonical) => Ok(Sent { schema_type, raw, references, referenced: texts, canonical }),
         Err(cause) => Err(Answer::error(422, 42201, format!("Invalid {schema_type} schema. Error: {cause}"))),
     }
 }
@@ -261,6 +262,7 @@ fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &str) 
         identity: sent.canonical.identity,
         metadata: None,
         references: sent.references,
+        referenced: sent.referenced,
         deleted: false,
         ts: 0,
     };
@@ -332,7 +334,14 @@ fn incompatibilities(judge: &Judge, sent: &Sent, targets: &[Entry], level: &str)
         }
         let differences = |backward| {
             let new = if sent.references.is_empty() { &sent.raw } else { &sent.canonical.identity };
-            let comparison = Comparison { schema_type: &sent.schema_type, new, old: old.compared(), backward };
+            let comparison = Comparison {
+                schema_type: &sent.schema_type,
+                new,
+                old: old.compared(),
+                new_references: &sent.referenced,
+                old_references: &old.referenced,
+                backward,
+            };
             judge(&comparison)
         };
         let backward = if level == "FORWARD" { Vec::new() } else { differences(true) };

@@ -6,15 +6,17 @@
 //! Include it with `#[path = "../fake/mod.rs"] mod fake;`.
 
 // Each test binary uses a part of the fake.
-#![allow(dead_code)]
+#![allow(dead_code, unused_imports)]
 
 mod apicurio;
 mod confluent;
+mod engine;
 mod http;
 mod judge;
 mod karapace;
 mod references;
 mod server;
+pub mod session;
 mod store;
 mod text;
 
@@ -31,6 +33,7 @@ use serde_json::Value;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
+pub use engine::engine;
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
@@ -181,9 +184,12 @@ impl Fake {
     pub fn store_verbatim(&self, subject: &str, schema_type: &str, text: &str) {
         let store = &mut self.inner().store;
         let (version, id) = (store.next_version(subject), store.next_id);
-        let (identity, references, metadata, deleted, ts) = Default::default();
+        let (identity, references, referenced, metadata, deleted, ts) = Default::default();
         let (schema_type, text) = (schema_type.to_owned(), text.to_owned());
-        store.add(subject, Entry { version, id, schema_type, text, identity, references, metadata, deleted, ts });
+        store.add(
+            subject,
+            Entry { version, id, schema_type, text, identity, references, referenced, metadata, deleted, ts },
+        );
     }
 
     /// Replaces the compatibility checker.

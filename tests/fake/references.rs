@@ -10,8 +10,8 @@ use super::store::{Entry, Store, qualified};
 pub struct Linked {
     /// The direct references, with version -1 resolved.
     pub references: Vec<Value>,
-    /// The texts of direct and indirect references.
-    pub texts: Vec<String>,
+    /// Name and text of direct and indirect references.
+    pub texts: Vec<(String, String)>,
 }
 
 /// Resolves references among the live versions. Fails with Confluent's message.
@@ -32,7 +32,7 @@ pub fn link_for(store: &Store, user: &str, references: &Value) -> Result<Linked,
             entry.ok_or(format!("No schema reference found for subject \"{subject}\" and version {version}"))?;
         linked.references.push(json!({"name": reference["name"], "subject": subject, "version": entry.version}));
         linked.texts.extend(link_for(store, &full, &json!(entry.references))?.texts);
-        linked.texts.push(entry.text.clone());
+        linked.texts.push((reference["name"].as_str().unwrap_or_default().to_owned(), entry.text.clone()));
     }
     Ok(linked)
 }

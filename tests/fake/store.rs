@@ -17,6 +17,8 @@ pub struct Entry {
     pub text: String,
     pub identity: String,
     pub references: Vec<Value>,
+    /// Name and text of direct and indirect references.
+    pub referenced: Vec<(String, String)>,
     pub metadata: Option<Value>,
     pub deleted: bool,
     /// Milliseconds, as Confluent stamps it.

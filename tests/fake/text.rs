@@ -150,7 +150,12 @@ pub struct Canonical {
 ///
 /// Normalizing sorts JSON Schema keys, and Avro aliases and unknown properties. In Protobuf it only qualifies type
 /// names.
-pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[String]) -> Result<Canonical, String> {
+pub fn confluent(
+    schema_type: &str,
+    text: &str,
+    normalize: bool,
+    references: &[(String, String)],
+) -> Result<Canonical, String> {
     match schema_type {
         "AVRO" => {
             let json = Json::parse(text).ok_or("it is not JSON")?;
@@ -186,7 +191,7 @@ pub fn confluent(schema_type: &str, text: &str, normalize: bool, references: &[S
 }
 
 /// Karapace's stored form: JSON with sorted keys. Only lookups compare Avro semantically.
-pub fn karapace(schema_type: &str, text: &str, references: &[String]) -> Result<Canonical, String> {
+pub fn karapace(schema_type: &str, text: &str, references: &[(String, String)]) -> Result<Canonical, String> {
     match schema_type {
         // It keeps comments.
         "PROTOBUF" if text.contains("//") || text.contains("/*") => Err("it has comments".to_owned()),

@@ -16,6 +16,7 @@ pub mod black_hole;
 pub mod cache;
 pub mod chart;
 pub mod conda;
+pub mod docs;
 pub mod go;
 pub mod java;
 pub mod jwt;

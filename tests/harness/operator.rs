@@ -6,6 +6,11 @@ use std::time::Duration;
 
 use super::{Process, free_port, until};
 
+/// The program under test. `REGISTRAR_BINARY` selects another build, to see a regression test fail.
+pub fn binary() -> String {
+    std::env::var("REGISTRAR_BINARY").unwrap_or_else(|_| env!("CARGO_BIN_EXE_schema-registrar").to_owned())
+}
+
 /// A running operator. Killed when dropped.
 #[derive(Debug)]
 pub struct Operator {
@@ -22,7 +27,7 @@ impl Operator {
     /// Like [`start`](Self::start), with extra environment variables.
     pub fn start_with_env(kubeconfig: &Path, arguments: &[&str], env: &[(&str, &str)], log: &Path) -> Self {
         let port = free_port();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
+        let mut command = Command::new(binary());
         command.env("KUBECONFIG", kubeconfig).arg("run").arg(format!("--listen=127.0.0.1:{port}")).args(arguments);
         command.envs(env.iter().copied());
         Self { process: Process::start("schema-registrar", command, log), port }

@@ -43,7 +43,7 @@ impl Workspace {
     }
 
     pub async fn pipe(&self, line: &str, stdin: &str) -> Output {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_schema-registrar"));
+        let mut command = Command::new(super::operator::binary());
         command.current_dir(self.0.path()).args(line.split(' '));
         tools::run("schema-registrar", command, stdin).await
     }

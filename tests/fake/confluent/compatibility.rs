@@ -57,7 +57,14 @@ fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str) -> Vec<String> 
     }
     let differences = |backward| {
         let new = if sent.references.is_empty() { &sent.raw } else { &sent.canonical.identity };
-        let comparison = Comparison { schema_type: &sent.schema_type, new, old: old.compared(), backward };
+        let comparison = Comparison {
+            schema_type: &sent.schema_type,
+            new,
+            old: old.compared(),
+            new_references: &sent.referenced,
+            old_references: &old.referenced,
+            backward,
+        };
         let words = |difference: Difference| difference.confluent(backward);
         judge(&comparison).into_iter().map(words).collect::<Vec<_>>()
     };

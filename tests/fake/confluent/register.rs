@@ -143,6 +143,7 @@ fn add(store: &mut Store, subject: &str, sent: Sent, id: Option<i64>, version: i
         identity: sent.canonical.identity,
         metadata: sent.metadata,
         references: sent.references,
+        referenced: sent.referenced,
         deleted: false,
         ts: 0,
     };

@@ -12,6 +12,7 @@ pub struct Sent {
     pub schema_type: String,
     pub raw: String,
     pub references: Vec<Value>,
+    pub referenced: Vec<(String, String)>,
     pub canonical: Canonical,
     pub metadata: Option<Value>,
 }
@@ -51,7 +52,7 @@ pub fn sent(store: &Store, request: &Request, subject: &str) -> Answered<(Sent, 
     if references.iter().any(is_other_type) || documents.any(is_unknown) {
         return Err(rejected("a reference cannot be resolved".to_owned()));
     }
-    Ok((Sent { schema_type, raw, references, canonical, metadata }, body))
+    Ok((Sent { schema_type, raw, references, referenced: texts, canonical, metadata }, body))
 }
 
 fn invalid(subject: &str, schema_type: &str, raw: &str, cause: &str) -> String {

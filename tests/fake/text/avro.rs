@@ -26,9 +26,9 @@ struct Printer {
 }
 
 /// Referenced types stay names in [`Form::Text`], and are inlined in the other forms.
-pub fn canonical(json: &Json, form: Form, references: &[String]) -> Result<Json, String> {
+pub fn canonical(json: &Json, form: Form, references: &[(String, String)]) -> Result<Json, String> {
     let named = |json: Json| Some((full_name(json.str("name")?, json.str("namespace").unwrap_or("")), json));
-    let imports = references.iter().filter_map(|text| named(Json::parse(text)?)).collect();
+    let imports = references.iter().filter_map(|(_, text)| named(Json::parse(text)?)).collect();
     Printer { form, names: Vec::new(), imports }.schema(json, "")
 }
 

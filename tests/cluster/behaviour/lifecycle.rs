@@ -2,11 +2,12 @@
 
 use serde_json::json;
 
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, shared_registry};
+use crate::features::Feature;
 use crate::harness::until;
+use crate::orders::{V1, WITH_COUPON, WITH_CURRENCY, WITH_CURRENCY_FIXED};
+use crate::snapshot::Snapshot;
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
 
 #[tokio::test]
 async fn the_first_version_is_registered() {
@@ -175,7 +176,7 @@ async fn a_level_is_set_before_the_first_version() {
 
 #[tokio::test]
 async fn comments_in_avro_are_taken_and_make_no_version() {
-    let stage = Stage::new("comments").await;
+    let Some(stage) = Stage::with("comments", Feature::AvroComments).await else { return };
     stage.apply(&stage.schema("orders", &format!("// one order\n{V1}"))).await;
     stage.until_schema_is("orders", "True", "InSync").await;
 
@@ -184,35 +185,6 @@ async fn comments_in_avro_are_taken_and_make_no_version() {
         stage.until("Schema", "orders", "looked at again", TIMEOUT, |it| it.is_observed() && it.is("Ready")).await;
     assert_eq!(orders.latest(), Some(1));
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_change_that_the_registry_does_not_store_is_advice_and_not_tried_again() {
-    let stage = Stage::new("ignored").await;
-    stage.watch_for_drift().await;
-    stage.apply(&stage.schema("orders", V1)).await;
-    stage.until_schema_is("orders", "True", "InSync").await;
-
-    // This release treats a doc-only change as the same schema.
-    let documented = V1.replace(r#""name": "Order""#, r#""name": "Order", "doc": "one order""#);
-    stage.apply(&stage.schema("orders", &documented)).await;
-    let orders = stage.until_schema_is("orders", "True", "InSync").await;
-    assert_eq!(orders.text("/status/advice/0/code"), "RegistryIgnoredChange", "{orders}");
-    let looked_at = stage.world.calls("ignored", "GET", "/subjects/{subject}/versions").await;
-    until("two more drift checks", TIMEOUT, async || {
-        let looks = stage.world.calls("ignored", "GET", "/subjects/{subject}/versions").await - looked_at;
-        if looks >= 2 { Ok(()) } else { Err(format!("{looks} looks")) }
-    })
-    .await;
-    let registry = shared_registry().await.requests();
-    let posted = registry.iter().filter(|it| it.is_write() && it.path.contains("/ignored.orders/")).count();
-    assert!(posted <= 2, "posted {posted} times");
-    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
-    assert_eq!(
-        stage.record.newest("Schema", "orders").map(|it| it.resource_version()),
-        Some(orders.resource_version())
-    );
     stage.end().await;
 }
 
@@ -230,33 +202,24 @@ async fn another_schema_type_is_rejected_under_a_level() {
     stage.end().await;
 }
 
-/// This release returns an error for any change to a draft 2020-12 JSON Schema.
 #[tokio::test]
-async fn a_schema_that_the_registry_fails_over_is_tried_three_times_and_troubles_no_other() {
-    let stage = Stage::new("fails-over").await;
-    let schema = |property: &str| {
-        let draft = r#""$schema": "https://json-schema.org/draft/2020-12/schema""#;
-        let text = format!(r#"{{{draft}, "type": "object", "properties": {{"{property}": {{"type": "string"}}}}}}"#);
-        let spec = json!({"subject": stage.subject("orders"), "schemaType": "JSON", "schema": text});
-        stage.resource("Schema", "orders", spec)
-    };
-    stage.apply(&schema("id")).await;
-    stage.until_schema_is("orders", "True", "InSync").await;
-    stage.apply(&schema("number")).await;
-    let stalled = |it: &Snapshot| it.reason() == "RegistryError" && it.is("Stalled");
-    let orders = stage.until("Schema", "orders", "stalled", TIMEOUT, stalled).await;
-    assert!(orders.message().contains(r#"registry "default""#), "{}", orders.message());
-    let registry = shared_registry().await;
-    let failures = || {
-        let requests = registry.requests().into_iter().filter(|it| it.is_write() && it.status == 500);
-        requests.filter(|it| it.path.contains("/fails-over.orders/")).count()
-    };
-    until("the access log to tell of all", TIMEOUT, async || if failures() >= 3 { Ok(()) } else { Err(failures()) })
-        .await;
+async fn an_observed_registry_gets_verdicts_and_no_write() {
+    let stage = Stage::new("observed").await;
+    let mut registry = stage.default_registry();
+    stage.register("orders", V1, 1).await;
+    registry["spec"]["management"] = json!("Observe");
+    stage.apply(&registry).await;
+    stage.until_registry_is("default", "True", "Connected").await;
 
-    stage.apply(&stage.schema("bills", V1)).await;
-    stage.until_schema_is("bills", "True", "InSync").await;
-    assert!(stage.record.history("SchemaRegistry", "default").iter().all(|it| it.reason() != "RegistryUnavailable"));
-    assert_eq!(failures(), 3, "tried again before anything changed");
+    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+    let planned = stage.until_schema_is("orders", "False", "Planned").await;
+    assert_eq!(
+        planned.text("/status/plan"),
+        format!("would register the version after 1 of subject {:?}", stage.subject("orders"))
+    );
+    stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert!(rejected.message().contains("currency"), "{}", rejected.message());
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
     stage.end().await;
 }

@@ -3,9 +3,9 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use super::fake::{Fake, Flavour};
-use super::stage::{Stage, with_spec};
-use super::world::{TIMEOUT, shared};
+use crate::features::Feature;
+use crate::stage::{Stage, with_spec};
+use crate::world::TIMEOUT;
 
 /// An Avro record with one field of each of these types. `revision` adds optional fields.
 pub fn record(name: &str, uses: &[&str], revision: usize) -> String {
@@ -14,7 +14,7 @@ pub fn record(name: &str, uses: &[&str], revision: usize) -> String {
     json!({"type": "record", "name": name, "fields": used.chain(added).collect::<Vec<_>>()}).to_string()
 }
 
-fn node(stage: &Stage<'_>, name: &str, uses: &[&str], revision: usize, follow: &str) -> Value {
+pub fn node(stage: &Stage<'_>, name: &str, uses: &[&str], revision: usize, follow: &str) -> Value {
     let references = uses.iter().map(|used| json!({"name": used, "schemaRef": {"name": used}, "follow": follow}));
     with_spec(stage.schema(name, &record(name, uses, revision)), json!({"references": references.collect::<Value>()}))
 }
@@ -43,23 +43,15 @@ fn texts(schema_type: &str) -> (&'static str, String, [String; 3]) {
 }
 
 #[rstest]
-#[case::avro_on_apicurio("AVRO", None)]
-#[case::protobuf_on_apicurio("PROTOBUF", None)]
-#[case::json_on_apicurio("JSON", None)]
-#[case::avro_on_confluent("AVRO", Some(Flavour::Confluent))]
-#[case::avro_on_karapace("AVRO", Some(Flavour::Karapace))]
+#[case::avro("AVRO")]
+#[case::protobuf("PROTOBUF")]
+#[case::json("JSON")]
 #[tokio::test]
-async fn a_reference_is_registered_adopted_followed_and_checked(
-    #[case] schema_type: &str,
-    #[case] flavour: Option<Flavour>,
-) {
-    let namespace = format!("refs-{schema_type}-{:?}", flavour.unwrap_or(Flavour::Apicurio)).to_lowercase();
-    let fake = futures::future::OptionFuture::from(flavour.map(Fake::start)).await;
-    let stage = match &fake {
-        Some(fake) => Stage::bare(shared().await, &namespace, &fake.url()).await,
-        None => Stage::new(&namespace).await,
-    };
-    stage.connect(json!({})).await;
+async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_type: &str) {
+    if schema_type == "JSON" && Feature::JsonReferences.skips().await {
+        return;
+    }
+    let stage = Stage::new(&format!("refs-{}", schema_type.to_lowercase())).await;
     stage.registry.set_level(&stage.subject("money"), "NONE").await;
     let (name, order, money) = texts(schema_type);
     let typed = |name, text| with_spec(stage.schema(name, text), json!({"schemaType": schema_type}));
@@ -148,26 +140,6 @@ async fn a_change_passes_through_a_diamond_as_one_version_each() {
     stage.apply(&node(&stage, "base", &[], 1, "Always")).await;
     let top = stage.until_version("top", 2).await;
     assert!(top.object["status"]["references"].as_array().unwrap().iter().all(|it| it["version"] == 2), "{top}");
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_graph_of_200_schemas_converges_in_random_order() {
-    let stage = Stage::new("refs-graph").await;
-    let mut random = fastrand::Rng::with_seed(1);
-    let names: Vec<String> = (0..200).map(|at| format!("n{at}")).collect();
-    let layers: Vec<_> = names.chunks(40).collect();
-    let mut all = Vec::new();
-    for (at, name) in names.iter().enumerate() {
-        let below = (at / 40).checked_sub(1).map_or(&[][..], |depth| layers[depth]);
-        all.push(node(&stage, name, &random.choose_multiple(below.iter().map(String::as_str), 2), 0, "Always"));
-    }
-    random.shuffle(&mut all);
-    stage.kubectl_apply(&all).await;
-    for name in &names {
-        stage.until_version(name, 1).await;
-        assert_eq!(stage.registry.versions(&stage.subject(name)).await, [1]);
-    }
     stage.end().await;
 }
 

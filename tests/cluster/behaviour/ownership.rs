@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
+use crate::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
+use crate::snapshot::Snapshot;
+use crate::stage::Stage;
 
 #[tokio::test]
 async fn a_foreign_version_is_reported_and_accepted_on_request() {
@@ -31,22 +30,6 @@ async fn a_foreign_version_is_reported_and_accepted_on_request() {
     stage.apply(&stage.schema("orders", WITH_COUPON)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!(orders.applied(), Some(2));
-    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
-    stage.end().await;
-}
-
-#[tokio::test]
-async fn a_registry_that_cannot_move_back_says_so_when_asked_to_revert() {
-    let stage = Stage::new("revert").await;
-    stage.watch_for_drift().await;
-    stage.apply(&stage.schema("orders", V1)).await;
-    stage.until_schema_is("orders", "True", "InSync").await;
-    stage.patch("Schema", "orders", json!({"spec": {"driftPolicy": "Revert"}})).await;
-
-    stage.registry.register(&stage.subject("orders"), "AVRO", WITH_COUPON).await.ok();
-    let orders = stage.until_schema_is("orders", "False", "Drifted").await;
-    let message = orders.message();
-    assert!(message.contains("cannot make an older version the latest"), "{message}");
     assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
     stage.end().await;
 }
@@ -136,22 +119,6 @@ async fn a_new_resource_with_an_old_version_moves_nothing_back() {
 }
 
 #[tokio::test]
-async fn a_rollback_that_the_registry_cannot_make_is_reported() {
-    let stage = Stage::new("rollback").await;
-    for text in [V1, WITH_COUPON] {
-        stage.apply(&stage.schema("orders", text)).await;
-        stage.until_schema_is("orders", "True", "InSync").await;
-    }
-
-    stage.apply(&stage.schema("orders", V1)).await;
-    let orders = stage.until_schema_is("orders", "False", "NotLatest").await;
-    assert!(orders.is("Stalled"), "{orders}");
-    assert!(orders.message().contains("cannot make an older version the latest"), "{}", orders.message());
-    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
-    stage.end().await;
-}
-
-#[tokio::test]
 async fn a_subject_that_is_deleted_behind_its_back_is_not_filled_again() {
     let stage = Stage::new("missing").await;
     stage.watch_for_drift().await;
@@ -171,17 +138,10 @@ async fn a_subject_that_is_deleted_behind_its_back_is_not_filled_again() {
 async fn a_subject_whose_latest_version_is_the_spec_is_adopted_without_a_write() {
     let stage = Stage::new("adopted").await;
     stage.registry.register(&stage.subject("orders"), "AVRO", V1).await.ok();
-    let registry = shared_registry().await;
-    let writes = || {
-        let written = registry.requests().into_iter().filter(|it| it.is_write() && it.path.contains("/adopted.orders"));
-        written.count()
-    };
-    until("the access log to tell of it", TIMEOUT, async || if writes() == 1 { Ok(()) } else { Err(writes()) }).await;
-
     stage.apply(&stage.schema("orders", V1)).await;
     let orders = stage.until_schema_is("orders", "True", "InSync").await;
     assert_eq!((orders.latest(), orders.applied()), (Some(1), Some(1)));
-    assert_eq!(writes(), 1, "{:#?}", registry.requests());
+    assert_eq!(stage.writes().await, 0);
     stage.end().await;
 }
 
@@ -254,29 +214,4 @@ async fn a_second_after(it: &Snapshot) {
         if now.as_str() > created { Ok(()) } else { Err(now) }
     })
     .await;
-}
-
-/// With two URLs for a registry that reports no identity, both resources appear to own the level.
-#[tokio::test]
-async fn a_level_that_is_changed_back_again_and_again_is_left_to_a_person() {
-    let stage = Stage::new("level-fight").await;
-    stage.watch_for_drift().await;
-    stage.apply(&stage.schema("orders", V1)).await;
-    stage.until_schema_is("orders", "True", "InSync").await;
-    let by_another_name = stage.registry.url().replace("127.0.0.1", "localhost");
-    let mut other = stage.registry_resource("other", &by_another_name);
-    other["spec"]["driftCheckSeconds"] = json!(5);
-    stage.apply(&other).await;
-    stage.until_registry_is("other", "True", "Connected").await;
-
-    stage.apply(&stage.config("orders", "FULL")).await;
-    let spec = json!({"registryRef": {"name": "other"}, "subject": stage.subject("orders"), "compatibility": "NONE"});
-    stage.apply(&stage.resource("SubjectConfig", "none", spec)).await;
-
-    let limit = Duration::from_secs(120);
-    let lost = |name: &str| stage.settled("SubjectConfig", name, |it| it.reason() == "NotHeld" && it.is("Stalled"));
-    let either = || lost("orders").or_else(|full| lost("none").map_err(|none| format!("{full}\n{none}")));
-    let loser = until("one of the two to give up", limit, async || either()).await;
-    assert!(loser.message().contains("3 times within an hour"), "{loser}");
-    stage.end().await;
 }

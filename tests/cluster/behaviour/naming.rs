@@ -2,9 +2,11 @@
 
 use serde_json::json;
 
-use super::fake::{Fake, Flavour};
-use super::orders::{V1, WITH_CURRENCY};
-use super::stage::Stage;
+use crate::features::Feature;
+use crate::harness::workspace::record;
+use crate::orders::{LIST, V1, WITH_CURRENCY};
+use crate::stage::Stage;
+use crate::world::{registry_url, shared};
 
 #[tokio::test]
 async fn every_strategy_names_every_format_and_a_rename_is_rejected() {
@@ -47,26 +49,47 @@ async fn every_strategy_names_every_format_and_a_rename_is_rejected() {
 
 #[tokio::test]
 async fn a_context_holds_subjects_references_and_settings() {
-    let fake = Fake::start(Flavour::Confluent).await;
-    let stage = Stage::bare(super::world::shared().await, "context", &fake.url()).await;
-    stage.connect(json!({"context": "staging", "global": {"compatibility": "FULL"}})).await;
+    if Feature::Contexts.skips().await {
+        return;
+    }
+    let stage = Stage::bare(shared().await, "context", &registry_url().await).await;
+    stage.connect(json!({"context": "shop", "global": {"compatibility": "FULL"}})).await;
     let orders = stage.register("orders", V1, 1).await;
-    assert_eq!(orders.text("/status/subject"), ":.staging:context.orders");
+    assert_eq!(orders.text("/status/subject"), ":.shop:context.orders");
     assert_eq!(orders.text("/status/compatibility/level"), "FULL");
-    stage
-        .apply_schema(
-            "list",
-            super::deletion::LIST,
-            json!({"references": [{"name": "Order", "schemaRef": {"name": "orders"}}]}),
-        )
-        .await;
+    stage.apply_schema("list", LIST, json!({"references": [{"name": "Order", "schemaRef": {"name": "orders"}}]})).await;
     stage.until_version("list", 1).await;
     stage.apply(&stage.config("orders", "FORWARD")).await;
     stage.until_config_is("orders", "True", "InSync").await;
     stage.register("orders", WITH_CURRENCY, 2).await;
     stage.apply_schema("outside", V1, json!({"subject": ":.prod:orders"})).await;
     stage.until_schema_is("outside", "False", "InvalidSubject").await;
-    let store = fake.backup();
-    assert!(store.subjects.keys().chain(store.configs.keys()).all(|it| it.starts_with(":.staging:")), "{store:?}");
+    assert_eq!(stage.registry.versions(":.shop:context.orders").await, [1, 2]);
+    assert_eq!(stage.registry.level(":.shop:").await.as_deref(), Some("FULL"));
+    for outside in ["context.orders", ":.prod:orders"] {
+        assert_eq!((stage.registry.versions(outside).await, stage.registry.level(outside).await), (vec![], None));
+    }
+    assert_eq!(stage.registry.get("/config").await["compatibilityLevel"], "BACKWARD");
+    stage.end_without_vetting().await;
+}
+
+/// A registry without contexts treats the prefix as part of the name, and does not add it to a reference.
+#[tokio::test]
+async fn a_reference_by_subject_stays_in_its_context() {
+    let stage = Stage::bare(shared().await, "context-reference", &registry_url().await).await;
+    let money = stage.subject("money");
+    stage.registry.register(&money, "AVRO", &record("shop.Money", "amount:string")).await.ok();
+    stage.connect(json!({"context": "stage"})).await;
+    stage.register("money", &record("shop.Money", "cents:long"), 1).await;
+
+    let references = json!({"references": [{"name": "shop.Money", "subject": money, "version": "latest"}]});
+    stage.apply_schema("order", &record("shop.Order", "total:shop.Money"), references).await;
+
+    assert_eq!(stage.until_version("order", 1).await.advice("RegistryIgnoredChange"), None);
+    let users = async |subject: &str| stage.registry.get(&format!("/subjects/{subject}/versions/1/referencedby")).await;
+    let id = &stage.registry.version(":.stage:context-reference.order", 1).await.unwrap()["id"];
+    assert_eq!((users(&format!(":.stage:{money}")).await, users(&money).await), (json!([id]), json!([])));
+    stage.recheck("order").await;
+    assert_eq!(stage.writes().await, 2);
     stage.end_without_vetting().await;
 }

@@ -2,16 +2,13 @@
 
 use serde_json::json;
 
-use super::fake::{Fault, Flavour};
-use super::orders::{V1, WITH_COUPON};
-use super::stage::{Stage, with_spec};
+use crate::features::Feature;
+use crate::orders::{LIST, V1, WITH_COUPON};
+use crate::stage::Stage;
 use std::time::Duration;
 
-/// References `Order`.
-pub const LIST: &str = r#"{"type": "record", "name": "List", "fields": [{"name": "first", "type": "Order"}]}"#;
-
 /// Registers `orders`, and `list`, which references it.
-async fn register_pair(stage: &Stage<'_>, policy: &str) {
+pub async fn register_pair(stage: &Stage<'_>, policy: &str) {
     let own = V1.replace("\"id\"", &format!("{:?}", stage.namespace.replace('-', "_")));
     stage.apply_schema("orders", &own, json!({"deletionPolicy": policy})).await;
     let references = json!([{"name": "Order", "schemaRef": {"name": "orders"}}]);
@@ -22,18 +19,35 @@ async fn register_pair(stage: &Stage<'_>, policy: &str) {
 #[rstest::rstest]
 #[tokio::test]
 async fn dependents_are_deleted_first(#[values("SoftDelete", "HardDelete")] policy: &str) {
+    if policy == "SoftDelete" && Feature::SoftDeletedReferrers.skips().await {
+        return;
+    }
     let stage = Stage::new(&format!("delete-{}", policy.to_lowercase())).await;
     register_pair(&stage, policy).await;
     stage.kubectl("delete rschema orders --wait=false").await;
     stage.until_message("Schema", "orders", &format!("referenced by {:?}", stage.subject("list"))).await;
     stage.delete("Schema", "list").await;
     stage.until_event("Schema", "orders", "Normal CleanedUp").await;
-    let url = format!("{}/subjects?deleted=true&limit=100000", stage.registry.url());
-    let with_deleted = crate::harness::http().get(url).send().await.unwrap().text().await.unwrap();
+    let prefix = stage.subject("");
+    let with_deleted = stage.registry.get(&format!("/subjects?deleted=true&limit=100000&subjectPrefix={prefix}")).await;
     for subject in ["orders", "list"].map(|it| stage.subject(it)) {
         assert!(stage.registry.versions(&subject).await.is_empty());
-        assert_eq!(with_deleted.contains(&subject), policy == "SoftDelete");
+        assert_eq!(with_deleted.as_array().unwrap().contains(&json!(subject)), policy == "SoftDelete");
     }
+    recreate(&stage).await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn a_soft_deleted_subject_keeps_its_id_and_can_be_used_again() {
+    let stage = Stage::new("delete-soft").await;
+    stage.apply_schema("orders", &V1.replace("\"id\"", "\"soft\""), json!({"deletionPolicy": "SoftDelete"})).await;
+    let id = stage.until_version("orders", 1).await.object["status"]["id"].clone();
+
+    stage.delete("Schema", "orders").await;
+
+    assert!(stage.registry.versions(&stage.subject("orders")).await.is_empty());
+    assert!(stage.registry.get(&format!("/schemas/ids/{id}")).await["schema"].as_str().unwrap().contains("soft"));
     recreate(&stage).await;
     stage.end_without_vetting().await;
 }
@@ -66,39 +80,21 @@ async fn a_subject_that_is_retained_claimed_or_changed_is_kept() {
     stage.end().await;
 }
 
-async fn delete_namespace(policy: &str, outage: &str) {
-    let (stage, fake) =
-        Stage::with_fake(&format!("delete-{}-{outage}", policy.to_lowercase()), Flavour::Confluent).await;
-    stage.apply_secret("key", json!({"key": "value"})).await;
-    stage.connect(json!({"headers": [{"name": "X-Key", "secretKeyRef": {"name": "key", "key": "key"}}]})).await;
-    stage.apply(&with_spec(stage.config("orders", "FULL"), json!({"deletionPolicy": "Reset"}))).await;
-    register_pair(&stage, policy).await;
-    stage.until_config_is("orders", "True", "InSync").await;
-    match outage {
-        "down" => fake.stop(),
-        "hanging" => ["GET /subjects/{}/versions", "GET /config/{}"]
-            .iter()
-            .for_each(|it| fake.fail(it, usize::MAX, Fault::NeverAnswer)),
-        _ => {}
-    }
-    stage.kubectl(&format!("delete namespace {} --timeout=60s", stage.namespace)).await;
-    assert_eq!(
-        fake.backup().is_live(&stage.subject("orders")),
-        policy == "Retain" || outage != "up",
-        "{}",
-        stage.namespace
-    );
-    if outage != "up" {
-        let events =
-            stage.kubectl(&format!("get events -A --field-selector=involvedObject.name={}", stage.namespace)).await;
-        assert!(events.contains("LeftInRegistry") && events.contains(&stage.subject("orders")), "{events}");
-    }
-    stage.end_without_vetting().await;
-}
-
 #[tokio::test]
-async fn a_namespace_is_deleted_within_a_minute() {
-    let cases = ["Retain", "SoftDelete", "HardDelete"]
-        .map(|policy| ["up", "down", "hanging"].map(|outage| Box::pin(delete_namespace(policy, outage))));
-    futures::future::join_all(cases.into_iter().flatten()).await;
+async fn a_claim_from_another_namespace_counts_after_the_registry_resource_is_deleted() {
+    let (leaving, staying) = (Stage::new("delete-leaving").await, Stage::new("claim-staying").await);
+    let subject = leaving.subject("orders");
+    leaving.apply_schema("orders", V1, json!({"deletionPolicy": "HardDelete"})).await;
+    leaving.until_version("orders", 1).await;
+    // Creation times have a resolution of one second.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    staying.apply_schema("orders", V1, json!({"subject": subject})).await;
+    staying.until_schema_is("orders", "False", "SubjectConflict").await;
+
+    leaving.delete("SchemaRegistry", "default").await;
+    staying.until_version("orders", 1).await;
+    leaving.delete("Schema", "orders").await;
+
+    assert_eq!(staying.registry.versions(&subject).await, [1]);
+    tokio::join!(leaving.end(), staying.end());
 }

@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use super::orders::{V1, WITH_CURRENCY};
-use super::stage::{Stage, with_spec};
-use super::world::TIMEOUT;
+use crate::orders::{V1, WITH_CURRENCY};
+use crate::stage::{Stage, with_spec};
+use crate::world::TIMEOUT;
 
 #[tokio::test]
 async fn a_subject_config_that_is_new_in_the_same_apply_counts() {
@@ -68,4 +68,25 @@ async fn a_level_loosened_by_another_namespace_is_reported_and_the_owners_level_
     platform.end().await;
     stage.until("Schema", "orders", "warned", TIMEOUT, |it| it.advice("UndeclaredLevelNone").is_some()).await;
     stage.end().await;
+}
+
+/// The operator receives each kind's deletions separately, so it may see them in either order.
+#[rstest::rstest]
+#[case::config_first(["SubjectConfig", "SchemaRegistry"])]
+#[case::registry_first(["SchemaRegistry", "SubjectConfig"])]
+#[tokio::test]
+async fn a_level_that_is_no_longer_declared_is_reported(#[case] kinds: [&str; 2]) {
+    let name = format!("undeclared-{}", kinds[0].to_lowercase());
+    let (stage, platform) = (Stage::new(&name).await, Stage::new(&format!("{name}-platform")).await);
+    platform.apply(&with_spec(platform.config("default", "NONE"), json!({"subject": stage.subject("orders")}))).await;
+    stage.register("orders", V1, 1).await;
+    platform.until_config_is_at_rest("default").await;
+    assert_eq!(stage.register("orders", WITH_CURRENCY, 2).await.advice("UndeclaredLevelNone"), None);
+
+    for kind in kinds {
+        platform.delete(kind, "default").await;
+    }
+
+    stage.until("Schema", "orders", "warned", TIMEOUT, |it| it.advice("UndeclaredLevelNone").is_some()).await;
+    tokio::join!(platform.end(), stage.end());
 }

@@ -4,11 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::fake::{Fake, Flavour};
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::stage::Stage;
-use super::world::{TIMEOUT, shared};
 use crate::harness::until;
+use crate::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
 
 /// The next drift check, which would put the level back, is ten minutes away.
 #[tokio::test]
@@ -49,18 +48,16 @@ async fn a_change_right_after_the_first_version_waits_for_its_level() {
 
 #[tokio::test]
 async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force() {
-    let fake = Fake::start(Flavour::Confluent).await;
-    let stage = Stage::bare(shared().await, "demanded-in-vain", &fake.url()).await;
-    stage.apply(&stage.default_registry()).await;
+    let stage = Stage::new("demanded-in-vain").await;
     stage.watch_for_drift().await;
     stage.apply(&stage.schema("orders", V1)).await;
     stage.until_schema_is("orders", "True", "InSync").await;
     stage.apply(&stage.config("orders", "FULL")).await;
     stage.until_config_is_at_rest("orders").await;
-    let path = format!("/config/{}", stage.subject("orders"));
+
     for _ in 0..3 {
         stage.vet().await;
-        fake.behind("PUT", &path, json!({"compatibility": "NONE"}));
+        stage.registry.set_level(&stage.subject("orders"), "NONE").await;
         until("the level to be put back", TIMEOUT, async || {
             match stage.registry.level(&stage.subject("orders")).await.as_deref() {
                 Some("FULL") => Ok(()),
@@ -71,7 +68,7 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
         // Status cannot distinguish two changes within one second.
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
-    fake.behind("PUT", &path, json!({"compatibility": "NONE"}));
+    stage.registry.set_level(&stage.subject("orders"), "NONE").await;
     stage.until_config_is("orders", "False", "NotHeld").await;
 
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;

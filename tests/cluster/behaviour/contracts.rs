@@ -1,0 +1,124 @@
+//! `metadata` and `ruleSet` of a Schema.
+
+use serde_json::{Value, json};
+
+use crate::features::Feature;
+use crate::harness::workspace::{Workspace, manifest};
+use crate::orders::{V1, WITH_COUPON};
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
+
+#[tokio::test]
+async fn set_unset_and_empty_metadata_differ() {
+    let Some(stage) = Stage::with("contract-metadata", Feature::Metadata).await else { return };
+    for (text, fields, version, owner) in [
+        (V1, json!({"metadata": {"properties": {"owner": "a"}}}), 1, json!("a")),
+        (V1, json!({"metadata": {"properties": {"owner": "b"}}}), 2, json!("b")),
+        (V1, json!({"metadata": {"properties": {"owner": "a"}}}), 3, json!("a")),
+        (V1, json!({}), 3, json!("a")),
+        (WITH_COUPON, json!({}), 4, json!("a")),
+        (WITH_COUPON, json!({"metadata": {}}), 5, Value::Null),
+        (WITH_COUPON, json!({"metadata": {"properties": {"owner": "c"}}}), 6, json!("c")),
+        // Server-side apply must not turn this into null.
+        (V1, json!({"metadata": {}}), 7, Value::Null),
+    ] {
+        stage.apply_schema("orders", text, fields).await;
+        assert_eq!(stage.until_version("orders", version).await.advice("RegistryIgnoredChange"), None);
+        let latest = stage.registry.version(&stage.subject("orders"), "latest").await.unwrap();
+        assert_eq!(latest["metadata"]["properties"]["owner"], owner, "version {version}");
+    }
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn rules_are_stored_or_reported_without_a_loop() {
+    let stage = Stage::new("contract-rules").await;
+    let rule = json!({"name": "r", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "true"});
+    let fields = json!({"ruleSet": {"domainRules": [rule]}});
+    for _ in ["created", "adopted"] {
+        stage.apply_schema("orders", V1, fields.clone()).await;
+        stage.until_version("orders", 1).await;
+
+        let orders = stage.recheck("orders").await;
+        let stored = stage.registry.version(&stage.subject("orders"), 1).await.unwrap();
+        let is_reported = orders.advice("RegistryIgnoredChange").is_some_and(|it| it.contains("ruleSet"));
+        assert!(orders.is("Ready") && is_reported == stored["ruleSet"].is_null(), "{orders}");
+        stage.delete("Schema", "orders").await;
+    }
+    let workspace = Workspace::new();
+    workspace.write("a.yaml", manifest(&stage.subject("orders"), &format!("ruleSet: {}", fields["ruleSet"]), V1));
+    workspace.expect(&format!("plan --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    assert_eq!(stage.writes().await, 1);
+    stage.end().await;
+}
+
+#[rstest::rstest]
+#[case::with_a_new_field("field", WITH_COUPON, "Order.coupon")]
+#[case::alone("only", V1, "Order")]
+#[tokio::test]
+async fn a_foreign_tag_is_kept_until_it_is_merged(#[case] name: &str, #[case] text: &str, #[case] tagged: &str) {
+    let Some(stage) = Stage::with(&format!("foreign-tag-{name}"), Feature::Metadata).await else { return };
+    stage.watch_for_drift().await;
+    let (ours, theirs) =
+        (json!({"tags": {"Order.id": ["KEY"]}}), json!({"tags": {"Order.id": ["KEY"], tagged: ["PII"]}}));
+    stage.apply_schema("orders", V1, json!({"metadata": ours})).await;
+    stage.until_version("orders", 1).await;
+    stage.registry.post(&stage.subject("orders"), json!({"schema": text, "metadata": theirs})).await.ok();
+    let drifted = stage.until_schema_is("orders", "False", "Drifted").await;
+    assert!(drifted.message().contains("spec.metadata") && drifted.message().contains("PII"), "{drifted}");
+
+    let edited = WITH_COUPON.replace("coupon", if text == V1 { "note" } else { "coupon" });
+    stage.apply_schema("orders", &edited, json!({"metadata": ours})).await;
+    let rejected = stage.until("Schema", "orders", "stalled", TIMEOUT, |it| it.is("Stalled")).await;
+    assert!(rejected.message().contains("spec.metadata") && rejected.message().contains("PII"), "{rejected}");
+    assert_eq!(stage.writes().await, 1);
+
+    stage.apply_schema("orders", &edited, json!({"metadata": theirs})).await;
+    stage.until_version("orders", if text == V1 { 3 } else { 2 }).await;
+    let latest = stage.registry.version(&stage.subject("orders"), "latest").await.unwrap();
+    assert_eq!(latest["metadata"]["tags"], theirs["tags"]);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn stale_yaml_with_its_own_metadata_moves_nothing_back() {
+    let Some(stage) = Stage::with("stale-metadata", Feature::Metadata).await else { return };
+    for text in [V1, WITH_COUPON] {
+        stage.registry.register(&stage.subject("orders"), "AVRO", text).await.ok();
+    }
+
+    stage.apply_schema("orders", V1, json!({"adoption": "Update", "metadata": {"properties": {"owner": "a"}}})).await;
+
+    let judged = stage.until("Schema", "orders", "judged", TIMEOUT, |it| it.is("Ready") || it.is("Stalled")).await;
+    assert_eq!(judged.reason(), "NotLatest", "{judged}");
+    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1, 2]);
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn default_metadata_is_no_difference_from_the_spec() {
+    let Some(stage) = Stage::with("default-metadata", Feature::Settings).await else { return };
+    let subject = stage.subject("orders");
+    let set_default = async |tier: &str| {
+        let default = json!({"properties": {"tier": tier}, "tags": {"Order.id": ["INTERNAL"], "Order": ["ENTITY"]}});
+        stage.registry.put(&format!("/config/{subject}"), json!({"defaultMetadata": default})).await;
+    };
+    let metadata = json!({"properties": {"owner": "a"}, "tags": {"Order.id": ["KEY"]}});
+    set_default("gold").await;
+    stage.apply_schema("orders", V1, json!({"metadata": metadata})).await;
+    assert_eq!(stage.until_version("orders", 1).await.advice("RegistryIgnoredChange"), None);
+    let stored = stage.registry.version(&subject, 1).await.unwrap();
+    assert_eq!(stored["metadata"]["tags"], json!({"Order": ["ENTITY"], "Order.id": ["KEY"]}));
+
+    set_default("silver").await;
+
+    assert_eq!(stage.recheck("orders").await.advice("RegistryIgnoredChange"), None);
+    let workspace = Workspace::new();
+    workspace.write("a.yaml", manifest(&subject, &format!("metadata: {metadata}"), V1));
+    workspace.expect(&format!("plan --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    stage.delete("Schema", "orders").await;
+    stage.apply_schema("orders", V1, json!({"metadata": metadata})).await;
+    assert_eq!(stage.until_version("orders", 1).await.advice("RegistryIgnoredChange"), None);
+    assert_eq!(stage.writes().await, 1);
+    stage.end_without_vetting().await;
+}

@@ -1,0 +1,99 @@
+//! A schema equals what the registry stored for it, however the registry spells that.
+
+use serde_json::{Value, json};
+
+use crate::features::Feature;
+use crate::harness::workspace::record;
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
+
+/// Registers `money`. Returns two versions of a schema that the registry may respell, and its other fields.
+async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {
+    let proto = |body: &str| format!(r#"syntax = "proto3"; {body}"#);
+    let (money, name, texts) = if format == "AVRO" {
+        let fields = ["fee:shop.Money", "fee:shop.Money stops:int=0"];
+        (record("shop.Money", "cents:long"), "shop.Money", fields.map(|fields| record("shop.Delivery", fields)))
+    } else {
+        let delivery = |more| {
+            proto(&format!(r#"package shop.post; import "money.proto"; message Delivery {{ Money fee = 1; {more} }}"#))
+        };
+        (
+            proto("package shop; message Money { int64 cents = 1; }"),
+            "money.proto",
+            ["", "int32 stops = 2;"].map(delivery),
+        )
+    };
+    stage.apply_schema("money", &money, json!({"schemaType": format})).await;
+    let references = json!([{"name": name, "schemaRef": {"name": "money"}}]);
+    (texts, json!({"schemaType": format, "normalize": format == "PROTOBUF", "references": references}))
+}
+
+#[rstest::rstest]
+#[case::avro_full_name("AVRO")]
+#[case::protobuf_parent_package("PROTOBUF")]
+#[tokio::test]
+async fn a_respelled_reference_is_the_same_schema(#[case] format: &str) {
+    let stage = Stage::new(&format!("respelled-{}", format.to_lowercase())).await;
+    let (texts, mut fields) = referring(&stage, format).await;
+    for (text, version) in texts.iter().zip(1..) {
+        stage.apply_schema("delivery", text, fields.clone()).await;
+        assert_eq!(stage.until_version("delivery", version).await.advice("RegistryIgnoredChange"), None);
+    }
+
+    stage.delete("Schema", "delivery").await;
+    fields["adoption"] = json!("Update");
+    stage.apply_schema("delivery", &texts[0], fields.clone()).await;
+    stage.until_schema_is("delivery", "False", "NotLatest").await;
+    stage.apply_schema("delivery", &texts[1], fields.clone()).await;
+    stage.until_version("delivery", 2).await;
+    assert_eq!(stage.writes().await, 3);
+
+    if Feature::Rollback.is_present().await {
+        stage.apply_schema("delivery", &texts[0], fields.clone()).await;
+        stage.until_version("delivery", 3).await;
+        stage.delete("Schema", "delivery").await;
+        stage.apply_schema("delivery", &texts[0], fields).await;
+        assert_eq!(stage.until_version("delivery", 3).await.advice("RegistryIgnoredChange"), None);
+    }
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn metadata_edits_of_a_respelled_schema_are_written_once() {
+    let Some(stage) = Stage::with("respelled-metadata", Feature::Metadata).await else { return };
+    let ([old, new], mut fields) = referring(&stage, "AVRO").await;
+    for (text, owner, version) in [(&old, "a", 1), (&old, "b", 2), (&old, "a", 3), (&new, "c", 4)] {
+        fields["metadata"] = json!({"properties": {"owner": owner}});
+        stage.apply_schema("delivery", text, fields.clone()).await;
+        stage.until_version("delivery", version).await;
+    }
+
+    stage.delete("Schema", "delivery").await;
+    fields.as_object_mut().unwrap().remove("metadata");
+    fields["adoption"] = json!("Update");
+    stage.apply_schema("delivery", &old, fields).await;
+
+    stage.until_schema_is("delivery", "False", "NotLatest").await;
+    assert_eq!(stage.writes().await, 5);
+    stage.end_without_vetting().await;
+}
+
+/// Karapace stores a text in only one format.
+#[tokio::test]
+async fn a_json_schema_with_the_text_of_an_avro_schema_is_never_stored_as_avro() {
+    let stage = Stage::new("same-text").await;
+    let text = r#"{"type":"string"}"#;
+    stage.register("avro", text, 1).await;
+
+    stage.apply_schema("json", text, json!({"schemaType": "JSON"})).await;
+
+    let judged = stage.until("Schema", "json", "judged", TIMEOUT, |it| it.is("Ready") || it.is("Stalled")).await;
+    if !judged.is("Ready") {
+        let addition = judged.message().split_once("; add ").and_then(|it| it.1.split_once(" to this schema"));
+        let (addition, _) = addition.unwrap_or_else(|| panic!("it names no way out: {judged}"));
+        stage.apply_schema("json", &text.replace('{', &format!("{{{addition},")), json!({"schemaType": "JSON"})).await;
+    }
+    stage.until_version("json", 1).await;
+    assert_eq!(stage.registry.version(&stage.subject("json"), 1).await.unwrap()["schemaType"], "JSON");
+    stage.end().await;
+}

@@ -1,0 +1,118 @@
+//! Settings and modes of the whole registry.
+
+use serde_json::json;
+
+use super::settings::configure;
+use crate::features::Feature;
+use crate::harness::until;
+use crate::orders::{V1, WITH_CURRENCY};
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn the_global_level_is_set_enforced_and_restored() {
+    let stage = Stage::new("global-level").await;
+    stage.connect(json!({"global": {"compatibility": "FULL"}, "driftCheckSeconds": 5})).await;
+    let is_set = async || {
+        let config = stage.registry.get("/config").await;
+        (config["compatibilityLevel"] == "FULL").then_some(()).ok_or(config)
+    };
+    until("the global level", TIMEOUT, is_set).await;
+    stage.register("orders", WITH_CURRENCY, 1).await;
+
+    stage.apply(&stage.schema("orders", V1)).await;
+    let rejected = stage.until_schema_is("orders", "False", "Incompatible").await;
+    assert_eq!(rejected.text("/status/compatibility/level"), "FULL");
+    stage.register("orders", WITH_CURRENCY, 1).await;
+
+    stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
+    until("the global level to be restored", TIMEOUT, is_set).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn a_setting_without_a_level_keeps_the_declared_global_one() {
+    let Some(stage) = Stage::with("config-global", Feature::Settings).await else { return };
+    stage.watch_for_drift().await;
+    stage.connect(json!({"identity": "config-global", "global": {"compatibility": "FULL", "normalize": true}})).await;
+    stage.until_registry_is("default", "True", "Connected").await;
+    assert_eq!(stage.registry.get("/config").await, json!({"compatibilityLevel": "FULL", "normalize": true}));
+    configure(&stage, "a", json!({"validateFields": true})).await;
+    stage.until_config_is("a", "True", "InSync").await;
+    let expected = json!({"compatibilityLevel": "FULL", "normalize": true, "validateFields": true});
+    assert_eq!(stage.registry.get("/config/a").await, expected);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn inherited_settings_are_copied_and_follow_their_source() {
+    let Some(stage) = Stage::with("inherit", Feature::Settings).await else { return };
+    stage.watch_for_drift().await;
+    let config = async |name: &str| stage.registry.get(&format!("/config/inherit.{name}")).await;
+    stage.registry.put("/config", json!({"normalize": true, "compatibilityPolicy": "LENIENT"})).await;
+    stage.registry.put("/config/inherit.lost", json!({"compatibility": "FULL"})).await;
+    stage.kubectl_apply(&[stage.config("config", "FULL"), stage.config("lost", "FULL")]).await;
+    stage.apply_schema("schema", V1, json!({"compatibility": "FULL"})).await;
+    for ready in [stage.until_config_is("config", "True", "InSync").await, stage.until_version("schema", 1).await] {
+        assert_eq!(
+            ready.object["status"]["inheritedSettings"],
+            json!(["compatibilityPolicy@27c176dd", "normalize@b5bea41b"])
+        );
+        assert_eq!(
+            config(ready.name()).await,
+            json!({"compatibilityLevel": "FULL", "normalize": true, "compatibilityPolicy": "LENIENT"})
+        );
+    }
+    let lost = stage.until_config_is("lost", "True", "InSync").await;
+    assert!(lost.advice("InheritedSettingsLost").unwrap().contains("compatibilityPolicy, normalize"));
+    assert!(lost.message().contains("has no versions"), "{lost}");
+
+    stage
+        .registry
+        .put("/config", json!({"normalize": false, "compatibilityPolicy": null, "validateFields": true}))
+        .await;
+    let expected = json!({"compatibilityLevel": "FULL", "normalize": false, "validateFields": true});
+    for name in ["config", "schema"] {
+        until("the copies", TIMEOUT, async || (config(name).await == expected).then_some(()).ok_or("they differ"))
+            .await;
+    }
+    assert_eq!(
+        (config("lost").await, stage.world.calls("inherit", "PUT", "/config").await),
+        (json!({"compatibilityLevel": "FULL"}), 4)
+    );
+    stage.end().await;
+}
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn inherited_and_override_metadata_decide_the_compatibility_group() {
+    let Some(stage) = Stage::with("group", Feature::Settings).await else { return };
+    stage.watch_for_drift().await;
+    let major = |major| json!({"properties": {"major": major}});
+    stage.registry.put("/config", json!({"compatibilityGroup": "major", "defaultMetadata": major("1")})).await;
+    stage.register("orders", V1, 1).await;
+    stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
+    stage.until_schema_is("orders", "False", "Incompatible").await;
+    stage.registry.put("/config", json!({"overrideMetadata": major("2")})).await;
+    stage.until_version("orders", 2).await;
+    stage.end().await;
+}
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn a_registry_in_import_mode_is_not_written_to_and_is_once_it_is_over() {
+    let Some(stage) = Stage::with("import", Feature::Modes).await else { return };
+    stage.watch_for_drift().await;
+    stage.registry.put("/mode?force=true", json!({"mode": "IMPORT"})).await;
+    stage.apply(&stage.schema("orders", V1)).await;
+    let blocked = stage.until_schema_is("orders", "False", "RegistryReadOnly").await;
+    assert!(blocked.is("Stalled") && blocked.message().contains("IMPORT"), "{blocked}");
+    assert_eq!(stage.writes().await, 0);
+
+    stage.registry.put("/mode", json!({"mode": "READWRITE"})).await;
+    assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(1));
+    stage.end().await;
+}

@@ -1,0 +1,22 @@
+//! The operator's behaviour on any registry: Apicurio by default, and another one through [`crate::qualify`].
+//!
+//! These tests inject no faults, and inspect the registry only through its REST API. Each uses subjects that start with
+//! its namespace. Those that change the whole registry are ignored by default, and run one at a time.
+
+pub mod commands;
+mod contracts;
+mod declared_levels;
+pub mod deletion;
+mod enforced_levels;
+mod equality;
+mod examples;
+mod global;
+mod lifecycle;
+mod modes;
+mod naming;
+pub mod overrides;
+mod ownership;
+pub mod references;
+mod rollback;
+mod settings;
+mod verdicts;

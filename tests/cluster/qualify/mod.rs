@@ -1,0 +1,97 @@
+//! Runs the behaviour suite on an empty registry, and leaves it empty. `make test-registry` starts it.
+//!
+//! The tests run in child processes, so that the clean-up also follows a failure or an interruption.
+
+mod cleanup;
+mod proxy;
+mod runner;
+
+use std::io::Write;
+use std::path::Path;
+
+use serde_json::json;
+
+use crate::fake::{Fake, Flavour, engine};
+use crate::orders::V1;
+use crate::plain::Plain;
+use cleanup::Initial;
+use proxy::Proxy;
+use runner::Results;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make test-registry"]
+async fn any_registry() {
+    let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+    let url = variable("REGISTRY_URL").expect("set REGISTRY_URL to the URL of an empty registry");
+    let (filter, recording) = (variable("ONLY").unwrap_or_default(), variable("RECORD"));
+    match run(&url, &filter, recording.as_deref().map(Path::new)).await {
+        Ok(results) => results.assert_success(),
+        Err(reason) => {
+            say(&reason);
+            std::process::exit(2);
+        }
+    }
+}
+
+#[rstest::rstest]
+#[case::confluent(Flavour::Confluent, "confluent-8.3.1")]
+#[case::karapace(Flavour::Karapace, "karapace-6.2.0")]
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "make test-fakes"]
+async fn the_fake(#[case] flavour: Flavour, #[case] recording: &str) {
+    let fake = Fake::start(flavour).await;
+    fake.judge(engine(flavour));
+
+    let results = run(&fake.url(), "", None).await.unwrap();
+
+    results.assert_success();
+    let docs = include_str!("../../../docs/connecting.md").to_lowercase();
+    let row = docs.lines().find(|line| line.starts_with(&format!("| {} |", recording.replace('-', " ")))).unwrap();
+    let counts = format!("| {} | {} |", results.passed, results.skipped);
+    assert!(row.contains(&counts), "the real server had other counts than {counts}; run and record it again: {row}");
+}
+
+#[tokio::test]
+async fn a_registry_that_is_in_use_is_refused_and_unchanged() {
+    for (subject, is_deleted) in [("orders", false), ("orders", true), (":.shop:orders", false)] {
+        let fake = Fake::start(Flavour::Confluent).await;
+        let registry = Plain::new(&fake.url());
+        registry.register(subject, "AVRO", V1).await.ok();
+        if is_deleted {
+            registry.delete(subject).await;
+        }
+        fake.clear_log();
+
+        let reason = run(&fake.url(), "", None).await.unwrap_err();
+
+        assert!(reason.contains("is not empty") && reason.contains(subject), "{reason}");
+        assert!(fake.log().iter().all(|it| !it.request.is_write()));
+    }
+}
+
+/// Runs the tests whose name contains `filter`. Fails without a write if the registry cannot be used.
+async fn run(url: &str, filter: &str, recording: Option<&Path>) -> Result<Results, String> {
+    let proxy = Proxy::start(url, recording.is_some()).await?;
+    let registry = Plain::new(&proxy.url());
+    let initial = Initial::of_empty(&registry).await?;
+    let mut results = Results::default();
+    for batch in runner::batches(filter).await {
+        registry.put("/config", json!({"compatibility": "BACKWARD"})).await;
+        results.add(&batch, &proxy.url()).await;
+        initial.restore(&registry, proxy.take_written()).await;
+        if results.is_interrupted {
+            break;
+        }
+    }
+    say(&format!("{} passed, {} failed, {} skipped", results.passed, results.failed, results.skipped));
+    if let Some(path) = recording {
+        std::fs::write(path, proxy.recording().await)
+            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+    }
+    Ok(results)
+}
+
+/// Prints a line past the test runner's capture.
+fn say(line: &str) {
+    let _ = writeln!(std::io::stderr(), "{line}");
+}
