@@ -45,6 +45,7 @@ const CONTAINER: &str = "/spec/template/spec/containers/0";
 #[case("Deployment", "/spec/template/metadata/annotations", json!({"podAnnotations": {"a": "1"}}), json!({"a": "1"}))]
 #[case("Deployment", "/spec/template/metadata/labels/team", json!({"podLabels": {"team": "data"}}), json!("data"))]
 #[case("Deployment", &format!("{CONTAINER}/imagePullPolicy"), json!({"image": {"pullPolicy": "Always"}}), json!("Always"))]
+#[case("Deployment", &format!("{CONTAINER}/args/4"), json!({"denyNamespacedRegistries": true}), json!("--deny-namespaced-registries"))]
 #[case("Deployment", &format!("{CONTAINER}/args/2"), json!({"log": {"format": "text"}}), json!("--log-format=text"))]
 #[case("Deployment", &format!("{CONTAINER}/args/3"), json!({"log": {"filter": "info,kube=warn"}}), json!("--log=info,kube=warn"))]
 #[case("Deployment", &format!("{CONTAINER}/resources/limits"), json!({"resources": {"limits": {"cpu": 1}}}), json!({"cpu": 1, "memory": "512Mi"}))]

@@ -18,6 +18,17 @@ const HEALTHY: u16 = 200;
 /// Connections that it affects never recover.
 const BLACK_HOLE: u16 = 0;
 
+/// A kubeconfig for a proxy that listens here.
+pub fn kubeconfig(scratch: &Scratch, listener: &tokio::net::TcpListener) -> std::path::PathBuf {
+    let server = format!("http://{}", listener.local_addr().expect("it is bound"));
+    let config = json!({
+        "clusters": [{"name": "a", "cluster": {"server": server}}],
+        "contexts": [{"name": "a", "context": {"cluster": "a"}}],
+        "current-context": "a",
+    });
+    scratch.write("kubeconfig", &config.to_string())
+}
+
 async fn forward(request: axum::extract::Request, client: kube::Client, mut mode: watch::Receiver<u16>) -> Response {
     let code = *mode.borrow_and_update();
     let status = json!({"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "injected", "reason": "Injected", "code": code});
@@ -56,19 +67,15 @@ async fn the_operator_survives_and_recovers(
     let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
     let ((mode, receiver), requests) = (watch::channel(HEALTHY), Arc::new(AtomicUsize::new(0)));
     let (listener, counter) = (tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap(), requests.clone());
-    let config = json!({
-        "clusters": [{"name": "a", "cluster": {"server": format!("http://{}", listener.local_addr().unwrap())}}],
-        "contexts": [{"name": "a", "context": {"cluster": "a"}}],
-        "current-context": "a",
-    });
+    let scratch = Scratch::new(name);
+    let kubeconfig = kubeconfig(&scratch, &listener);
     let routes = axum::Router::new().fallback(move |request| {
         counter.fetch_add(1, Ordering::Relaxed);
         forward(request, client, receiver)
     });
     tokio::spawn(axum::serve(listener, routes).into_future());
-    let scratch = Scratch::new(name);
     let mut operator = site
-        .start_as(&scratch.write("kubeconfig", &config.to_string()), &["--leader-elect"][..usize::from(elects)])
+        .start_as(&kubeconfig, &["--leader-elect"][..usize::from(elects)])
         .await;
     site.apply("a", "id:int").await;
     site.until("a", "InSync").await;

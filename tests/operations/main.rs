@@ -13,5 +13,6 @@ mod gitops;
 mod install;
 mod leader;
 mod monitoring;
+mod namespaces;
 mod site;
 mod webhook;

@@ -1,0 +1,78 @@
+//! An installation that watches several namespaces.
+
+use std::time::Duration;
+
+use axum::body::Body;
+use http_body_util::BodyExt;
+use serde_json::json;
+
+use crate::harness::workspace::{manifest, record};
+use crate::harness::{Scratch, apiserver, chart, until};
+use crate::site::{ROOT, Site, TIMEOUT, until_metric};
+
+/// A namespaced installation for its own namespace and a second one. Returns the operator's flag for both.
+async fn site_with(name: &'static str, second: &str) -> (Site, String) {
+    let site = Site::new(name, &["--set=rbac.namespaced=true"]).await;
+    site.kubectl(&format!("create namespace {second}"), "").await.ok();
+    let (chart, both) =
+        (format!("{ROOT}/charts/schema-registrar"), format!("--set=watchNamespaces={{{name},{second}}}"));
+    site.api.helm(&["upgrade", chart::NAME, &chart, "-n", name, "--reuse-values", &both]).await.ok();
+    (site, format!("--watch-namespace={name},{second}"))
+}
+
+#[tokio::test]
+async fn a_deleted_namespace_is_reported_and_the_others_are_served() {
+    let (site, both) = site_with("remaining", "removed").await;
+    site.kubectl("delete namespace removed --timeout=60s", "").await.ok();
+
+    let operator = site.start(&["--namespaced", &both]).await;
+
+    site.kubectl("apply -f-", &manifest("a", "deletionPolicy: SoftDelete", &record("R", "id:int"))).await.ok();
+    assert_eq!(site.until("a", "InSync").await["status"]["advice"][0]["code"], "FinalizerNeedsRole");
+    until_metric(&operator, "namespace_forbidden{namespace=\"removed\"}", 1.0).await;
+}
+
+/// Ends the list of the namespace `quick` between two pages of the other namespace's.
+async fn forward_slowly(request: axum::extract::Request, client: kube::Client) -> axum::response::Response {
+    let uri = request.uri().to_string();
+    let is_list = uri.contains("/schemas?") && !uri.contains("watch=true");
+    let delay = if uri.contains("continue=") { 4 } else { 2 * u64::from(is_list && uri.contains("/quick/")) };
+    tokio::time::sleep(Duration::from_secs(delay)).await;
+    let (parts, body) = request.into_parts();
+    let body = axum::body::to_bytes(body, usize::MAX).await.unwrap_or_default();
+    let response = client.send(http::Request::from_parts(parts, body.into())).await.expect("the API server responds");
+    response.map(|body| Body::from_stream(body.into_data_stream()))
+}
+
+#[tokio::test]
+async fn a_namespace_that_is_listed_slowly_keeps_its_dependencies() {
+    let (site, both) = site_with("slow", "quick").await;
+    let set_text = async |fields| {
+        let data = json!({"a.avsc": record("R", fields)});
+        let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "texts"}, "data": data});
+        site.kubectl("apply -f-", &map.to_string()).await.ok();
+    };
+    set_text("id:int").await;
+    let spec = json!({"schemaFrom": {"configMapKeyRef": {"name": "texts", "key": "a.avsc"}}});
+    let first = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "Schema", "metadata": {"name": "a"}, "spec": spec});
+    site.kubectl("create -f-", &first.to_string()).await.ok();
+    let second_page: Vec<_> = (0..100).map(|at| manifest(&format!("s{at}"), "", &record("R", "id:int"))).collect();
+    site.kubectl("create -f-", &second_page.join("---\n")).await.ok();
+    until_metric(&site.start(&["--namespaced", &both]).await, "reason=\"InSync\"", 101.0).await;
+
+    let client = apiserver::client(&site.api.service_account(site.name, chart::NAME).await).await;
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let scratch = Scratch::new("slow-list");
+    let kubeconfig = crate::api_faults::kubeconfig(&scratch, &listener);
+    let proxy = axum::Router::new().fallback(move |request| forward_slowly(request, client.clone()));
+    tokio::spawn(axum::serve(listener, proxy).into_future());
+    let operator = site.start_as(&kubeconfig, &["--namespaced", &both]).await;
+    until_metric(&operator, "reconciles_total{kind=\"Schema\"", 101.0).await;
+
+    set_text("id:long").await;
+
+    until("the edit to be registered", TIMEOUT, async || {
+        (site.fake.backup().live("a").count() == 2).then_some(()).ok_or("it is not")
+    })
+    .await;
+}
