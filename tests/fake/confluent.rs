@@ -80,12 +80,14 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         (_, ["mode"]) => mode(store, request, GLOBAL),
         (_, ["mode", subject]) => mode(store, request, subject),
         ("GET", ["schemas"]) if request.flag("latestOnly") => Ok(read::all_latest(store, request)),
+        // This edition stores no rules.
+        ("GET", ["schemas"]) if request.param("ruleType").is_some() => Ok(Answer::ok(json!([]))),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "PROTOBUF", "AVRO"]))),
         ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what),
         ("GET", ["v1", "metadata", "version"]) => Ok(Answer::ok(json!({"version": "8.3.1", "commitId": "0"}))),
         ("GET", ["v1", "metadata", "id"]) => {
             let clusters = json!({"kafka-cluster": "fake-kafka", "schema-registry-cluster": "schema-registry"});
-            Ok(Answer::ok(json!({"id": "", "scope": {"path": [], "clusters": clusters}})))
+            Ok(Answer::ok(json!({"scope": {"path": [], "clusters": clusters}})))
         }
         (_, ["subjects"] | ["subjects", _] | ["subjects", _, "versions"] | ["subjects", _, "versions", _]) => {
             Err(unknown(405, "HTTP 405 Method Not Allowed"))

@@ -34,7 +34,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["_health"]) => Ok(Answer::text(
             200,
             "application/json",
-            &json!({"karapace_version": "6.2.0", "status": {"schema_registry_ready": !store.is_loading}}).to_string(),
+            &json!({"karapace_version": "6.2.0", "healthy": true, "status": {"schema_registry_ready": !store.is_loading}}).to_string(),
         )),
         ("GET", ["subjects"]) => Ok(subjects(store, request)),
         ("POST", ["subjects", subject]) => lookup(store, request, subject),
@@ -56,6 +56,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["mode"]) => Ok(Answer::ok(json!({"mode": "READWRITE"}))),
         ("GET", ["mode", subject]) if known(store, subject) => Ok(Answer::ok(json!({"mode": "READWRITE"}))),
         ("GET", ["mode", subject]) => Err(subject_not_found(subject)),
+        ("GET", ["schemas"]) => Ok(all_versions(store, request)),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "AVRO", "PROTOBUF"]))),
         ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, id, what),
         (_, ["mode"] | ["mode", _] | ["subjects"] | ["subjects", _]) => Err(no_method()),
@@ -93,6 +94,17 @@ fn subjects(store: &Store, request: &Request) -> Answer {
         names.extend(store.configs.keys().filter(|name| *name != GLOBAL && !store.exists(name)).cloned());
     }
     Answer::ok(json!(names))
+}
+
+fn all_versions(store: &Store, request: &Request) -> Answer {
+    let listed = |(subject, entry): (&String, &Entry)| {
+        let mut body = stored(subject, entry);
+        (body["schemaType"], body["references"]) = (json!(entry.schema_type), body["references"].take());
+        body
+    };
+    // A soft-deleted subject is never listed.
+    let all = store.everything().filter(|(subject, _)| store.is_live(subject));
+    Answer::ok(all.filter(|(_, entry)| request.flag("deleted") || !entry.deleted).map(listed).collect())
 }
 
 fn versions(store: &Store, request: &Request, subject: &str) -> Answered {
@@ -278,7 +290,10 @@ fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> Answer
     }
     // A soft delete checks the latest version only.
     let checked = store.all(subject).rev().take(if permanent { usize::MAX } else { 1 });
-    may_delete(store, subject, &checked.map(|entry| entry.version).collect::<Vec<_>>(), true)?;
+    let checked: Vec<_> = checked.map(|entry| entry.version).collect();
+    if permanent != store.is_live(subject) {
+        may_delete(store, subject, &checked, true)?;
+    }
     let numbers = match (permanent, store.is_live(subject)) {
         (true, true) => {
             let message = format!("Subject '{subject}' was not deleted first before being permanently deleted");

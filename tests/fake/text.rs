@@ -158,7 +158,7 @@ pub fn confluent(
 ) -> Result<Canonical, String> {
     match schema_type {
         "AVRO" => {
-            let json = Json::parse(text).ok_or("it is not JSON")?;
+            let json = Json::parse(text).or_else(|| Json::parse(&without_comments(text))).ok_or("it is not JSON")?;
             let identity = avro::canonical(&json, avro::Form::Meaning, references)?.to_string();
             let text = if normalize && references.is_empty() {
                 identity.clone()
@@ -178,7 +178,7 @@ pub fn confluent(
         }
         _ => {
             let text = protobuf(text).ok_or("it is not Protobuf that this fake can read")?;
-            let text = if normalize { qualified(&text) } else { text };
+            let text = if normalize { qualified(&text, references) } else { text };
             let is_missing = |line: &str| {
                 line.starts_with("import ") && !line.contains("\"google/") && !line.contains("\"confluent/")
             };
@@ -193,9 +193,10 @@ pub fn confluent(
 /// Karapace's stored form: JSON with sorted keys. Only lookups compare Avro semantically.
 pub fn karapace(schema_type: &str, text: &str, references: &[(String, String)]) -> Result<Canonical, String> {
     match schema_type {
-        // It keeps comments.
-        "PROTOBUF" if text.contains("//") || text.contains("/*") => Err("it has comments".to_owned()),
-        "PROTOBUF" => confluent(schema_type, text, false, references),
+        "PROTOBUF" => {
+            let text = with_comments(confluent(schema_type, text, false, references)?.text, text);
+            text.map(|text| Canonical { identity: text.clone(), text }).ok_or("it has other comments".to_owned())
+        }
         _ => {
             let json = Json::parse(text).ok_or("it is not JSON")?;
             let identity = match schema_type {
@@ -206,6 +207,17 @@ pub fn karapace(schema_type: &str, text: &str, references: &[(String, String)]) 
             Ok(Canonical { text: json.sorted().to_string(), identity })
         }
     }
+}
+
+/// Karapace keeps comments. The fake knows only those after a field, which move above it.
+fn with_comments(stored: String, source: &str) -> Option<String> {
+    let mut comments = source.lines().filter_map(|line| line.split_once("//"));
+    comments
+        .try_fold(stored, |stored, (field, comment)| {
+            let line = format!("\n  {}\n", field.trim());
+            stored.contains(&line).then(|| stored.replace(&line, &format!("\n  //{comment}{line}")))
+        })
+        .filter(|_| !source.contains("/*"))
 }
 
 /// Wire's form, of a file with a package, imports, options and messages of scalar fields.
@@ -246,14 +258,21 @@ fn protobuf(text: &str) -> Option<String> {
     Some(sections.map(|lines| lines.concat() + "\n").chain([messages]).collect())
 }
 
-/// Writes the file's own message types with their full names.
-fn qualified(text: &str) -> String {
-    let after = |keyword: &'static str| {
-        text.lines().filter_map(move |line| line.strip_prefix(keyword)?.split([' ', ';']).next())
-    };
-    let package: String = after("package ").map(|package| format!(".{package}")).collect();
-    after("message ")
-        .fold(text.to_owned(), |text, name| text.replace(&format!("\n  {name} "), &format!("\n  {package}.{name} ")))
+/// Writes the message types of the file and of its references with their full names.
+fn qualified(text: &str, references: &[(String, String)]) -> String {
+    let files = [text].into_iter().chain(references.iter().map(|(_, file)| file.as_str()));
+    files.fold(text.to_owned(), |text, file| {
+        let after = |keyword: &'static str| {
+            file.lines().filter_map(move |line| line.strip_prefix(keyword)?.split([' ', ';']).next())
+        };
+        let package: String = after("package ").map(|package| format!(".{package}")).collect();
+        after("message ").fold(text, |text, name| {
+            let full = format!("{package}.{name}");
+            [name, &full[1..]]
+                .iter()
+                .fold(text, |text, used| text.replace(&format!("\n  {used} "), &format!("\n  {full} ")))
+        })
+    })
 }
 
 fn message(name: &str, body: &str) -> Option<String> {

@@ -15,4 +15,5 @@ mod levels;
 mod one_shot;
 mod recordings;
 mod refusals;
+mod sessions;
 mod support;

@@ -14,6 +14,9 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
     }
     writable(store, subject)?;
     let permanent = request.flag("permanent");
+    if permanent || store.is_live(subject) {
+        may_delete(store, subject, &store.all(subject).map(|entry| entry.version).collect::<Vec<_>>(), permanent)?;
+    }
     match (permanent, store.is_live(subject)) {
         (true, true) => {
             let message = format!("Subject '{subject}' was not deleted first before being permanently deleted");
@@ -25,7 +28,6 @@ pub fn delete_subject(store: &mut Store, request: &Request, subject: &str) -> An
         }
         _ => {}
     }
-    may_delete(store, subject, &store.all(subject).map(|entry| entry.version).collect::<Vec<_>>(), permanent)?;
     let numbers = if permanent { store.hard_delete(subject, None) } else { store.soft_delete(subject, None) };
     Ok(Answer::ok(json!(numbers)))
 }

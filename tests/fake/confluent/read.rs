@@ -14,7 +14,7 @@ pub fn subjects(store: &Store, request: &Request) -> Answer {
         (true, false) => true,
         (false, false) => store.is_live(name),
     });
-    Answer::ok(json!(names))
+    Answer::ok(json!(page(request, names.iter())))
 }
 
 pub fn versions(store: &Store, request: &Request, subject: &str) -> Answered {
@@ -26,9 +26,13 @@ pub fn versions(store: &Store, request: &Request, subject: &str) -> Answered {
     }
     let chosen = store.all(subject).filter(|entry| if only { entry.deleted } else { deleted || !entry.deleted });
     let numbers = chosen.map(|entry| if negative && entry.deleted { -entry.version } else { entry.version });
+    Ok(Answer::ok(json!(page(request, numbers))))
+}
+
+fn page<T>(request: &Request, all: impl Iterator<Item = T>) -> Vec<T> {
     let number = |key| request.param(key).and_then(|text| text.parse::<usize>().ok());
     let limit = number("limit").filter(|limit| *limit > 0).unwrap_or(usize::MAX);
-    Ok(Answer::ok(json!(numbers.skip(number("offset").unwrap_or(0)).take(limit).collect::<Vec<_>>())))
+    all.skip(number("offset").unwrap_or(0)).take(limit).collect()
 }
 
 /// The version that a path names: none for the latest.

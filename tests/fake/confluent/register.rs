@@ -42,15 +42,16 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     let as_sent = sent.metadata.clone();
     sent.metadata = sent.metadata.or_else(|| store.latest(subject)?.metadata.clone());
     for (setting, overrides) in [("defaultMetadata", false), ("overrideMetadata", true)] {
-        for part in ["tags", "sensitive"] {
-            if let Some(value) = store.setting(subject, setting).get(part) {
-                sent.metadata.get_or_insert_default()[part] = value.clone();
-            }
+        if let Some(sensitive) = store.setting(subject, setting).get("sensitive") {
+            sent.metadata.get_or_insert_default()["sensitive"] = sensitive.clone();
         }
-        for (name, value) in store.setting(subject, setting)["properties"].as_object().into_iter().flatten() {
-            let property = &mut sent.metadata.get_or_insert_default()["properties"][name];
-            if overrides || property.is_null() {
-                *property = value.clone();
+        // A field's list of tags is replaced as a whole.
+        for part in ["properties", "tags"] {
+            for (name, value) in store.setting(subject, setting)[part].as_object().into_iter().flatten() {
+                let entry = &mut sent.metadata.get_or_insert_default()[part][name];
+                if overrides || entry.is_null() {
+                    *entry = value.clone();
+                }
             }
         }
     }
