@@ -74,7 +74,14 @@ impl ApiServer {
         command.args(["--leader-elect=false", "--bind-address=127.0.0.1", "--secure-port=0"]);
         command.args(["--kube-api-qps=200", "--kube-api-burst=400"]);
         let log = scratch.join("kube-controller-manager.log");
-        let controller_manager = Process::start("kube-controller-manager", command, &log);
+        let mut controller_manager = Process::start("kube-controller-manager", command, &log);
+        // The controller manager exits if it cannot reach the API server while it starts, and tests may kill that.
+        let accounts: Api<ServiceAccount> = Api::namespaced(client(&admin).await, "default");
+        until("the controllers to run", TIMEOUT, async || {
+            controller_manager.assert_running();
+            accounts.get("default").await
+        })
+        .await;
         Self { _controller_manager: controller_manager, apiserver, _etcd: etcd, admin, port, etcd_port, scratch }
     }
 

@@ -74,9 +74,7 @@ async fn the_operator_survives_and_recovers(
         forward(request, client, receiver)
     });
     tokio::spawn(axum::serve(listener, routes).into_future());
-    let mut operator = site
-        .start_as(&kubeconfig, &["--leader-elect"][..usize::from(elects)])
-        .await;
+    let mut operator = site.start_as(&kubeconfig, &["--leader-elect"][..usize::from(elects)]).await;
     site.apply("a", "id:int").await;
     site.until("a", "InSync").await;
 
