@@ -1,0 +1,73 @@
+name: Test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "21"}
+      - run: make test
+
+  registry:
+    strategy:
+      fail-fast: false
+      matrix:
+        registry: [confluent, karapace, redpanda]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    env:
+      REGISTRY_URL: http://127.0.0.1:8081
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Start Kafka
+        if: matrix.registry != 'redpanda'
+        run: |
+          docker run --detach --name kafka --network host apache/kafka:4.1.0
+          timeout 120 bash -c 'until docker exec kafka /opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --list; do sleep 2; done'
+      - name: Start Confluent Schema Registry
+        if: matrix.registry == 'confluent'
+        run: |
+          docker run --detach --name registry --network host \
+            --env SCHEMA_REGISTRY_HOST_NAME=localhost \
+            --env SCHEMA_REGISTRY_LISTENERS="$REGISTRY_URL" \
+            --env SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS=localhost:9092 \
+            confluentinc/cp-schema-registry:8.3.1
+      - name: Start Karapace
+        if: matrix.registry == 'karapace'
+        run: |
+          docker run --detach --name registry --network host --entrypoint python3 \
+            --env KARAPACE_KARAPACE_REGISTRY=true \
+            --env KARAPACE_ADVERTISED_HOSTNAME=localhost \
+            --env KARAPACE_BOOTSTRAP_URI=localhost:9092 \
+            --env KARAPACE_HOST=127.0.0.1 \
+            --env KARAPACE_PORT=8081 \
+            ghcr.io/aiven-open/karapace:6.2.0 -m karapace
+      - name: Start Redpanda
+        if: matrix.registry == 'redpanda'
+        run: |
+          docker run --detach --name registry --network host redpandadata/redpanda:v25.2.1 \
+            redpanda start --mode dev-container --smp 1 --schema-registry-addr 127.0.0.1:8081
+      # The build gives the registry time to elect its leader.
+      - run: cargo test --locked --test cluster --no-run
+      - run: curl --fail --retry 60 --retry-delay 2 --retry-all-errors "$REGISTRY_URL/subjects"
+      - run: make test-registry
+      - if: failure()
+        run: docker logs registry
