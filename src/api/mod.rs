@@ -33,7 +33,6 @@ pub use lifecycle::{
 };
 pub use reason::Reason;
 pub use references::{BrokenDependent, Follow, ReferenceStatus, SchemaReference, SchemaSource};
-pub(crate) use schema::MAX_UNDECLARED_ENTRIES;
 pub use schema::{
     Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, LastApplied, LevelVerdict,
     LevelVerdicts, Schema, SchemaSpec, SchemaStatus, ViolationStatus,

@@ -11,9 +11,6 @@ use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::vocabulary::{Level, SchemaType};
 
-/// Keeps the status small. A version with more undeclared entries is not adopted.
-pub(crate) const MAX_UNDECLARED_ENTRIES: usize = 32;
-
 /// The desired latest version of one subject.
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
@@ -197,11 +194,11 @@ pub struct SchemaStatus {
     #[schemars(length(max = 16), extend("items" = {"description": "A setting and a digest of its value: name@digest.", "type": "string", "maxLength": 64}))]
     pub inherited_settings: Option<Vec<String>>,
 
-    /// Undeclared entries of metadata and ruleSet. The subject had them before this resource existed, so new versions
-    /// keep them. To manage one, declare it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(max = MAX_UNDECLARED_ENTRIES), extend("items" = {"description": "An entry, such as metadata.properties.owner.", "type": "string", "maxLength": 200}))]
-    pub undeclared_entries: Vec<String>,
+    /// Digests of the names of the metadata entries and rules that were last applied. An entry that is removed from the
+    /// spec is removed from the next version, and all others are kept.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 65536))]
+    pub declared_entries: Option<String>,
 
     /// The resolved subject.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -6,6 +6,7 @@ use futures::future::BoxFuture;
 use kube::Client;
 
 use super::config_maps::ConfigMaps;
+use super::forbidden::Forbidden;
 use super::stores::Stores;
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
 use crate::reconcile::input_error::InputError;
@@ -15,6 +16,7 @@ use crate::sync::lock;
 
 pub struct Cluster {
     pub client: Client,
+    pub forbidden: Arc<Forbidden>,
     /// Both kinds of registry resource.
     pub registries: Stores<SchemaRegistry>,
     pub cluster_registries: Stores<SchemaRegistry>,
@@ -26,6 +28,10 @@ pub struct Cluster {
 }
 
 impl Resources for Cluster {
+    fn is_incomplete(&self) -> bool {
+        !self.forbidden.namespaces().is_empty()
+    }
+
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
         self.registries.get(key)
     }

@@ -5,7 +5,6 @@ use std::sync::{Arc, Mutex};
 
 use super::cluster::Cluster;
 use super::events::Events;
-use super::forbidden::Forbidden;
 use super::registry_state::RegistryState;
 use super::triggers::Queue;
 use crate::api::{Reason, condition, find_condition};
@@ -43,7 +42,6 @@ pub struct Context {
     pub metrics: Arc<Metrics>,
     /// None without leader election.
     pub gate: Option<WriteGate>,
-    pub forbidden: Arc<Forbidden>,
     /// When a watch last failed with 401 or 403.
     pub rejected_at: Mutex<Option<std::time::Instant>>,
 }
@@ -74,7 +72,7 @@ impl Context {
 
     /// Whether the API server rejects our credentials. A failing watch retries more often than this expires.
     pub fn is_rejected(&self) -> bool {
-        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10) || self.forbidden.is_everything()
+        lock(&self.rejected_at).is_some_and(|it| it.elapsed().as_secs() < 10) || self.cluster.forbidden.is_everything()
     }
 
     pub fn enqueue_everything(&self) {

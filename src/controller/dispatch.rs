@@ -127,7 +127,7 @@ async fn admit<K: Kind>(
         return Ok(Action::await_change());
     }
     // The other kinds of a namespace that has just come back may not be listed yet.
-    if context.forbidden.contains(&key_of(&*object).namespace) {
+    if context.cluster.forbidden.contains(&key_of(&*object).namespace) {
         return Ok(Action::requeue(WHILE_FORBIDDEN));
     }
     // A finalizer's deadline must not wait behind a dead registry.

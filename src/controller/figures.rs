@@ -51,7 +51,12 @@ pub fn operator(context: &Context) -> OperatorFigures {
         .iter()
         .map(|it| (it.registry.namespace.clone(), it.registry.name.clone(), it.client.latency().clone()))
         .collect();
-    OperatorFigures { is_leader: context.is_leader(), resources, latencies, forbidden: context.forbidden.namespaces() }
+    OperatorFigures {
+        is_leader: context.is_leader(),
+        resources,
+        latencies,
+        forbidden: context.cluster.forbidden.namespaces(),
+    }
 }
 
 /// The reason and the state.

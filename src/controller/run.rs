@@ -139,6 +139,7 @@ fn start(
     let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
     let cluster = Arc::new(Cluster {
         client,
+        forbidden,
         registries: registries.0,
         cluster_registries: Stores::new(vec![registry_ends[0].store.clone()], Vec::new()),
         namespaces: Default::default(),
@@ -166,7 +167,6 @@ fn start(
             events,
             metrics,
             gate: options.lease.as_ref().map(|_| WriteGate::default()),
-            forbidden,
             rejected_at: Default::default(),
         }
     });

@@ -19,6 +19,9 @@ use crate::reconcile::written::{Written, number};
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
 
+/// A status field that the CRDs of the previous release lack. It is left out until they are upgraded.
+const NEW_FIELD: &str = "declaredEntries";
+
 const METADATA_ONLY: &str = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -154,13 +157,22 @@ where
     K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
     S: Serialize,
 {
-    let patch = Patch::Apply(json!({
+    let mut object = json!({
         "apiVersion": K::api_version(&()),
         "kind": K::kind(&()),
         "metadata": { "name": name, "resourceVersion": version },
         "status": status,
-    }));
-    send(api, name, &PatchParams::apply(MANAGER).force(), &patch).await
+    });
+    let params = PatchParams::apply(MANAGER).force();
+    match send(api, name, &params, &Patch::Apply(object.clone())).await {
+        Err(kube::Error::Api(answer))
+            if answer.message.contains(&format!(".status.{NEW_FIELD}: field not declared")) =>
+        {
+            object["status"].as_object_mut().map(|status| status.remove(NEW_FIELD));
+            send(api, name, &params, &Patch::Apply(object)).await
+        }
+        result => result,
+    }
 }
 
 /// Requests only metadata in the response, to avoid transferring the schema text.

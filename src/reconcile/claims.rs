@@ -6,9 +6,9 @@ use super::access::Request;
 use super::env::Env;
 use super::naming::{config_subject, context_of, schema_subject};
 use super::object::{ObjectKey, key_of};
-use super::ownership::{Claim, Claimant, Ownership, claimant, name_for};
+use super::ownership::{Claim, Claimant, FOREIGN_OWNER, Ownership, claimant, name_for};
 use super::registry_id::RegistryId;
-use crate::api::{ManagedKind, RegistryRef, Schema, SubjectConfig};
+use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SubjectConfig, condition, find_condition};
 use crate::sync::lock;
 
 impl Env {
@@ -71,8 +71,22 @@ impl Env {
     fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
         match self.rivals(kind, key, kind).as_deref() {
             Some([owner, others @ ..]) if others.contains(key) => Claim::Conflict { owner: name_for(owner, key) },
+            // The owner may be in the namespace that cannot be listed.
+            _ if self.resources.is_incomplete() && self.reports_foreign_owner(kind, key) => {
+                Claim::Conflict { owner: FOREIGN_OWNER.to_owned() }
+            }
             _ => Claim::Owner,
         }
+    }
+
+    fn reports_foreign_owner(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
+        let conditions = match kind {
+            ManagedKind::Schema => self.with_schema(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+            ManagedKind::SubjectConfig => self.with_config(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+        };
+        find_condition(&conditions.flatten().unwrap_or_default(), condition::READY).is_some_and(|ready| {
+            ready.reason == Reason::SubjectConflict.as_str() && ready.message.contains(FOREIGN_OWNER)
+        })
     }
 
     pub fn schema_claim(&self, key: &ObjectKey) -> Claim {

@@ -303,18 +303,48 @@ impl Connection {
 
     /// Detects the product and its capabilities.
     pub async fn probe(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
-        let is_hidden =
-            self.implementation != ImplementationChoice::Auto && self.state().failed_probes >= DETECTION_TRIES;
-        let result = self.detect(if is_hidden { Detection::BestEffort } else { Detection::Required }).await;
-        match &result {
-            Ok(_) => self.state().failed_probes = 0,
-            Err(error) => {
-                let reported = self.describe(error);
-                let mut state = self.state();
-                (state.failure, state.failed_probes) = (Some(reported), state.failed_probes.saturating_add(1));
-            }
+        let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;
+        let is_declared = self.implementation != ImplementationChoice::Auto;
+        let result =
+            self.detect(if keeps_failing && is_declared { Detection::BestEffort } else { Detection::Required }).await;
+        let is_hidden = keeps_failing
+            && !is_declared
+            && is_server_error(&result)
+            && self.detect(Detection::BestEffort).await.is_ok();
+        self.take_probe(result, is_hidden)
+    }
+
+    /// Like [`probe`](Self::probe), for a command, which cannot wait. If detection keeps failing, the product is unknown.
+    pub async fn probe_once(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        let mut result = self.detect(Detection::Required).await;
+        if is_server_error(&result) {
+            result = self.detect(Detection::BestEffort).await;
         }
-        let server = self.track(result).map(|server| self.store_server(server));
+        self.take_probe(result, false)
+    }
+
+    /// `is_hidden` says that only the detection routes fail.
+    fn take_probe(
+        &self,
+        result: Result<ServerInfo, RegistryError>,
+        is_hidden: bool,
+    ) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        self.record(&result);
+        let server = match result {
+            Ok(server) => {
+                self.state().failed_probes = 0;
+                Ok(self.store_server(server))
+            }
+            Err(error) => {
+                let mut reported = self.describe(&error);
+                if is_hidden {
+                    reported.message += ", but only on the routes that identify its product; set spec.implementation";
+                }
+                let mut state = self.state();
+                (state.failure, state.failed_probes) = (Some(reported.clone()), state.failed_probes.saturating_add(1));
+                Err(reported)
+            }
+        };
         self.probed.send_replace(true);
         server
     }
@@ -393,7 +423,11 @@ impl Connection {
     /// The facts that identify the registry, once it has been probed.
     pub fn reported(&self) -> Option<Reported> {
         let state = self.state();
-        Some(Reported { cluster_id: state.server.as_ref()?.cluster_id.clone(), ignores_group: state.ignores_group })
+        let ServerInfo { cluster_id, implementation, version, .. } = &**state.server.as_ref()?;
+        // Confluent Cloud hides its release.
+        let may_be_cloud =
+            version.is_none() && matches!(implementation, Implementation::Confluent | Implementation::Unknown);
+        Some(Reported { cluster_id: cluster_id.clone(), ignores_group: state.ignores_group, may_be_cloud })
     }
 
     fn state(&self) -> std::sync::MutexGuard<'_, State> {
@@ -409,6 +443,10 @@ pub fn declared_implementation(choice: ImplementationChoice) -> Option<Implement
         ImplementationChoice::Redpanda => Some(Implementation::Redpanda),
         ImplementationChoice::Apicurio => Some(Implementation::Apicurio),
     }
+}
+
+fn is_server_error<T>(result: &Result<T, RegistryError>) -> bool {
+    matches!(result, Err(RegistryError::Failing { .. } | RegistryError::Overloaded { .. }))
 }
 
 #[cfg(test)]

@@ -154,7 +154,7 @@ impl Env {
         let recorded = || {
             let name = registry.status.as_ref().and_then(|status| status.identity.clone());
             let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
-            Reported { cluster_id, ignores_group: false }
+            Reported { cluster_id, ..Reported::default() }
         };
         Address::of(&registry.spec, probed.unwrap_or_else(recorded))
     }

@@ -184,5 +184,5 @@ fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objec
         passes: false,
         is_of_subject: false,
     }));
-    Box::pin(async move { drop(connection.probe().await) })
+    Box::pin(async move { drop(connection.probe_once().await) })
 }

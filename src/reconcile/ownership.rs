@@ -128,9 +128,12 @@ impl Ownership {
     }
 }
 
+/// The name of an owner in another namespace.
+pub const FOREIGN_OWNER: &str = "a resource in another namespace";
+
 /// Does not reveal names from another namespace.
 pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
-    if owner.namespace == reader.namespace { owner.name.clone() } else { "a resource in another namespace".to_owned() }
+    if owner.namespace == reader.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }
 }
 
 /// Builds the claim of a resource.

@@ -21,6 +21,8 @@ pub struct Reported {
     pub cluster_id: Option<String>,
     /// Apicurio in group-concat mode takes the group from the subject instead of the header.
     pub ignores_group: bool,
+    /// Whether it looks like Confluent Cloud, where credentials select a tenant.
+    pub may_be_cloud: bool,
 }
 
 /// One registry resource's way to its registry.
@@ -37,6 +39,7 @@ pub struct Address {
     /// Confluent Cloud's logical cluster.
     environment: Option<String>,
     has_credentials: bool,
+    may_be_cloud: bool,
 }
 
 impl Address {
@@ -59,6 +62,7 @@ impl Address {
             is_apicurio: spec.urls.iter().all(|url| url.contains("/apis/ccompat")),
             environment: logical_cluster.or_else(|| literal(CLUSTER_HEADER)).map(|it| it.to_lowercase()),
             has_credentials: spec.auth.is_some(),
+            may_be_cloud: reported.may_be_cloud,
         }
     }
 
@@ -112,7 +116,9 @@ impl Address {
     /// The owner has named an environment, or has named the tenant that its credentials select.
     fn declares_other_tenant(&self, own: &Address) -> bool {
         let has_own_account = self.has_credentials && own.has_credentials && differ(&self.declared, &own.declared);
-        differ(&self.environment, &own.environment) || has_own_account
+        // On a server with one tenant, `identity` is only a name.
+        let has_tenants = self.may_be_cloud || differ(&self.cluster_id, &own.cluster_id);
+        differ(&self.environment, &own.environment) || (has_own_account && has_tenants)
     }
 
     /// Whether the global settings of this ClusterSchemaRegistry apply to a namespaced resource. Apicurio's groups

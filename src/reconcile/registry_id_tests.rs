@@ -5,12 +5,13 @@ use super::*;
 
 const APICURIO: &str = "http://a:8080/apis/ccompat/v7";
 
-/// A spec, with the keys `clusterId` and `ignoresGroup` for what its registry reports.
+/// A spec, with the keys `clusterId`, `cloud` and `ignoresGroup` for what its registry reports.
 fn address(mut spec: Value) -> Address {
     spec.as_object_mut().unwrap().entry("urls").or_insert(json!(["http://a:8080"]));
     let reported = Reported {
         cluster_id: spec["clusterId"].as_str().map(Into::into),
         ignores_group: spec["ignoresGroup"] == true,
+        may_be_cloud: spec["cloud"] == true,
     };
     Address::of(&serde_json::from_value(spec).unwrap(), reported)
 }
@@ -36,7 +37,7 @@ fn environment(value: &str) -> Value {
 }
 
 fn account(identity: Option<&str>) -> Value {
-    json!({"identity": identity, "auth": {"basic": {"secretRef": {"name": "key"}}}})
+    json!({"cloud": true, "identity": identity, "auth": {"basic": {"secretRef": {"name": "key"}}}})
 }
 
 fn with(mut spec: Value, key: &str, value: Value) -> Value {
@@ -65,6 +66,7 @@ fn with(mut spec: Value, key: &str, value: Value) -> Value {
 #[case::other_environment(environment("lsrc-a"), environment("lsrc-b"), false)]
 #[case::account_of_the_tenant_alone(account(None), account(Some("b")), true)]
 #[case::no_account(account(Some("a")), json!({"identity": "b"}), true)]
+#[case::other_account_on_a_plain_server(with(account(Some("a")), "cloud", json!(false)), account(Some("b")), true)]
 #[case::other_account(account(Some("a")), account(Some("b")), false)]
 fn a_shared_registry_governs(#[case] shared: Value, #[case] own: Value, #[case] expected: bool) {
     assert_eq!(id(own, &[shared]).is_governed(), expected);

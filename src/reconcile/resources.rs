@@ -44,6 +44,10 @@ pub trait Resources: Send + Sync {
     ) -> BoxFuture<'a, Result<SchemaText, InputError>>;
     /// Whether `version` is known to be the newest resourceVersion of a ConfigMap.
     fn is_config_map_current(&self, key: &ObjectKey, version: Option<&str>) -> bool;
+    /// Whether a watched namespace cannot be listed, so that its resources are unknown.
+    fn is_incomplete(&self) -> bool {
+        false
+    }
 }
 
 /// A schema's text, and the resourceVersion of the ConfigMap that holds it.

@@ -26,6 +26,7 @@ struct Entry<T> {
     of: T,
     times: u32,
     message: String,
+    at: Instant,
     next: Instant,
 }
 
@@ -60,7 +61,7 @@ impl<T: PartialEq> Failures<T> {
     pub fn add(&mut self, of: T, message: String, now: Instant, jitter: f64) {
         let before = self.last.take().filter(|entry| entry.of == of).map_or(0, |entry| entry.times);
         let next = now + AFTER_FAILURE.delay(before, jitter);
-        self.last = Some(Entry { of, times: before + 1, message, next });
+        self.last = Some(Entry { of, times: before + 1, message, at: now, next });
     }
 
     /// The last failure, if it was for this value.
@@ -68,6 +69,12 @@ impl<T: PartialEq> Failures<T> {
         let entry = self.last.as_ref().filter(|entry| entry.of == *desired)?;
         let rest = Some(entry.next.saturating_duration_since(now)).filter(|rest| !rest.is_zero());
         Some(Failed { times: entry.times, message: entry.message.clone(), rest })
+    }
+
+    /// The time since the last failure, if this value has failed at least `times` times.
+    pub fn elapsed(&self, desired: &T, times: u32, now: Instant) -> Option<Duration> {
+        let entry = self.last.as_ref().filter(|entry| entry.of == *desired && entry.times >= times)?;
+        Some(now.saturating_duration_since(entry.at))
     }
 
     pub fn forget(&mut self) {

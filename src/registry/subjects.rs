@@ -77,9 +77,9 @@ impl Client {
         self.listed(&format!("latestOnly=true&offset={offset}&limit={limit}{prefix}")).await
     }
 
-    /// Every version of every subject, including soft-deleted ones.
+    /// Every version that Karapace has. Its release 6.2.0 inverts `deleted`, so this includes the soft-deleted ones.
     pub(crate) async fn all_versions(&self) -> Result<Vec<Stored>, RegistryError> {
-        self.listed("deleted=true").await
+        self.listed("deleted=false").await
     }
 
     async fn listed(&self, query: &str) -> Result<Vec<Stored>, RegistryError> {

@@ -190,7 +190,7 @@ These codes appear only on resources:
 
 | code | meaning | what to do |
 |---|---|---|
-| `RegistryIgnoredChange` | the registry treats this schema as identical to the latest version although the text differs, for example in doc, aliases or an enum default | combine the edit with another change, such as a new field |
+| `RegistryIgnoredChange` | the registry treats this schema as identical to the latest version although the text differs, for example in doc, aliases or an enum default; or it dropped the metadata or rules | combine the edit with another change, such as a new field |
 | `VerdictsDiffer` | the registry and the operator disagree, and the registry's verdict was used | review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass |
 | `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
 | `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](clients.md) |
@@ -198,6 +198,7 @@ These codes appear only on resources:
 | `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
 | `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
 | `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](levels.md#inherited-settings-on-confluent) |
+| `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](operations.md#without-cluster-rights) |
 | `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
 ";

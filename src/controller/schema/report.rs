@@ -125,6 +125,9 @@ fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaS
         let rest = observed.failed.as_ref().and_then(|failed| failed.rest);
         return Action::requeue(rest.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY));
     }
+    if let (Plan::Blocked(Blocked::TimesOut), Some(pause)) = (plan, observed.inputs.timeout_pause) {
+        return Action::requeue(pause);
+    }
     // Watches usually trigger sooner, but do not cover subjects that others register, or indirect references.
     let is_following = matches!(plan, Plan::InSync(_)) && observed.inputs.is_following();
     if is_following || matches!(plan, Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. }))) {

@@ -220,7 +220,7 @@ async fn contract_to_send(
     target: &Target,
     latest: Option<Version>,
 ) -> Result<Contract, RegistryFailure> {
-    let kept = observed.contract.undeclared.as_deref().unwrap_or_default();
+    let kept = &observed.contract.undeclared;
     Ok(match latest {
         _ if target.contract.is_empty() || !target.session.connection.client.has_settings() => Contract::new(),
         Some(latest) => contract::completed(&target.contract, &target.stored_contract(latest).await?, kept),

@@ -4,10 +4,10 @@
 //! declares are compared, and the subject's default and override settings add entries to every version.
 
 use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
 
 use crate::api::SchemaSpec;
 use crate::compat::diff::Changes;
-use crate::reconcile::conditions::one_line;
 use crate::registry::contract::{Contract, normalized};
 use crate::registry::settings::Settings;
 
@@ -31,9 +31,10 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Its name in `status.undeclaredEntries`, such as `metadata.properties.owner`.
-    pub fn path(&self) -> String {
-        one_line(&format!("{}.{}.{}", self.field, self.part, self.name), 200)
+    /// Its name in `status.declaredEntries`.
+    fn digest(&self) -> String {
+        let path = format!("{}.{}.{}", self.field, self.part, self.name);
+        Sha256::digest(path).iter().take(4).map(|byte| format!("{byte:02x}")).collect()
     }
 
     pub fn is_rule(&self) -> bool {
@@ -194,19 +195,26 @@ impl Difference {
     }
 }
 
-/// The entries of `stored` that a resource keeps without declaring them, because they were there before it.
-/// `recorded` limits them to those in status. A setting that names a property or rule supplies it instead.
-pub fn undeclared(
-    declared: &Contract,
-    stored: &Contract,
-    settings: &Settings,
-    recorded: Option<&[String]>,
-) -> Vec<Entry> {
+/// `status.declaredEntries`.
+pub fn record(declared: &Contract) -> Option<String> {
+    (!declared.is_empty()).then(|| entries(declared).iter().map(Entry::digest).collect::<Vec<_>>().join(" "))
+}
+
+/// Those of `undeclared` that the applied version had too, and that its spec, of this `record`, did not declare.
+pub fn inherited(mut undeclared: Vec<Entry>, applied: &Contract, record: &str) -> Vec<Entry> {
+    let applied = entries(applied);
+    undeclared.retain(|entry| entry.find_in(&applied).is_some() && !record.contains(&entry.digest()));
+    undeclared
+}
+
+/// The entries of `stored` that the spec neither declares nor clears. A setting that names a property or rule supplies
+/// it instead.
+pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -> Vec<Entry> {
     let mut difference = Difference::of(declared, stored, settings);
     let tags: Vec<_> = difference.extra.extract_if(.., |entry| entry.part == "tags").collect();
     difference.ignore_outdated_settings(settings);
     let mut all = [tags, difference.extra].concat();
-    all.retain(|entry| !is_cleared(declared, entry) && recorded.is_none_or(|paths| paths.contains(&entry.path())));
+    all.retain(|entry| !is_cleared(declared, entry));
     all
 }
 

@@ -81,18 +81,17 @@ fn an_edit_undoes_only_what_another_client_changed() {
 }
 
 #[rstest]
-#[case::new_resource(json!({"a": "2"}), None, json!({"a": "2", "team": "x"}))]
-#[case::recorded(json!({"a": "2"}), Some("metadata.properties.team"), json!({"a": "2", "team": "x"}))]
-#[case::removed_by_an_edit(json!({"a": "2"}), Some("metadata.properties.other"), json!({"a": "2"}))]
-#[case::cleared(json!({}), Some("metadata.properties.team"), json!({}))]
+#[case::never_declared(json!({"a": "2"}), json!({"a": "1"}), json!({"a": "2", "team": "x"}))]
+#[case::removed_by_an_edit(json!({"a": "2"}), json!({"a": "1", "team": "x"}), json!({"a": "2"}))]
+#[case::cleared(json!({}), json!({"a": "1"}), json!({}))]
 fn the_next_version_keeps_undeclared_entries(
     #[case] properties: Value,
-    #[case] recorded: Option<&str>,
+    #[case] before: Value,
     #[case] expected: Value,
 ) {
     let declared = contract(json!({"metadata": {"properties": properties}}));
-    let recorded = recorded.map(|path| vec![path.to_owned()]);
-    let kept = undeclared(&declared, &stored(), &Settings::new(), recorded.as_deref());
+    let before = record(&contract(json!({"metadata": {"properties": before}}))).unwrap();
+    let kept = inherited(undeclared(&declared, &stored(), &Settings::new()), &stored(), &before);
     let expected = json!({"metadata": {"properties": expected, "tags": {"id": ["A", "B"]}}});
     assert_eq!(completed(&declared, &stored(), &kept), contract(expected));
 }

@@ -3,9 +3,9 @@
 
 use super::canonical::form_in;
 use super::contract::{self, Difference, Entry};
-use super::observed::Observed;
+use super::observed::{Applied, Observed};
 use super::target::Target;
-use crate::api::{Adoption, MAX_UNDECLARED_ENTRIES};
+use crate::api::{Adoption, DriftPolicy};
 use crate::reconcile::error::RegistryFailure;
 use crate::reconcile::history::references::{self, borrowed};
 use crate::registry::Stored;
@@ -88,8 +88,7 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 
 /// Compares a version's contract with the declared one. Makes no request if the Schema declares none.
 ///
-/// An entry that the spec lacks was removed by an edit, or added by another client, and so counts. It does not count
-/// if it was there before this resource, or in the version of an unchanged spec, where an earlier setting put it.
+/// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
 pub async fn compare_contract(
     observed: &Observed,
     target: &Target,
@@ -104,9 +103,13 @@ pub async fn compare_contract(
     let settings = connection.track(connection.client.effective_settings(&target.subject).await)?;
     let is_manifest = observed.last_applied.is_none() && target.session.env.assumes_ownership;
     let is_new = observed.last_applied.is_none() && !is_manifest;
-    let recorded = (!is_new).then_some(observed.contract.recorded_undeclared.as_slice());
-    let mut undeclared = contract::undeclared(declared, &stored, &settings, recorded);
-    undeclared.truncate(MAX_UNDECLARED_ENTRIES);
+    let undeclared = contract::undeclared(declared, &stored, &settings);
+    let undeclared = match &observed.last_applied {
+        Some(applied) if !undeclared.is_empty() => inherited(observed, target, applied, undeclared).await?,
+        // Without a status, the manifest may just have been edited to remove them.
+        None if is_manifest && observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
+        _ => undeclared,
+    };
     let mut difference = Difference::of(declared, &stored, &settings);
     difference.extra.retain(|entry| !undeclared.contains(entry));
     match &observed.last_applied {
@@ -125,4 +128,27 @@ pub async fn compare_contract(
         found.is_dropped = !connection.track(connection.client.is_known_to_store_rules(rule_type).await)?;
     }
     Ok(found)
+}
+
+/// Those of `undeclared` that this resource has found in the subject, and never declared.
+async fn inherited(
+    observed: &Observed,
+    target: &Target,
+    applied: &Applied,
+    undeclared: Vec<Entry>,
+) -> Result<Vec<Entry>, RegistryFailure> {
+    let record = observed.contract.recorded.as_deref();
+    let is_known = record.is_some() || !observed.is_pending() || removes_nothing(target, applied).await?;
+    if !is_known {
+        return Ok(Vec::new());
+    }
+    Ok(contract::inherited(undeclared, &target.stored_contract(applied.version).await?, record.unwrap_or_default()))
+}
+
+/// Whether the applied spec had the same contract as the current one, or none.
+async fn removes_nothing(target: &Target, applied: &Applied) -> Result<bool, RegistryFailure> {
+    let Some(stored) = target.version(applied.version).await? else { return Ok(false) };
+    let Some(form) = form_in(target, &stored).await else { return Ok(false) };
+    let was = |contract| form.clone().with_contract(contract).has_fingerprint(applied.fingerprint.as_str());
+    Ok(was(target.contract.clone()) || was(Contract::new()))
 }

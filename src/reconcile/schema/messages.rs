@@ -112,6 +112,10 @@ fn in_sync(observed: &Observed, why: InSync) -> String {
              schema is version {}",
             applied.version
         ),
+        (InSync::LatestToRegistry, _) if !observed.contract.difference.is_empty() => format!(
+            "registered as {latest} of subject {subject}, but without all of {}; see status.advice",
+            observed.contract.difference.fields()
+        ),
         (InSync::LatestToRegistry, _) => format!(
             "registry {:?} treats this schema as identical to {latest} of subject {subject} and did not store the \
              edit; see status.advice",
@@ -408,10 +412,13 @@ fn blocked(observed: &Observed, blocked: &Blocked) -> String {
             to_merge(observed)
         ),
         Blocked::TimesOut => format!(
-            "registry {:?} timed out twice on this schema and stored nothing, so it is not sent again; change the \
-             schema (Karapace hangs on an escaped quote in a Protobuf option), or set the annotation \
-             schemaregistrar.dev/reconcile-requested-at to retry",
-            observed.registry_name
+            "registry {:?} timed out twice on this schema and stored nothing, so {}, or set the annotation \
+             schemaregistrar.dev/reconcile-requested-at to retry now",
+            observed.registry_name,
+            match observed.inputs.timeout_pause {
+                Some(_) => "it is sent again only every 5 minutes; check the registry's log",
+                None => "it is not sent again; remove any escaped quote from its options, on which Karapace hangs",
+            }
         ),
         Blocked::LevelNotHeld { demanded: declared } if observed.settings.required_by.is_some() => format!(
             "{} requires {declared}, but the registry enforces {} and the operator cannot check this change itself; make the two levels equal",
@@ -586,8 +593,9 @@ pub fn registry_ignored_change(observed: &Observed) -> Option<String> {
     if !difference.is_empty() {
         let entries: Vec<_> = difference.entries().map(Entry::describe).collect();
         return Some(format!(
-            "registry {registry:?} did not store {} of {}; metadata needs Confluent 7.4, and rules need Confluent \
-             Enterprise or Cloud; they are sent again with the next version",
+            "the latest version lacks {} of {}, because registry {registry:?} dropped that or the version was adopted \
+             without it; it is sent with the next version; metadata needs Confluent 7.4, and rules need Confluent \
+             Enterprise or Cloud",
             listed(&entries),
             difference.fields()
         ));

@@ -17,7 +17,7 @@ use super::resolve::{self, Unresolved};
 use super::state::{ReadForm, SchemaState};
 use super::status::{applied_from, is_unsettled as is_unsettled_status};
 use super::target::Target;
-use super::{advice, evaluate, levels, migrate, normalize, referents, timeouts};
+use super::{advice, contract, evaluate, levels, migrate, normalize, referents, timeouts};
 use crate::api::{
     DeletionPolicy, DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType,
     SubjectConfig, VerdictChoice, condition, find_condition,
@@ -94,7 +94,11 @@ pub async fn observe(
             override_record: before.last_override.clone(),
             ..SettingsState::default()
         },
-        contract: ContractState { recorded_undeclared: before.undeclared_entries.clone(), ..ContractState::default() },
+        contract: ContractState {
+            recorded: before.declared_entries.clone().or(before.last_applied.is_none().then(String::new)),
+            declared: contract::record(&contract::declared(&schema.spec)),
+            ..ContractState::default()
+        },
         provenance,
         unread_write: None,
         missing: None,
@@ -163,10 +167,10 @@ pub async fn observe(
         (observed.settings.is_replica, observed.spec.drift_policy, observed.last_applied) =
             (true, DriftPolicy::Ignore, None);
     }
-    observed.inputs.times_out = timeouts::is_exhausted(&observed, &state.own);
+    timeouts::observe(&mut observed, session.server.implementation, &state.own);
     let is_key = crate::compat::advice::names_a_key(subject.as_str())
         || schema.spec.subject_naming.as_ref().is_some_and(|it| it.role == RecordRole::Key);
-    let contract = crate::reconcile::schema::contract::declared(&schema.spec);
+    let contract = contract::declared(&schema.spec);
     let candidate = Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize };
     let mut target = Target {
         session,

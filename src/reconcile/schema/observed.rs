@@ -109,10 +109,12 @@ pub struct ContractState {
     pub(crate) difference: Difference,
     /// The part of the difference that another client caused.
     pub(crate) lost: Difference,
-    /// `status.undeclaredEntries`.
-    pub(crate) recorded_undeclared: Vec<String>,
-    /// Those that the latest version has, if it was read.
-    pub(crate) undeclared: Option<Vec<Entry>>,
+    /// `status.declaredEntries`. None if the applied spec had no contract, or the CRD lacks the field.
+    pub(crate) recorded: Option<String>,
+    /// The value of that field for the current spec.
+    pub(crate) declared: Option<String>,
+    /// The entries of the latest version that the next one keeps without declaring them.
+    pub(crate) undeclared: Vec<Entry>,
 }
 
 /// The declared levels and settings of a Schema's subject, and their state in the registry.
@@ -171,6 +173,8 @@ pub struct Inputs {
     pub(crate) resolved: Option<Vec<ReferenceStatus>>,
     /// Whether requests with this text keep timing out, so that it is no longer sent.
     pub(crate) times_out: bool,
+    /// The time until it is sent again all the same. None if it never is.
+    pub(crate) timeout_pause: Option<Duration>,
     /// The format as which the registry has, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
     /// None if the dependents were not evaluated.

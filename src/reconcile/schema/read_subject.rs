@@ -127,7 +127,7 @@ async fn locate(
         is_taken if is_taken || was_registered => Sameness::SameToRegistry,
         _ => Sameness::Other,
     };
-    (observed.contract.difference, observed.contract.undeclared) = (contract.difference, Some(contract.undeclared));
+    (observed.contract.difference, observed.contract.undeclared) = (contract.difference, contract.undeclared);
     let latest = Latest {
         version: stored.version,
         id: stored.id,

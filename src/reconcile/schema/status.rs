@@ -2,7 +2,6 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
-use super::contract::Entry;
 use super::decision::{Blocked, InSync, Plan, Refused, Wait};
 use super::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView, Sameness};
 use super::{advice, messages, status};
@@ -92,10 +91,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             Some(_) => observed.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
             None => before.inherited_settings.clone(),
         },
-        undeclared_entries: match observed.contract.undeclared.as_ref().filter(|_| is_applied) {
-            Some(all) => all.iter().map(Entry::path).collect(),
-            None => before.undeclared_entries.clone(),
-        },
+        declared_entries: if is_applied { &observed.contract.declared } else { &before.declared_entries }.clone(),
         config_map_version: observed.inputs.config_map_version.clone(),
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,

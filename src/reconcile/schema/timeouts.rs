@@ -1,16 +1,19 @@
 //! Stops sending a schema that makes requests time out. Some texts block a whole registry while it parses them.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use tokio::time::Instant;
 
 use super::decision::{Blocked, Plan};
 use super::observed::Observed;
 use super::state::SchemaState;
-use crate::registry::{Cause, RegistryError};
+use crate::api::SchemaType;
+use crate::registry::{Cause, Implementation, RegistryError};
 
 /// One timeout may be an outage. Each request follows reads that succeeded, so two are hardly a coincidence.
 const MAX_TIMEOUTS: u32 = 2;
+const PAUSE: Duration = Duration::from_secs(300);
 
 /// Whether a lookup or check of this reconcile timed out, or a write that timed out was never stored.
 #[derive(Debug, Default)]
@@ -29,12 +32,18 @@ impl TimedOut {
     }
 }
 
-/// Whether the spec must not be sent until it is edited, its registry resource is, or a user requests it.
-pub fn is_exhausted(observed: &Observed, state: &SchemaState) -> bool {
-    state
-        .timeouts
-        .of(&(state.text_digest, observed.generation), Instant::now())
-        .is_some_and(|it| it.times >= MAX_TIMEOUTS)
+/// Decides whether the spec may be sent. An edit of it or of its registry resource, or a user's request, always permits it.
+pub fn observe(observed: &mut Observed, product: Implementation, state: &SchemaState) {
+    let key = (state.text_digest, observed.generation);
+    let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
+    let may_freeze = product == Implementation::Karapace && observed.spec.schema_type == SchemaType::Protobuf;
+    (observed.inputs.times_out, observed.inputs.timeout_pause) = pause(since_last, may_freeze);
+}
+
+/// Whether to hold a text back, and for how long. Elsewhere than on Karapace the cause is more often an outage, which ends.
+fn pause(since_last: Option<Duration>, may_freeze: bool) -> (bool, Option<Duration>) {
+    let left = since_last.filter(|_| !may_freeze).and_then(|elapsed| PAUSE.checked_sub(elapsed));
+    (since_last.is_some() && (may_freeze || left.is_some()), left)
 }
 
 /// Counts a timeout of this reconcile. A result that was reached without one resets the count.
@@ -47,5 +56,24 @@ pub fn count(timed_out: &TimedOut, observed: &Observed, plan: &Plan, state: &mut
         state.timeouts.add((state.text_digest, observed.generation), String::new(), Instant::now(), 0.0);
     } else if is_result && !observed.inputs.times_out {
         state.timeouts.forget();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[rstest::rstest]
+    #[case::fewer_than_two(None, true, false, None)]
+    #[case::recently(Some(100), false, true, Some(200))]
+    #[case::after_the_pause(Some(301), false, false, None)]
+    #[case::may_freeze_the_registry(Some(9000), true, true, None)]
+    fn a_text_is_held_back(
+        #[case] seconds: Option<u64>,
+        #[case] may_freeze: bool,
+        #[case] is_held: bool,
+        #[case] left: Option<u64>,
+    ) {
+        assert_eq!(pause(seconds.map(Duration::from_secs), may_freeze), (is_held, left.map(Duration::from_secs)));
     }
 }

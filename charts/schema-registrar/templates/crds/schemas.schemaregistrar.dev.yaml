@@ -850,6 +850,13 @@ spec:
                 description: The resourceVersion of the schemaFrom ConfigMap that this status describes.
                 maxLength: 64
                 type: string
+              declaredEntries:
+                description: >-
+                  Digests of the names of the metadata entries and rules that were last applied.
+                  An entry that is removed from the spec is removed from the next version, and all
+                  others are kept.
+                maxLength: 65536
+                type: string
               id:
                 description: >-
                   The registry's id of the latest version, which every message written with it
@@ -998,16 +1005,6 @@ spec:
                 description: The resolved subject.
                 maxLength: 1024
                 type: string
-              undeclaredEntries:
-                description: >-
-                  Undeclared entries of metadata and ruleSet. The subject had them before this
-                  resource existed, so new versions keep them. To manage one, declare it.
-                items:
-                  description: An entry, such as metadata.properties.owner.
-                  maxLength: 200
-                  type: string
-                maxItems: 32
-                type: array
             type: object
         required:
         - spec
