@@ -59,15 +59,18 @@ async fn a_write_that_timed_out_twice_is_not_sent_again_until_something_changes(
     stage.connect(json!({"driftCheckSeconds": 5, "limits": {"timeoutSeconds": 3}})).await;
     fake.fail(REGISTER, usize::MAX, Fault::NeverAnswer);
 
-    stage.apply(&stage.schema("orders", V1)).await;
+    let text = r#"syntax = "proto3"; message Label { string mark = 1; }"#;
+    stage.apply_schema("orders", text, json!({"schemaType": "PROTOBUF"})).await;
 
     let stalled = stage.until_message("Schema", "orders", "timed out twice").await;
-    assert!(stalled.is("Stalled"), "{stalled}");
+    assert!(stalled.is("Stalled") && stalled.message().contains("not sent again"), "{stalled}");
     fake.heal();
     stage.register("others", WITH_COUPON, 1).await;
-    let checks = fake.count("GET /mode");
-    until("three drift checks", TIMEOUT, async || (fake.count("GET /mode") > checks + 3).then_some(()).ok_or("fewer"))
-        .await;
+    let checks = fake.count("GET /config");
+    until("three drift checks", TIMEOUT, async || {
+        (fake.count("GET /config") > checks + 3).then_some(()).ok_or("fewer")
+    })
+    .await;
     assert_eq!(fake.count(REGISTER), 3);
     stage.kubectl("annotate rschema orders schemaregistrar.dev/reconcile-requested-at=now").await;
     stage.until_version("orders", 1).await;

@@ -7,6 +7,7 @@ use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
 use super::stage::Stage;
 use super::world::{TIMEOUT, shared};
 use crate::harness::Registry;
+use crate::harness::workspace::Workspace;
 
 #[tokio::test]
 async fn nothing_is_written_or_reported_lost_while_karapace_replays() {
@@ -172,5 +173,22 @@ async fn one_failed_probe_does_not_hide_what_a_registry_is(
     stage.connect(json!({})).await;
 
     assert_eq!(stage.until_registry_is("default", "True", "Connected").await.text(field), expected);
+    stage.end().await;
+}
+
+#[tokio::test]
+async fn a_gateway_that_always_fails_detection_has_a_way_through() {
+    let fake = Fake::start(Flavour::Confluent).await;
+    let stage = Stage::bare(shared().await, "gateway", &fake.url()).await;
+    fake.fail("GET /v1/metadata/version", usize::MAX, Fault::Reply(Answer::empty(503)));
+    let workspace = Workspace::new();
+    workspace.write("a.avsc", V1);
+    workspace.expect(&format!("plan --registry {}", fake.url()), 3, "1 new").await;
+
+    stage.connect(json!({})).await;
+    stage.until_message("SchemaRegistry", "default", "set spec.implementation").await;
+    stage.connect(json!({"implementation": "Confluent"})).await;
+
+    stage.register("orders", V1, 1).await;
     stage.end().await;
 }

@@ -7,6 +7,7 @@ use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};
 
 use super::fake::{Fake, Flavour, engine};
+use super::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
 use super::stage::Stage;
 use super::world::{TIMEOUT, World};
 use crate::harness::until;
@@ -32,7 +33,7 @@ async fn an_upgrade_writes_nothing(#[case] flavour: Flavour, #[case] fixture: &s
     world.start_operator_again().await;
 
     let checks = 3 * resources.iter().filter(|it| it["kind"] == "SchemaRegistry").count();
-    until("three drift checks", TIMEOUT, async || (fake.count("GET /mode") > checks).then_some(()).ok_or("fewer"))
+    until("three drift checks", TIMEOUT, async || (fake.count("GET /config") > checks).then_some(()).ok_or("fewer"))
         .await;
     let log = fake.log();
     assert_eq!(log.iter().find(|it| it.request.is_write()).map(|it| &it.request.path), None);
@@ -88,4 +89,24 @@ async fn use_the_old_override_block(stage: &Stage<'_>, old: &Value) {
         stage.patch("Schema", names(old).1, json!({"spec": block})).await;
         assert_eq!(stage.until_version(names(old).1, 2).await.object["status"]["override"]["version"], 2);
     }
+}
+
+#[tokio::test]
+async fn contracts_work_until_the_definitions_are_upgraded() {
+    let (world, fake) = (World::start("old-definitions").await, Fake::start(Flavour::Confluent).await);
+    let field = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/declaredEntries";
+    let patch = format!("--patch={}", json!([{"op": "remove", "path": field}]));
+    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
+    let stage = Stage::bare(&world, "old-definitions", &fake.url()).await;
+    stage.connect(json!({})).await;
+    let (subject, tags) = (stage.subject("orders"), json!({"Order": ["PII"], "Order.id": ["KEY"]}));
+    stage.registry.post(&subject, json!({"schema": V1, "metadata": {"tags": tags}})).await.ok();
+
+    for (text, version) in [(V1, 1), (WITH_COUPON, 2), (WITH_CURRENCY_FIXED, 3)] {
+        stage.apply_schema("orders", text, json!({"metadata": {"tags": {"Order.id": ["KEY"]}}})).await;
+
+        assert!(stage.until_version("orders", version).await.object["status"]["declaredEntries"].is_null());
+        assert_eq!(stage.registry.version(&subject, version).await.unwrap()["metadata"]["tags"], tags);
+    }
+    stage.end_without_vetting().await;
 }

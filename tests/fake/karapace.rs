@@ -102,9 +102,10 @@ fn all_versions(store: &Store, request: &Request) -> Answer {
         (body["schemaType"], body["references"]) = (json!(entry.schema_type), body["references"].take());
         body
     };
-    // A soft-deleted subject is never listed.
-    let all = store.everything().filter(|(subject, _)| store.is_live(subject));
-    Answer::ok(all.filter(|(_, entry)| request.flag("deleted") || !entry.deleted).map(listed).collect())
+    // The flag is inverted.
+    Answer::ok(
+        store.everything().filter(|(_, entry)| !(request.flag("deleted") && entry.deleted)).map(listed).collect(),
+    )
 }
 
 fn versions(store: &Store, request: &Request, subject: &str) -> Answered {

@@ -32,6 +32,30 @@ async fn a_deleted_namespace_is_reported_and_the_others_are_served() {
     until_metric(&operator, "namespace_forbidden{namespace=\"removed\"}", 1.0).await;
 }
 
+#[tokio::test]
+async fn an_owner_that_cannot_be_listed_keeps_its_subject() {
+    let (site, both) = site_with("rival", "unlisted").await;
+    let in_unlisted = async |line: &str, stdin: &str| site.kubectl(&format!("{line} -n unlisted"), stdin).await.ok();
+    let spec = json!({"urls": [site.fake.url()]});
+    let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry", "metadata": {"name": "default"}, "spec": spec});
+    in_unlisted("apply -f-", &registry.to_string()).await;
+    in_unlisted("apply -f-", &manifest("a", "", &record("R", "id:int"))).await;
+    let operator = site.start(&["--namespaced", &both]).await;
+    in_unlisted("wait --for=condition=Ready rschema/a", "").await;
+    // Creation times have a resolution of one second.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    site.kubectl("apply -f-", &manifest("a", "adoption: Update", &record("R", "id:long"))).await.ok();
+    site.until("a", "SubjectConflict").await;
+    drop(operator);
+
+    in_unlisted("delete rolebinding --all", "").await;
+    let _operator = site.start(&["--namespaced", &both]).await;
+
+    site.kubectl("apply -f-", &manifest("a", "adoption: Update", &record("R", "id:double"))).await.ok();
+    site.until("a", "SubjectConflict").await;
+    assert_eq!(site.fake.backup().live("a").count(), 1);
+}
+
 /// Ends the list of the namespace `quick` between two pages of the other namespace's.
 async fn forward_slowly(request: axum::extract::Request, client: kube::Client) -> axum::response::Response {
     let uri = request.uri().to_string();

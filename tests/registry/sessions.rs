@@ -30,7 +30,6 @@ async fn differences(flavour: Flavour, recording: &str) -> Vec<String> {
         let Exchange(method, path, body, status, recorded) = serde_json::from_str(text).expect("an exchange");
         let answer = fake.behind(&method, &path, body);
         let given = essence(answer.status, &answer.body);
-        let recorded = if status < 400 { essence(status, recorded.to_string().as_bytes()) } else { recorded };
         let (given, recorded) = (comparable(&path, given), comparable(&path, recorded));
         if (answer.status, &given) != (status, &recorded) {
             let (given, recorded) = (without(&given, &recorded), without(&recorded, &given));

@@ -122,3 +122,32 @@ async fn default_metadata_is_no_difference_from_the_spec() {
     assert_eq!(stage.writes().await, 1);
     stage.end_without_vetting().await;
 }
+
+#[rstest::rstest]
+#[case::from_the_start("start", json!({"metadata": {"tags": {"Order.id": ["KEY"]}}}))]
+#[case::later("later", json!({}))]
+#[case::beside_properties("beside", json!({"metadata": {"properties": {"owner": "a"}}}))]
+#[tokio::test]
+async fn declaring_tags_keeps_those_that_the_resource_never_declared(#[case] name: &str, #[case] first: Value) {
+    let Some(stage) = Stage::with(&format!("adopted-tag-{name}"), Feature::Metadata).await else { return };
+    let subject = stage.subject("orders");
+    let theirs = json!({"properties": {"owner": "a"}, "tags": {"Order": ["PII"], "Order.id": ["KEY"]}});
+    stage.registry.post(&subject, json!({"schema": V1, "metadata": theirs})).await.ok();
+    stage.apply_schema("orders", V1, first).await;
+    stage.until_version("orders", 1).await;
+
+    for (tags, version) in [(json!({"Order.id": ["ID"], "Order.coupon": ["NEW"]}), 2), (json!({"Order.id": ["ID"]}), 3)]
+    {
+        stage.apply_schema("orders", WITH_COUPON, json!({"metadata": {"tags": tags}})).await;
+
+        assert_eq!(stage.until_version("orders", version).await.advice("RegistryIgnoredChange"), None);
+        let mut expected = tags;
+        expected["Order"] = json!(["PII"]);
+        assert_eq!(stage.registry.version(&subject, version).await.unwrap()["metadata"]["tags"], expected);
+    }
+    let workspace = Workspace::new();
+    workspace.write("a.yaml", manifest(&subject, "metadata: {tags: {Order.id: [ID]}}", WITH_COUPON));
+    workspace.commit();
+    workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+    stage.end_without_vetting().await;
+}

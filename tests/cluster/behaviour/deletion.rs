@@ -28,6 +28,7 @@ async fn dependents_are_deleted_first(#[values("SoftDelete", "HardDelete")] poli
     stage.until_message("Schema", "orders", &format!("referenced by {:?}", stage.subject("list"))).await;
     stage.delete("Schema", "list").await;
     stage.until_event("Schema", "orders", "Normal CleanedUp").await;
+    stage.kubectl("wait --for=delete rschema/orders --timeout=90s").await;
     let prefix = stage.subject("");
     let with_deleted = stage.registry.get(&format!("/subjects?deleted=true&limit=100000&subjectPrefix={prefix}")).await;
     for subject in ["orders", "list"].map(|it| stage.subject(it)) {
@@ -92,9 +93,9 @@ async fn a_claim_from_another_namespace_counts_after_the_registry_resource_is_de
     staying.until_schema_is("orders", "False", "SubjectConflict").await;
 
     leaving.delete("SchemaRegistry", "default").await;
-    staying.until_version("orders", 1).await;
     leaving.delete("Schema", "orders").await;
 
     assert_eq!(staying.registry.versions(&subject).await, [1]);
+    staying.until_version("orders", 1).await;
     tokio::join!(leaving.end(), staying.end());
 }

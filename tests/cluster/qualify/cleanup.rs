@@ -9,6 +9,8 @@ use crate::fake::Request;
 use crate::orders::V1;
 use crate::plain::{Plain, encoded};
 
+const ADVICE: &str = "the tests change global settings, so run them on a registry that nobody uses";
+
 /// The global settings of a registry without subjects.
 pub struct Initial {
     config: Value,
@@ -19,9 +21,15 @@ impl Initial {
     pub async fn of_empty(registry: &Plain) -> Result<Initial, String> {
         if let Some(first) = subjects(registry).await?.first() {
             return Err(format!(
-                "the registry is not empty: it has the subject {first:?}, which may be soft-deleted; the tests change \
-                 global settings, so run them on a registry that nobody uses"
+                "the registry is not empty: it has the subject {first:?}, perhaps soft-deleted; {ADVICE}"
             ));
+        }
+        // Apicurio lists one group, and its groups share the global level.
+        if let Some((root, _)) = registry.url().split_once("/apis/ccompat") {
+            let found = Plain::new(root).send(Method::GET, "/apis/registry/v3/search/artifacts?limit=1", None).await;
+            if found.body["count"].as_u64().is_some_and(|count| count > 0) {
+                return Err(format!("the registry is not empty: another group has artifacts; {ADVICE}"));
+            }
         }
         let read = async |path| registry.send(Method::GET, path, None).await.body;
         let (config, mode) = (read("/config").await, read("/mode").await);

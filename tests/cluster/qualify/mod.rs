@@ -79,6 +79,8 @@ async fn run(url: &str, filter: &str, recording: Option<&Path>) -> Result<Result
         registry.put("/config", json!({"compatibility": "BACKWARD"})).await;
         results.add(&batch, &proxy.url()).await;
         initial.restore(&registry, proxy.take_written()).await;
+        // The clean-up's own writes need none.
+        proxy.take_written();
         if results.is_interrupted {
             break;
         }

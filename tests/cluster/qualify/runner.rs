@@ -4,6 +4,7 @@ use std::process::Stdio;
 
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::Command;
+use tokio::signal::unix::{SignalKind, signal};
 
 use super::say;
 use crate::features::SKIPPED;
@@ -47,6 +48,7 @@ impl Results {
         let mut lines = BufReader::new(child.stdout.take().expect("it is piped")).lines();
         let (mut unfinished, mut details) = (tests.len(), String::new());
         let notes = || std::fs::read_to_string(&log).unwrap_or_default();
+        let mut terminated = signal(SignalKind::terminate()).expect("a signal handler");
         let read = async {
             while let Ok(Some(line)) = lines.next_line().await {
                 match line.strip_prefix("test ").and_then(|rest| rest.split_once(" ... ")) {
@@ -61,6 +63,7 @@ impl Results {
         self.is_interrupted = tokio::select! {
             () = read => false,
             _ = tokio::signal::ctrl_c() => true,
+            _ = terminated.recv() => true,
         };
         if self.is_interrupted {
             say("interrupted; cleaning up");
