@@ -78,7 +78,7 @@ async fn metadata_edits_of_a_respelled_schema_are_written_once() {
     stage.end_without_vetting().await;
 }
 
-/// Karapace stores a text in only one format.
+/// Karapace stores a text in only one format, and Apicurio guesses the format from the text.
 #[tokio::test]
 async fn a_json_schema_with_the_text_of_an_avro_schema_is_never_stored_as_avro() {
     let stage = Stage::new("same-text").await;
@@ -89,9 +89,9 @@ async fn a_json_schema_with_the_text_of_an_avro_schema_is_never_stored_as_avro()
 
     let judged = stage.until("Schema", "json", "judged", TIMEOUT, |it| it.is("Ready") || it.is("Stalled")).await;
     if !judged.is("Ready") {
-        let addition = judged.message().split_once("; add ").and_then(|it| it.1.split_once(" to this schema"));
-        let (addition, _) = addition.unwrap_or_else(|| panic!("it names no way out: {judged}"));
-        stage.apply_schema("json", &text.replace('{', &format!("{{{addition},")), json!({"schemaType": "JSON"})).await;
+        assert!(judged.reason() == "InvalidSchema" && judged.message().contains("$schema"), "{judged}");
+        let declared = r#"{"$schema":"http://json-schema.org/draft-07/schema#","type":"string"}"#;
+        stage.apply_schema("json", declared, json!({"schemaType": "JSON"})).await;
     }
     stage.until_version("json", 1).await;
     assert_eq!(stage.registry.version(&stage.subject("json"), 1).await.unwrap()["schemaType"], "JSON");

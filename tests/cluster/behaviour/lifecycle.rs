@@ -204,7 +204,7 @@ async fn another_schema_type_is_rejected_under_a_level() {
 
 #[tokio::test]
 async fn an_observed_registry_gets_verdicts_and_no_write() {
-    let stage = Stage::new("observed").await;
+    let stage = Stage::new("observed-verdicts").await;
     let mut registry = stage.default_registry();
     stage.register("orders", V1, 1).await;
     registry["spec"]["management"] = json!("Observe");

@@ -41,7 +41,7 @@ async fn a_history_that_is_backward_at_each_step_may_break_backward_transitive()
 }
 
 #[rstest::rstest]
-#[case::json("JSON", r#"{"title": "Rejected", "type": "number"}"#, ("number", "boolean"))]
+#[case::json("JSON", r#"{"$schema": "http://json-schema.org/draft-07/schema#", "type": "number"}"#, ("number", "boolean"))]
 #[case::protobuf("PROTOBUF", r#"syntax = "proto3"; message Rejected { string a = 1; }"#, ("string", "int64"))]
 #[tokio::test]
 async fn a_change_of_type_is_rejected(#[case] format: &str, #[case] text: &str, #[case] edit: (&str, &str)) {

@@ -74,7 +74,9 @@ async fn serve(State(shared): State<Arc<Shared>>, request: axum::extract::Reques
     // In its own task, so that a write is recorded even if its client has gone.
     let forwarded = tokio::spawn(forward(shared, request)).await.expect("forwarding does not panic");
     forwarded.unwrap_or_else(|error| {
-        let message = format!("{:?}", error.without_url());
+        let error = error.without_url();
+        let causes = std::iter::successors(Some(&error as &dyn std::error::Error), |it| it.source());
+        let message = causes.last().map(ToString::to_string);
         (StatusCode::BAD_GATEWAY, json!({"message": message}).to_string()).into_response()
     })
 }
