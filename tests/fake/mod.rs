@@ -115,8 +115,7 @@ impl Fake {
     /// An empty registry.
     pub async fn start(flavour: Flavour) -> Fake {
         // An ephemeral port could go to another test while this server is stopped.
-        let listener =
-            TcpListener::bind(("127.0.0.1", crate::harness::free_port())).await.expect("a free port on loopback");
+        let listener = crate::harness::free_listener();
         let address = listener.local_addr().expect("a bound listener has an address");
         let inner = Inner {
             store: Store::new(),
@@ -142,8 +141,7 @@ impl Fake {
     /// Another node of the same registry: it has its own port, and shares the store, faults and log.
     pub async fn another_node(&self) -> Fake {
         // An ephemeral port could go to another test while this server is stopped.
-        let listener =
-            TcpListener::bind(("127.0.0.1", crate::harness::free_port())).await.expect("a free port on loopback");
+        let listener = crate::harness::free_listener();
         let address = listener.local_addr().expect("a bound listener has an address");
         let server = Mutex::new(Some(serve(listener, self.shared.clone())));
         Fake { flavour: self.flavour, address, shared: self.shared.clone(), server }

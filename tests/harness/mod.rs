@@ -42,7 +42,7 @@ pub use operator::Operator;
 pub use pki::{Identity, Pki};
 pub use process::Process;
 pub use registry::{Registry, Release, Request, Storage};
-pub use scratch::{Scratch, free_port};
+pub use scratch::{Scratch, free_listener, free_port};
 pub use security::{Auth, Role, Security, User};
 pub use tools::{Output, helm, helm_offline, kstatus, kubectl};
 pub use wait::until;

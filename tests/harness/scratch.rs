@@ -61,15 +61,27 @@ fn remove_abandoned(root: &Path) {
 /// It is below the ephemeral range, so that it stays free while a server restarts and a retrying client cannot connect
 /// to itself.
 pub fn free_port() -> u16 {
+    bind_free_port().local_addr().expect("it is bound").port()
+}
+
+/// A listener on such a port, for a server in this process. Closing and binding it again can fail, because a child
+/// process that starts meanwhile holds the socket for a moment.
+pub fn free_listener() -> tokio::net::TcpListener {
+    let listener = bind_free_port();
+    listener.set_nonblocking(true).and_then(|()| tokio::net::TcpListener::from_std(listener)).expect("a listener")
+}
+
+fn bind_free_port() -> TcpListener {
     const RANGE: std::ops::Range<u16> = 20_000..32_000;
     static TAKEN: Mutex<Option<HashSet<u16>>> = Mutex::new(None);
     let mut accepted = TAKEN.lock().expect("no panic while the ports were locked");
     let accepted = accepted.get_or_insert_default();
     for _ in RANGE {
         let port = fastrand::u16(RANGE);
-        if !accepted.contains(&port) && TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            accepted.insert(port);
-            return port;
+        if accepted.insert(port)
+            && let Ok(listener) = TcpListener::bind(("127.0.0.1", port))
+        {
+            return listener;
         }
     }
     panic!("no port of {RANGE:?} is free on 127.0.0.1");

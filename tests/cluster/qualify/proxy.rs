@@ -7,7 +7,6 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
-use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use url::Url;
 
@@ -43,8 +42,8 @@ impl Proxy {
             written: Mutex::default(),
             recording: records.then(Default::default),
         });
-        let port = harness::free_port();
-        let listener = TcpListener::bind(("127.0.0.1", port)).await.expect("the port is free");
+        let listener = harness::free_listener();
+        let port = listener.local_addr().expect("it is bound").port();
         let app = Router::new().fallback(serve).with_state(shared.clone());
         let server = tokio::spawn(async move { drop(axum::serve(listener, app).await) });
         Ok(Proxy { port, shared, server })
