@@ -89,12 +89,15 @@ async fn write(
     }
     let nothing_new = effect == Effect::None && state.own.unreported.is_none();
     let importance = if nothing_new { Importance::Current } else { Importance::ReportsWrite };
-    let told = applied_from(&status);
+    let reported = applied_from(&status);
     let written = status_write::write(&api, &schema.metadata, state.own.written.as_ref(), status, importance).await?;
     let Some(written) = written else { return Ok(false) };
     context.metrics.status_written("Schema");
     state.own.reverts.clear();
-    state.own.unreported.take_if(|applied| told.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
+    state
+        .own
+        .unreported
+        .take_if(|applied| reported.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
     // It is kept for every Schema, and a clone has no spare capacity.
     state.own.written = Some(crate::reconcile::written::Written { status: written.status.clone(), ..written });
     Ok(true)
