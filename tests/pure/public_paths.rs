@@ -1,15 +1,19 @@
-//! Every public path of release 0.1.0 still resolves. This file passes by compiling.
+//! Every released public path still resolves. This file passes by compiling.
 
 #![allow(unused_imports)]
 
 mod api {
     use schema_registrar::api::{
-        Acknowledgement, Adoption, AdviceStatus, CompatibilityStatus, DriftPolicy, GROUP, HistoryStatus,
-        HistoryViolation, ImplementationChoice, ImplementationStatus, LastApplied, Level, LevelStatus, LevelVerdict,
-        LevelVerdicts, Limits, Management, Mode, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, Reason, RegistryKind,
-        RegistryRef, Schema, SchemaRegistry, SchemaRegistrySpec, SchemaRegistryStatus, SchemaSpec, SchemaStatus,
-        SchemaType, SubjectConfig, SubjectConfigSpec, SubjectConfigStatus, UnknownWord, VerdictChoice, ViolationStatus,
-        crds, find_condition, to_yaml,
+        AccessRule, Acknowledgement, Adoption, AdviceStatus, Allow, AnyDeletionPolicy, Auth, BasicAuth, BearerAuth,
+        BrokenDependent, CaRef, CompatibilityStatus, ConfigDeletionPolicy, ContractRule, DataKind, DeletionPolicy,
+        DriftPolicy, Follow, GROUP, GlobalConfig, Header, HistoryStatus, HistoryViolation, ImplementationChoice,
+        ImplementationStatus, KeyRef, LabelOperator, LabelRequirement, LastApplied, Level, LevelStatus, LevelVerdict,
+        LevelVerdicts, Limits, LocalRef, ManagedKind, Management, Metadata, Mode, NamespaceSelector, NamingStrategy,
+        OAuth2, Override, OverrideStatus, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, Reason, RecordRole, ReferenceStatus,
+        RegistryKind, RegistryRef, Role, RuleSet, Schema, SchemaReference, SchemaRegistry, SchemaRegistrySpec,
+        SchemaRegistryStatus, SchemaSource, SchemaSpec, SchemaStatus, SchemaType, SubjectConfig, SubjectConfigSpec,
+        SubjectConfigStatus, SubjectNaming, Tls, UnknownWord, VerdictChoice, ViolationStatus, crds, find_condition,
+        to_yaml,
     };
 }
 
@@ -106,8 +110,8 @@ mod controller_schema_decision {
 
 mod controller_schema_observed {
     use schema_registrar::controller::schema::observed::{
-        Answer, Applied, ConfigSeen, EngineAnswer, Explained, Judged, Latest, Observed, Reading, RegistrySeen,
-        Sameness, Spec, Unread,
+        Answer, Applied, ConfigSeen, ContractState, EngineAnswer, Explained, Inputs, Judged, Latest, Observed,
+        Provenance, Reading, RegistrySeen, Sameness, SettingsState, Spec, Unread,
     };
 }
 
@@ -138,19 +142,23 @@ mod controller_trouble {
     use schema_registrar::controller::trouble::Trouble;
 }
 
+mod one_shot {
+    use schema_registrar::one_shot::{Duplicate, Manifests, Planned, plan};
+}
+
 mod registry {
     use schema_registrar::registry::{
         BaseUrl, BaseUrlError, Breaker, Bucket, CallCount, CallCounts, Candidate, Capabilities, Cause, Check, Client,
         ClientConfig, Comparison, DEFAULT_MAX_REPLY_BYTES, Facts, GlobalSettings, Implementation, LevelInForce,
         LevelSource, Lookup, Outcome, Permit, Permits, Placement, Priority, Problem, Refusal, Register, RegistryError,
-        Route, SetLevel, Stored, StoredReference, Unknown, Violation,
+        Rejection, Route, ServerInfo, SetLevel, Stored, StoredReference, Unknown, Violation,
     };
 }
 
 mod schema {
     use schema_registrar::schema::{
-        Fingerprint, Form, MAX_DEPTH, MAX_SUBJECT_BYTES, Reading, Reference, SchemaId, Subject, SubjectError,
-        TextError, Version, is_plainly_another_type,
+        CanonicalForm, Fingerprint, Form, MAX_DEPTH, MAX_SUBJECT_BYTES, Reading, Reference, SchemaId, Subject,
+        SubjectError, TextError, Version, is_plainly_another_type,
     };
 }
 
