@@ -19,6 +19,7 @@ pub mod compat;
 pub mod controller;
 mod reconcile;
 pub mod registry;
+mod released;
 pub mod schema;
 mod sync;
 pub mod telemetry;

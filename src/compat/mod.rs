@@ -8,8 +8,8 @@ pub(crate) mod explain;
 pub(crate) mod formats;
 pub mod hint;
 pub(crate) mod model;
-mod released;
 pub(crate) mod source;
 pub(crate) mod verdicts;
 
-pub use released::*;
+#[doc(hidden)]
+pub use crate::released::compat::*;

@@ -19,7 +19,6 @@ mod monitor;
 mod namespaces;
 mod packed;
 mod registry_state;
-mod released;
 mod run;
 pub mod schema;
 mod schema_registry;
@@ -31,8 +30,9 @@ mod triggers;
 mod watches;
 pub(crate) mod webhook;
 
+#[doc(hidden)]
+pub use crate::released::controller::*;
 pub(crate) use context::Options;
-pub use released::*;
 pub(crate) use run::run_with;
 pub use run::{Readiness, Settings, run};
 pub use stores::Scope;

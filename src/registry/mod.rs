@@ -23,7 +23,6 @@ pub(crate) mod oauth;
 mod probe;
 mod register;
 mod rejection;
-mod released;
 mod reply;
 mod server_info;
 pub(crate) mod settings;
@@ -33,6 +32,8 @@ pub(crate) mod tls;
 mod transport;
 mod wire;
 
+#[doc(hidden)]
+pub use crate::released::registry::*;
 pub use base_url::{BaseUrl, BaseUrlError};
 pub use breaker::Breaker;
 pub use calls::{CallCount, CallCounts, Outcome, Route};
@@ -45,6 +46,5 @@ pub use limits::{Bucket, Permit, Permits, Priority};
 pub(crate) use probe::Detection;
 pub use register::Register;
 pub use rejection::{Rejection, Violation};
-pub use released::*;
 pub use server_info::{Capabilities, Implementation, ServerInfo};
 pub use subjects::{Lookup, Stored, StoredReference};

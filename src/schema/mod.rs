@@ -9,18 +9,18 @@ pub mod json;
 pub(crate) mod json_text;
 pub mod protobuf;
 mod reference;
-mod released;
 pub(crate) mod sanitize;
 pub(crate) mod stack;
 mod subject;
 mod text;
 mod version;
 
+#[doc(hidden)]
+pub use crate::released::schema::*;
 pub(crate) use canonical::protobuf::{comment_hides_definitions, needs_normalize};
 pub use canonical::{CanonicalForm, Fingerprint};
 pub use detect::is_plainly_another_type;
 pub use reference::{Reading, Reference};
-pub use released::*;
 pub use subject::{MAX_SUBJECT_BYTES, Subject, SubjectError};
 pub use text::{MAX_DEPTH, TextError};
 pub use version::{SchemaId, Version};

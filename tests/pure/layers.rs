@@ -7,8 +7,8 @@ use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
 const LAYERS: &str = "sync backoff api schema compat::model compat::check compat::source compat::explain compat::formats \
-    compat::verdicts compat::hint compat::diff compat::advice compat::assess compat::released compat \
-    registry reconcile telemetry controller cli";
+    compat::verdicts compat::hint compat::diff compat::advice compat::assess compat \
+    registry reconcile telemetry controller cli released";
 
 struct Module {
     file: PathBuf,
@@ -22,6 +22,13 @@ impl Visit<'_> for Module {
         if !item.attrs.iter().any(|it| it.path().is_ident("cfg")) {
             self.children.extend(item.semi.map(|_| item.ident.to_string()));
             visit::visit_item_mod(self, item);
+        }
+    }
+
+    /// A hidden re-export is a released alias, which the module itself does not use.
+    fn visit_item_use(&mut self, item: &syn::ItemUse) {
+        if !item.attrs.iter().any(|it| it.meta.require_list().is_ok_and(|it| it.tokens.to_string() == "hidden")) {
+            visit::visit_item_use(self, item);
         }
     }
 

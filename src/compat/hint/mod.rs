@@ -6,7 +6,6 @@ mod candidates;
 pub(crate) mod json;
 pub(crate) mod model;
 pub(crate) mod protobuf;
-mod released;
 mod verify;
 mod violation_set;
 
@@ -17,7 +16,6 @@ use super::model::levels::Violation;
 use verify::{FixVerifier, VerifiedFix};
 
 pub use model::{Candidate, Older, Terms};
-pub use released::hints;
 
 /// Hints are skipped above this many independent violations: no single edit would help, and verification is slow.
 const MAX_VIOLATIONS: usize = 5_000;
@@ -64,3 +62,5 @@ fn best_hint(
 
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
+pub use crate::released::hint::*;

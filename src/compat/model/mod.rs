@@ -11,5 +11,4 @@ pub mod lists;
 pub mod names;
 pub mod operands;
 pub mod profile;
-pub mod released;
 pub mod rule;

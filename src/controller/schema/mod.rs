@@ -1,8 +1,8 @@
 //! The controller of `Schema`: observe, plan, apply, report.
 
 mod reconciler;
-mod released;
 mod report;
 
+#[doc(hidden)]
+pub use crate::released::schema_controller::*;
 pub use reconciler::reconcile;
-pub use released::*;

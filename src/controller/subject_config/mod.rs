@@ -1,8 +1,8 @@
 //! The controller of `SubjectConfig`: observe, plan, apply, report.
 
 mod reconciler;
-mod released;
 mod report;
 
+#[doc(hidden)]
+pub use crate::released::config_controller::*;
 pub use reconciler::reconcile;
-pub use released::*;

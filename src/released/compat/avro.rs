@@ -7,7 +7,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::AvroRules;
-use crate::compat::model::released::Difference;
+use crate::released::findings::Difference;
 use crate::schema::avro::Schema;
 
 /// Lists how the reader's schema differs from the writer's, in the registry's order.

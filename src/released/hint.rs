@@ -1,9 +1,9 @@
 //! Hints, as released in 0.1.0.
 
-use super::model::{Candidate, Older, Terms};
+use super::findings::Violation;
+use crate::compat::hint::model::{Candidate, Older, Terms};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::levels;
-use crate::compat::model::released::Violation;
 
 /// Returns a verified hint, if there is one, for each of the first `most` violations.
 pub fn hints(

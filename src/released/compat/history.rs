@@ -6,8 +6,8 @@ use crate::api::Level;
 use crate::compat::formats::{Parsed, Unreadable};
 use crate::compat::model::budget::Budget;
 use crate::compat::model::profile::{Policy, Profile};
-use crate::compat::model::released::Verdict;
 use crate::compat::verdicts;
+use crate::released::findings::Verdict;
 use crate::schema::Version;
 
 pub use crate::compat::verdicts::{Answer, Past};

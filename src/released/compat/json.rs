@@ -8,7 +8,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{JsonRules, Policy};
-use crate::compat::model::released::Difference;
+use crate::released::findings::Difference;
 use crate::schema::json::Schema;
 
 /// The result of a comparison.

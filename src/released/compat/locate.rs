@@ -3,7 +3,7 @@
 use crate::api::SchemaType;
 use crate::compat::explain::locate;
 use crate::compat::model::direction::Direction;
-use crate::compat::model::released::Difference;
+use crate::released::findings::Difference;
 
 pub use crate::compat::explain::locate::{Located, Side};
 

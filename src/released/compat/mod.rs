@@ -1,4 +1,4 @@
-//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+//! The released paths in `compat`.
 
 pub mod avro;
 pub mod engine;
@@ -8,16 +8,16 @@ pub mod levels;
 pub mod locate;
 pub mod protobuf;
 
-pub use super::model::direction::Direction;
-pub use super::model::finding::Failure;
-pub use super::model::impact::{Coverage as Taken, Impact as Harm};
-pub use super::model::profile::{
+pub use super::findings::Difference;
+pub use super::findings::facts::Facts;
+pub use crate::compat::model::direction::Direction;
+pub use crate::compat::model::finding::Failure;
+pub use crate::compat::model::impact::{Coverage as Taken, Impact as Harm};
+pub use crate::compat::model::profile::{
     ALL as PROFILES, APICURIO_3, AmbiguousField, AvroRules, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, JsonRules,
     KARAPACE_6, Oneof, Policy, Profile, ProtobufRules, REDPANDA_25,
 };
-pub use super::model::released::Difference;
-pub use super::model::released::facts::Facts;
-pub use super::model::rule::Rule;
+pub use crate::compat::model::rule::Rule;
 
 /// Structural diff.
 pub mod content {

@@ -2,11 +2,11 @@
 
 pub mod facts;
 
-use super::direction::Direction;
-use super::finding::{Finding, Unlisted};
-use super::impact::{Coverage, Impact};
-use super::levels;
-use super::rule::Rule;
+use crate::compat::model::direction::Direction;
+use crate::compat::model::finding::{Finding, Unlisted};
+use crate::compat::model::impact::{Coverage, Impact};
+use crate::compat::model::levels;
+use crate::compat::model::rule::Rule;
 use crate::schema::Version;
 use facts::Facts;
 

@@ -5,7 +5,7 @@ use crate::compat::model::budget::Budget;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::profile::{Policy, Profile};
-use crate::compat::model::released::Difference;
+use crate::released::findings::Difference;
 use crate::schema::Version;
 
 pub use crate::compat::formats::{Parsed, Unreadable, read, read_stored};

@@ -1,4 +1,4 @@
-//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+//! The released paths in `controller::schema`.
 
 pub use crate::reconcile::schema::state::SchemaState as SchemaMemory;
 pub use crate::reconcile::schema::status::is_converged;

@@ -1,4 +1,4 @@
-//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+//! The released paths in `controller::subject_config`.
 
 pub use crate::reconcile::subject_config::readiness::{
     declared_level as demanded_level, has_history_findings as tells_what_to_do, is_converged, is_unsettled,

@@ -1,4 +1,4 @@
-//! Public paths of release 0.1.0. Code in this crate imports from the defining module instead.
+//! The released paths in `schema`.
 
 /// Sanitises text for messages.
 pub mod shown {
@@ -7,4 +7,4 @@ pub mod shown {
     pub use crate::schema::sanitize::one_line;
 }
 
-pub use super::canonical::CanonicalForm as Form;
+pub use crate::schema::CanonicalForm as Form;

@@ -3,12 +3,12 @@
 use crate::api::Level;
 use crate::compat::model::finding::Failure;
 use crate::compat::model::levels;
-use crate::compat::model::released::Difference;
+use crate::released::findings::Difference;
 use crate::schema::Version;
 
 pub use crate::compat::model::direction::{Direction, UpgradeOrder, upgrade_order};
 pub use crate::compat::model::levels::{compared, directions};
-pub use crate::compat::model::released::{Verdict, Violation};
+pub use crate::released::findings::{Verdict, Violation};
 
 /// Computes the registry's verdict at one level. `differences` compares the candidate with one version.
 pub fn judge<'a>(
