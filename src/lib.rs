@@ -24,4 +24,4 @@ pub mod schema;
 mod sync;
 pub mod telemetry;
 
-pub use reconcile::one_shot;
+pub use reconcile::dry_run::one_shot;

@@ -9,10 +9,10 @@ use serde_json::json;
 use super::error::CliError;
 use super::input::source::read_text;
 use crate::api::{DataKind, SchemaRegistry, SchemaRegistrySpec};
-use crate::reconcile::credentials::{Object, Objects};
-use crate::reconcile::manifests::{MemoryStore, store};
-use crate::reconcile::one_shot;
-use crate::reconcile::session::Session;
+use crate::reconcile::connection::credentials::{Object, Objects};
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::dry_run::manifests::{MemoryStore, store};
+use crate::reconcile::dry_run::one_shot;
 use crate::registry::Priority;
 
 #[derive(Args, Debug)]

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 use crate::compat::model::direction::Direction;
-use crate::reconcile::conditions::one_line;
+use crate::reconcile::common::conditions::one_line;
 use crate::schema::Reference;
 
 const MAX_SEARCHES: usize = 10;

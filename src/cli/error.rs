@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::input::source::InputError;
 use crate::api::Reason;
-use crate::reconcile::error::RegistryFailure;
+use crate::reconcile::failure::RegistryFailure;
 
 #[derive(Debug, thiserror::Error)]
 pub enum CliError {

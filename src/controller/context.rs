@@ -3,17 +3,17 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
-use super::cluster::Cluster;
-use super::events::Events;
+use super::cache::cluster::Cluster;
+use super::queue::triggers::Queue;
 use super::registry_state::RegistryState;
-use super::triggers::Queue;
+use super::report::events::Events;
 use crate::api::{Reason, condition, find_condition};
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::common::state::StateStore;
 use crate::reconcile::env::Env;
+use crate::reconcile::index::ownership::Ownership;
 use crate::reconcile::installation::Installation;
-use crate::reconcile::object::{ObjectKey, key_of};
-use crate::reconcile::ownership::Ownership;
 use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::state::StateStore;
 use crate::reconcile::subject_config::state::ConfigState;
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;

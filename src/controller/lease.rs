@@ -11,7 +11,7 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Api, Client};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::api_reads::own_namespace;
+use super::cache::api_reads::own_namespace;
 use crate::registry::gate::WriteGate;
 
 /// A standby takes over a lease that has not changed for this long.

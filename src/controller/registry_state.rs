@@ -1,8 +1,8 @@
 //! The in-memory state of one SchemaRegistry between reconciles.
 
 use crate::api::SchemaRegistryStatus;
-use crate::reconcile::settings::Unconfirmed;
-use crate::reconcile::written::Written;
+use crate::reconcile::common::written::Written;
+use crate::reconcile::settings::converge::Unconfirmed;
 
 #[derive(Debug, Default)]
 pub struct RegistryState {

@@ -8,18 +8,19 @@ use futures::future::{BoxFuture, join_all};
 use kube::Client;
 use tokio::sync::watch;
 
-use super::cluster::Cluster;
-use super::config_maps::ConfigMaps;
+use super::cache::cluster::Cluster;
+use super::cache::config_map_watch;
+use super::cache::config_maps::ConfigMaps;
+use super::cache::forbidden::Forbidden;
+use super::cache::stores::{self, Scope, Stores};
 use super::context::{Context, Options, Queues, States};
-use super::dispatch::{controllers, inputs, sources, synced};
-use super::events::Events;
-use super::forbidden::Forbidden;
 use super::lease::Elector;
-use super::stores::{self, Scope, Stores};
-use super::{config_map_watch, monitor};
+use super::monitor;
+use super::queue::dispatch::{controllers, inputs, sources, synced};
+use super::report::events::Events;
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::pool::Connections;
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -72,10 +73,10 @@ pub(crate) async fn run_with(
 ) {
     let (one, other) = (readiness.clone(), readiness.clone());
     metrics.collect_registries(move || {
-        one.context().map(|it| crate::controller::figures::registries(&it)).unwrap_or_default()
+        one.context().map(|it| crate::controller::metrics::registries(&it)).unwrap_or_default()
     });
     metrics.collect_operator(move || {
-        other.context().map(|it| crate::controller::figures::operator(&it)).unwrap_or_default()
+        other.context().map(|it| crate::controller::metrics::operator(&it)).unwrap_or_default()
     });
     let mut elector = options.lease.as_ref().map(|name| Elector::new(&client, name));
     // After losing the lease everything starts again, because caches and state may have missed another leader's work.
@@ -87,7 +88,7 @@ pub(crate) async fn run_with(
         _ = join_all(controllers) => true,
         () = hand_over(stop.clone()), if options.lease.is_some() => true,
         () = config_map_watch::watch(&context, &settings.scopes) => true,
-        () = crate::controller::namespaces::watch(&context), if !options.installation.is_namespaced => true,
+        () = crate::controller::cache::namespaces::watch(&context), if !options.installation.is_namespaced => true,
         };
         context.gate.iter().for_each(|gate| gate.open_until(None));
         context.env.connections.clear();

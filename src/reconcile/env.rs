@@ -7,16 +7,16 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
+use super::common::object::{ObjectKey, is_paused, key_of, registry_name};
 use super::connection::Connection;
-use super::dependencies::Dependencies;
-use super::error::RegistryFailure;
+use super::connection::pool::Connections;
+use super::connection::registry_id::{Address, RegistryId, Reported};
+use super::connection::subject_lock::SubjectLocks;
+use super::failure::RegistryFailure;
+use super::index::dependencies::Dependencies;
+use super::index::ownership::Ownership;
 use super::installation::Installation;
-use super::object::{ObjectKey, is_paused, key_of, registry_name};
-use super::ownership::Ownership;
-use super::pool::Connections;
-use super::registry_id::{Address, RegistryId, Reported};
 use super::resources::{Guarded, Resources};
-use super::subject_lock::SubjectLocks;
 use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.

@@ -1,7 +1,7 @@
 //! The settings of an installation that affect its resources. Pure.
 
-use super::error::RegistryFailure;
-use super::object::ObjectKey;
+use super::common::object::ObjectKey;
+use super::failure::RegistryFailure;
 use crate::api::{AdviceStatus, Reason};
 
 /// The advice code for a finalizer that may outlive the operator's Role.

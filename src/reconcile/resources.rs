@@ -7,8 +7,8 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::DeserializeGuard;
 
-use super::input_error::InputError;
-use super::object::ObjectKey;
+use super::common::input_error::InputError;
+use super::common::object::ObjectKey;
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 

@@ -2,13 +2,13 @@
 
 /// Subject ownership.
 pub mod ownership {
-    pub use crate::reconcile::object::ObjectKey;
-    pub use crate::reconcile::ownership::Claim;
-    pub use crate::reconcile::ownership::Claimant;
-    pub use crate::reconcile::ownership::Ownership;
+    pub use crate::reconcile::common::object::ObjectKey;
+    pub use crate::reconcile::index::ownership::Claim;
+    pub use crate::reconcile::index::ownership::Claimant;
+    pub use crate::reconcile::index::ownership::Ownership;
 }
 
 /// Reportable registry errors.
 pub mod trouble {
-    pub use crate::reconcile::error::RegistryFailure as Trouble;
+    pub use crate::reconcile::failure::RegistryFailure as Trouble;
 }

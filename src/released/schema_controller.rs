@@ -1,7 +1,7 @@
 //! The released paths in `controller::schema`.
 
+pub use crate::reconcile::schema::report::status::is_converged;
 pub use crate::reconcile::schema::state::SchemaState as SchemaMemory;
-pub use crate::reconcile::schema::status::is_converged;
 
 /// The planner's output.
 pub mod decision {
@@ -48,9 +48,9 @@ pub mod plan {
 
 /// The status for a plan.
 pub mod status {
-    pub use crate::reconcile::schema::status::applied_from;
-    pub use crate::reconcile::schema::status::is_ready;
-    pub use crate::reconcile::schema::status::is_unsettled;
-    pub use crate::reconcile::schema::status::status;
-    pub use crate::reconcile::schema::status::verdict;
+    pub use crate::reconcile::schema::report::status::applied_from;
+    pub use crate::reconcile::schema::report::status::is_ready;
+    pub use crate::reconcile::schema::report::status::is_unsettled;
+    pub use crate::reconcile::schema::report::status::status;
+    pub use crate::reconcile::schema::report::status::verdict;
 }

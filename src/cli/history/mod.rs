@@ -83,7 +83,8 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> 
     Ok((
         history,
         all.len(),
-        crate::reconcile::profile::choose(session.server.implementation, session.server.version.as_deref()).profile,
+        crate::reconcile::connection::profile::choose(session.server.implementation, session.server.version.as_deref())
+            .profile,
     ))
 }
 

@@ -12,13 +12,13 @@ use super::validate::prune;
 use crate::api::{RegistryRef, Schema, SchemaReference, SchemaRegistry, SubjectConfig};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::naming::{config_subject, context_of, schema_subject};
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::connection::registry_id::Address;
 use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
-use crate::reconcile::input_error::InputError;
-use crate::reconcile::naming::{config_subject, context_of, schema_subject};
-use crate::reconcile::object::ObjectKey;
-use crate::reconcile::references::pinned_version;
-use crate::reconcile::registry_id::Address;
 use crate::reconcile::resources::schema_text;
+use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
 

@@ -5,7 +5,7 @@ use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
 use crate::api::SchemaType;
-use crate::reconcile::naming::record_name;
+use crate::reconcile::common::naming::record_name;
 use crate::schema::json_text::Json;
 use crate::schema::{json, protobuf};
 

@@ -72,7 +72,7 @@ pub enum ManifestError {
     NoConfigMap,
     #[error("this JSON has no schema keyword; if it is meant as a JSON Schema, add \"$schema\"")]
     NotASchema,
-    #[error("{}", crate::reconcile::input_error::InputError::FoldedComment)]
+    #[error("{}", crate::reconcile::common::input_error::InputError::FoldedComment)]
     FoldedComment,
     #[error("this is an error response from a registry (error_code {0}), not a schema")]
     ErrorResponse(Value),

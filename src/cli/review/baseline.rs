@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use crate::api::{DeletionPolicy, Follow};
 use crate::cli::input::catalog::{Catalog, Resource, Snapshot};
 use crate::compat::model::profile::CONFLUENT_8_3;
-use crate::reconcile::object::ObjectKey;
+use crate::reconcile::common::object::ObjectKey;
 use crate::schema::Reading;
 
 /// A version, and the revision that introduced it.

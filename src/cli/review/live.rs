@@ -17,12 +17,12 @@ use crate::cli::error::CliError;
 use crate::cli::input::catalog::{Catalog, Object};
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
-use crate::reconcile::naming::context_of;
-use crate::reconcile::object::{ObjectKey, key_of};
-use crate::reconcile::one_shot::{self, Manifests, Planned};
-use crate::reconcile::registry_id::Address;
+use crate::reconcile::common::naming::context_of;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::connection::registry_id::Address;
+use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned};
 use crate::reconcile::schema::observed::Explained;
-use crate::reconcile::settings;
+use crate::reconcile::settings::converge as settings;
 use crate::registry::admin::Scope;
 use crate::schema::Version;
 

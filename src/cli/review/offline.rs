@@ -14,11 +14,11 @@ use crate::compat::advice::names_a_key;
 use crate::compat::formats::Unreadable;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy, Profile};
 use crate::compat::verdicts::Answer;
+use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::History;
-use crate::reconcile::input_error::InputError;
-use crate::reconcile::schema::advice::acknowledges;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Evaluation;
+use crate::reconcile::schema::report::advice::acknowledges;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, comment_hides_definitions, is_plainly_another_type};
 
@@ -185,7 +185,7 @@ impl Case<'_> {
         if action == Action::Rejected {
             details.add_violations(evaluation.violations);
         }
-        let advice = evaluation.advice.iter().map(crate::reconcile::messages::advice_status);
+        let advice = evaluation.advice.iter().map(crate::reconcile::common::messages::advice_status);
         details.add_advice(
             advice.filter(|it| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, it))).collect(),
         );

@@ -6,10 +6,10 @@ use crate::api::Reason;
 use crate::cli::input::catalog::{Catalog, Object, Resource};
 use crate::cli::input::validate::Validator;
 use crate::cli::report::model::{Action, Entry};
-use crate::reconcile::access::{self, Labels};
-use crate::reconcile::authorize::{Managed as _, denial};
-use crate::reconcile::naming::context_of;
-use crate::reconcile::object::ObjectKey;
+use crate::reconcile::common::naming::context_of;
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::index::access::{self, Labels};
+use crate::reconcile::index::authorize::{Managed as _, denial};
 use crate::schema::Subject;
 
 /// Each of our resources with its result so far.

@@ -8,23 +8,23 @@ use kube::runtime::controller::Action;
 use super::report;
 use crate::api::{DeletionPolicy, Schema};
 use crate::controller::context::Context;
-use crate::controller::finalizer::{self, Finalized};
-use crate::reconcile::deletion::{self, Obstacle};
-use crate::reconcile::object::key_of;
+use crate::controller::report::finalizer::{self, Finalized};
+use crate::reconcile::common::deletion::{self, Obstacle};
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::common::written::newest;
 use crate::reconcile::schema::decision::{Plan, Wait};
 use crate::reconcile::schema::drive::{Outcome, drive};
 use crate::reconcile::schema::observed::ConfigView;
 use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::schema::{apply, overrides};
-use crate::reconcile::state::ObjectState;
-use crate::reconcile::written::newest;
 
 /// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     let key = key_of(schema);
     let is_untouched = !context.states.schemas.contains(&key)
         && finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
-    if is_untouched && crate::reconcile::bulk::verify(schema, &context.env).await.is_some() {
+    if is_untouched && crate::reconcile::schema::bulk::verify(schema, &context.env).await.is_some() {
         return Action::await_change();
     }
     let mut state = context.states.schemas.take(&key, &schema.metadata);
@@ -76,7 +76,7 @@ impl Finalized for Schema {
                 )
             };
             let failed =
-                |why| crate::reconcile::error::RegistryFailure::transient(crate::api::Reason::NotHeld, describe(why));
+                |why| crate::reconcile::failure::RegistryFailure::transient(crate::api::Reason::NotHeld, describe(why));
             overrides::recover(self, status, &context.env).await.map_err(failed)?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {

@@ -8,18 +8,18 @@ use kube::{Api, Resource, ResourceExt};
 
 use crate::api::{Reason, Schema, SchemaStatus, condition, find_condition};
 use crate::controller::context::Context;
-use crate::controller::events::Transition;
-use crate::controller::status_write::{self, Importance, StatusError};
-use crate::reconcile::conditions::{Progress, Truth};
-use crate::reconcile::input_error::InputError;
+use crate::controller::report::events::Transition;
+use crate::controller::report::status_write::{self, Importance, StatusError};
+use crate::reconcile::common::conditions::{Progress, Truth};
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::apply::Effect;
 use crate::reconcile::schema::decision::{Blocked, Change, Plan, Refused, Wait};
-use crate::reconcile::schema::messages;
 use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistryView};
+use crate::reconcile::schema::report::messages;
+use crate::reconcile::schema::report::status::{self, applied_from};
 use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::schema::status::{self, applied_from};
-use crate::reconcile::state::ObjectState;
 use crate::reconcile::timeouts::until_next_report;
 use crate::telemetry::RefusedBy;
 
@@ -99,7 +99,7 @@ async fn write(
         .unreported
         .take_if(|applied| reported.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
     // It is kept for every Schema, and a clone has no spare capacity.
-    state.own.written = Some(crate::reconcile::written::Written { status: written.status.clone(), ..written });
+    state.own.written = Some(crate::reconcile::common::written::Written { status: written.status.clone(), ..written });
     Ok(true)
 }
 

@@ -5,12 +5,13 @@ use std::sync::atomic::Ordering;
 
 use crate::api::{Management, Reason, SchemaRegistry};
 use crate::controller::context::Context;
+use crate::reconcile::common::naming::context_of;
+use crate::reconcile::common::object::{key_of, registry_name};
 use crate::reconcile::connection::Connection;
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::naming::context_of;
-use crate::reconcile::object::{key_of, registry_name};
-use crate::reconcile::session::Session;
-use crate::reconcile::settings::{self, Unconfirmed};
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::settings::converge as settings;
+use crate::reconcile::settings::converge::Unconfirmed;
 use crate::registry::Priority;
 use crate::registry::admin::{MODE, Scope, Section};
 

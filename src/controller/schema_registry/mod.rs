@@ -7,14 +7,14 @@ mod status;
 use std::sync::Arc;
 
 use kube::runtime::controller::Action;
+use status::Observed;
 
 use super::context::Context;
 use super::registry_state::RegistryState;
 use crate::api::SchemaRegistry;
-use crate::reconcile::object::{is_paused, key_of};
-use crate::reconcile::state::ObjectState;
-use crate::reconcile::written::newest;
-use status::Observed;
+use crate::reconcile::common::object::{is_paused, key_of};
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::common::written::newest;
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {

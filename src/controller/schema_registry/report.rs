@@ -8,12 +8,12 @@ use kube::{Api, Resource, ResourceExt};
 use super::status::{Observed, status, verdict};
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
-use crate::controller::events::Transition;
 use crate::controller::registry_state::RegistryState;
-use crate::controller::status_write::{self, Importance};
-use crate::reconcile::conditions::{Truth, Verdict};
+use crate::controller::report::events::Transition;
+use crate::controller::report::status_write::{self, Importance};
+use crate::reconcile::common::conditions::{Truth, Verdict};
+use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::retry::backoff;
-use crate::reconcile::state::ObjectState;
 
 pub async fn report(
     registry: &SchemaRegistry,

@@ -8,9 +8,9 @@ use kube::runtime::controller::Action;
 use super::report;
 use crate::api::{ConfigDeletionPolicy, SubjectConfig};
 use crate::controller::context::Context;
-use crate::controller::finalizer::{self, Finalized};
-use crate::reconcile::deletion::{self, Obstacle};
-use crate::reconcile::object::key_of;
+use crate::controller::report::finalizer::{self, Finalized};
+use crate::reconcile::common::deletion::{self, Obstacle};
+use crate::reconcile::common::object::key_of;
 use crate::reconcile::subject_config::drive::{Outcome, drive};
 
 /// Reconciles one SubjectConfig and reports the outcome.

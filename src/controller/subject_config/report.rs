@@ -7,11 +7,11 @@ use kube::{Api, Resource, ResourceExt};
 
 use crate::api::{ConfigDeletionPolicy, SubjectConfig, SubjectConfigStatus, condition, find_condition};
 use crate::controller::context::Context;
-use crate::controller::events::Transition;
-use crate::controller::status_write::{self, Importance, StatusError};
-use crate::reconcile::conditions::{Progress, Truth};
+use crate::controller::report::events::Transition;
+use crate::controller::report::status_write::{self, Importance, StatusError};
+use crate::reconcile::common::conditions::{Progress, Truth};
+use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::retry::backoff;
-use crate::reconcile::state::ObjectState;
 use crate::reconcile::subject_config::plan::{Blocked, Observed, Plan, RegistryView, Wait};
 use crate::reconcile::subject_config::readiness::is_missing_subject;
 use crate::reconcile::subject_config::state::{ConfigState, Set};
@@ -135,9 +135,9 @@ mod tests {
 
     use super::*;
     use crate::api::{Level, Management, Mode};
-    use crate::reconcile::object::ObjectKey;
-    use crate::reconcile::ownership::Claim;
-    use crate::reconcile::state::StateStore;
+    use crate::reconcile::common::object::ObjectKey;
+    use crate::reconcile::common::state::StateStore;
+    use crate::reconcile::index::ownership::Claim;
     use crate::registry::{LevelInForce, LevelSource};
     use crate::schema::Subject;
 

@@ -4,13 +4,13 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::{Reason, Schema, SchemaRegistry, SchemaStatus, SubjectConfig, condition, find_condition};
-use crate::reconcile::authorize::Managed;
+use crate::reconcile::common::naming::{NamingError, config_subject, schema_subject};
+use crate::reconcile::common::object::{key_of, registry_name};
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::dry_run::preview::preview;
 use crate::reconcile::env::Env;
-use crate::reconcile::naming::{NamingError, config_subject, schema_subject};
-use crate::reconcile::object::{key_of, registry_name};
-use crate::reconcile::preview::preview;
+use crate::reconcile::index::authorize::Managed;
 use crate::reconcile::schema::canonical::form_of;
-use crate::reconcile::state::ObjectState;
 use crate::schema::Subject;
 
 #[derive(Deserialize)]

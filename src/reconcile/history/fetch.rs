@@ -1,7 +1,7 @@
 //! Fetches one version, and separates permanent errors from transient ones.
 
 use crate::reconcile::connection::Connection;
-use crate::reconcile::error::RegistryFailure;
+use crate::reconcile::failure::RegistryFailure;
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
 

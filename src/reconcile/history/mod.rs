@@ -5,17 +5,18 @@ pub mod references;
 
 use std::collections::BTreeMap;
 
+use fetch::version_of;
+use references::{Named, borrowed};
+
 use super::connection::Connection;
-use super::error::RegistryFailure;
-use super::session::Session;
+use super::connection::session::Session;
+use super::failure::RegistryFailure;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
 use crate::registry::settings::{Settings, next_property};
 use crate::registry::{Comparison, Stored};
 use crate::schema::{Reading, SchemaId, Subject, Version};
-use fetch::version_of;
-use references::{Named, borrowed};
 
 /// Only this many of the newest versions are read. The registry alone checks older ones.
 pub const MAX_VERSIONS: usize = 1000;

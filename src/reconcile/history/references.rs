@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use super::fetch::{readable, version_of};
 use crate::reconcile::connection::Connection;
-use crate::reconcile::error::RegistryFailure;
+use crate::reconcile::failure::RegistryFailure;
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{Reference, Subject};
 

@@ -3,15 +3,16 @@
 use tokio::time::Instant;
 
 use super::decision::{Change, Plan, Step};
+use super::observe::{self, levels, normalize};
 use super::observed::{Answer, Applied, ConfigView, EngineAnswer, Evaluation, Observed, RegistryView, Sameness};
 use super::rejection::CachedRejection;
 use super::state::{SchemaState, UnreadWrite};
 use super::target::Target;
-use super::{contract, evaluate, levels, normalize, observe};
+use super::{contract, evaluate};
 use crate::api::{Level, OverrideStatus, SchemaType};
-use crate::reconcile::conditions::one_line;
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::state::ObjectState;
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::failure::RegistryFailure;
 use crate::registry::contract::Contract;
 use crate::registry::{
     Candidate, Cause, Check, Implementation, Placement, Register, RegistryError, Rejection, Stored, Submission, Unknown,

@@ -8,8 +8,8 @@ use tokio::time::Instant;
 use super::state::{ReadForm, SchemaState};
 use super::target::Target;
 use crate::api::{ReferenceStatus, SchemaSpec, SchemaType};
+use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::env::Env;
-use crate::reconcile::state::ObjectState;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Subject, TextError, Version, is_plainly_another_type};
 

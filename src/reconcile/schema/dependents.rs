@@ -1,16 +1,16 @@
 //! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
 
 use super::evaluate;
+use super::observe::referents::share_registry;
 use super::observed::Observed;
-use super::referents::share_registry;
 use super::state::{Cache, Query};
 use super::target::Target;
 use crate::api::{BrokenDependent, Schema};
-use crate::reconcile::conditions::one_line;
-use crate::reconcile::dependencies::subject_of;
-use crate::reconcile::error::RegistryFailure;
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::{self, Texts, references};
-use crate::reconcile::object::key_of;
+use crate::reconcile::index::dependencies::subject_of;
 use crate::schema::Version;
 use crate::sync::lock;
 

@@ -4,15 +4,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::decision::{InSync, Plan, Step};
+use super::observe::{self, normalize};
 use super::observed::{Observed, RegistryView};
+use super::report::status;
 use super::state::SchemaState;
-use super::{apply, dependents, evaluate, normalize, observe, overrides, plan, status, target, timeouts};
+use super::{apply, dependents, evaluate, overrides, plan, target, timeouts};
 use crate::api::{Reason, Schema, SchemaStatus};
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::common::written::newest;
 use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::object::key_of;
-use crate::reconcile::state::ObjectState;
-use crate::reconcile::written::newest;
+use crate::reconcile::failure::RegistryFailure;
 use crate::registry::Stored;
 use crate::schema::Version;
 

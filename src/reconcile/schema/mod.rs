@@ -1,29 +1,20 @@
 //! Observes, plans and applies one `Schema`. Start with `drive`, then `plan`.
 
-pub mod advice;
 pub mod apply;
+pub mod bulk;
 pub mod canonical;
 pub mod contract;
 pub mod decision;
 pub mod dependents;
 pub mod drive;
-pub mod equality;
 pub mod evaluate;
-pub mod identify;
-pub mod levels;
-pub mod messages;
-pub mod migrate;
-pub mod normalize;
 pub mod observe;
 pub mod observed;
 pub mod overrides;
 pub mod plan;
-pub mod read_subject;
-pub mod referents;
+pub mod references;
 pub mod rejection;
-pub mod resolve;
+pub mod report;
 pub mod state;
-pub mod status;
 pub mod target;
 pub mod timeouts;
-pub mod type_clash;

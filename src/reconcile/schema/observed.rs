@@ -5,6 +5,7 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use super::contract::{Difference, Entry};
+use super::references::Declared;
 use crate::api::{
     Acknowledgement, Adoption, AdviceStatus, BrokenDependent, DriftPolicy, Follow, Level, LevelVerdicts, Management,
     Mode, Override, OverrideStatus, ReferenceStatus, SchemaType,
@@ -12,13 +13,12 @@ use crate::api::{
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::inheritance::Inheritance;
-use crate::reconcile::input_error::InputError;
-use crate::reconcile::object::ObjectKey;
-use crate::reconcile::ownership::Claim;
-use crate::reconcile::references::Declared;
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::ownership::Claim;
 use crate::reconcile::retry::Failed;
+use crate::reconcile::settings::inheritance::Inheritance;
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use super::observed::Observed;
 use super::target::Target;
 use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
-use crate::reconcile::deletion::{self, Obstacle};
+use crate::reconcile::common::deletion::{self, Obstacle};
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::connection::session::Session;
 use crate::reconcile::env::Env;
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::object::key_of;
-use crate::reconcile::session::Session;
-use crate::reconcile::settings;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::settings::converge as settings;
 use crate::schema::Subject;
 
 /// The record of an override that may have lowered the level.

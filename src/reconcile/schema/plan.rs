@@ -9,8 +9,8 @@ use super::observed::{
 };
 use crate::api::{Adoption, DriftPolicy, Level, LevelVerdicts, Management};
 use crate::compat::diff::Changes;
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::ownership::Claim;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::ownership::Claim;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
 use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::Rejection;

@@ -12,7 +12,7 @@ use rstest::rstest;
 use super::*;
 use crate::api::{LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
-use crate::reconcile::schema::status::status;
+use crate::reconcile::schema::report::status::status;
 use crate::reconcile::timeouts::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
@@ -667,7 +667,7 @@ fn a_plan_for_the_longest_subject_fits_the_definition() {
 
 #[test]
 fn only_a_status_that_still_says_so_is_unsettled() {
-    use crate::reconcile::schema::status::is_unsettled;
+    use crate::reconcile::schema::report::status::is_unsettled;
     let previous = |given: Scenario| {
         let observed = given.observed();
         status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap()

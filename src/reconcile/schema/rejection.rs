@@ -3,7 +3,7 @@
 use super::observed::{Answer, Observed};
 use super::target::Target;
 use crate::api::Level;
-use crate::reconcile::registry_id::RegistryId;
+use crate::reconcile::connection::registry_id::RegistryId;
 use crate::registry::settings::Settings;
 use crate::schema::{Fingerprint, SchemaId, Version};
 

@@ -11,11 +11,11 @@ use super::decision::Change;
 use super::observed::{Applied, Evaluation, Observed, Sameness, SubjectSnapshot, Unread};
 use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::written::Written;
 use crate::reconcile::history::Texts;
-use crate::reconcile::input_error::InputError;
 use crate::reconcile::retry::{Failed, Failures};
 use crate::reconcile::timeouts::READBACK_TIMEOUT;
-use crate::reconcile::written::Written;
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 
@@ -268,7 +268,7 @@ pub struct Query {
 pub(crate) mod tests {
     use super::*;
     use crate::api::SchemaType;
-    use crate::reconcile::ownership::Claim;
+    use crate::reconcile::index::ownership::Claim;
     use crate::reconcile::schema::observed::{ConfigView, RegistryView, Spec};
     use crate::schema::Subject;
 

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
-use crate::reconcile::error::RegistryFailure;
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::connection::subject_lock::SubjectGuard;
+use crate::reconcile::connection::version_cache::PLANNED_ID;
+use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::references::{self, Named, Unresolved};
-use crate::reconcile::session::Session;
-use crate::reconcile::subject_lock::SubjectGuard;
-use crate::reconcile::version_cache::PLANNED_ID;
 use crate::registry::contract::Contract;
 use crate::registry::{Candidate, Implementation, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};

@@ -5,8 +5,8 @@ use tokio::time::Instant;
 use super::observe::read;
 use super::plan::{Answer, Observed, RegistryView};
 use super::state::{ConfigState, Set};
-use crate::reconcile::inheritance::Inheritance;
-use crate::reconcile::session::Session;
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::settings::inheritance::Inheritance;
 use crate::registry::{RegistryError, SetLevel};
 use crate::schema::Subject;
 

@@ -7,11 +7,11 @@ use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::evaluate_history;
 use crate::compat::{advice, formats};
-use crate::reconcile::conditions::one_line;
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::messages::{advice_status, versions};
+use crate::reconcile::connection::profile::choose;
+use crate::reconcile::connection::session::Session;
 use crate::reconcile::history::{self, History, Texts};
-use crate::reconcile::messages::{advice_status, versions};
-use crate::reconcile::profile::choose;
-use crate::reconcile::session::Session;
 use crate::schema::Version;
 
 const MAX_LISTED: usize = 10;

@@ -6,10 +6,10 @@ use super::plan::{self, Observed, Plan};
 use super::state::{ConfigState, Set};
 use super::{apply, audit_history, observe};
 use crate::api::{Reason, SubjectConfig, SubjectConfigStatus};
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::common::written::newest;
 use crate::reconcile::env::Env;
-use crate::reconcile::object::key_of;
-use crate::reconcile::state::ObjectState;
-use crate::reconcile::written::newest;
 
 /// The result of one reconcile, ready to be reported.
 pub struct Outcome {
@@ -72,7 +72,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
                 .await
             }
             Plan::Planned(_) if session.connection.is_replica() => {
-                Err(crate::reconcile::settings::not_written(session, "level"))
+                Err(crate::reconcile::settings::converge::not_written(session, "level"))
             }
             _ => Ok(()),
         };

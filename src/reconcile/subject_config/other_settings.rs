@@ -3,10 +3,10 @@
 use super::plan::Observed;
 use super::state::ConfigState;
 use crate::api::{Reason, SubjectConfig, SubjectConfigStatus};
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::inheritance::Inheritance;
-use crate::reconcile::session::Session;
-use crate::reconcile::settings;
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::settings::converge as settings;
+use crate::reconcile::settings::inheritance::Inheritance;
 use crate::registry::RegistryError;
 use crate::registry::admin::{LEVEL, MODE, Scope};
 use crate::registry::settings::Settings;

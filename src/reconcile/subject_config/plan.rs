@@ -5,10 +5,10 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{HistoryStatus, Level, Management, Mode};
-use crate::reconcile::error::RegistryFailure;
-use crate::reconcile::inheritance::Inheritance;
-use crate::reconcile::ownership::Claim;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::ownership::Claim;
 use crate::reconcile::retry::{FAILURE_TRIES, Failed};
+use crate::reconcile::settings::inheritance::Inheritance;
 use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};

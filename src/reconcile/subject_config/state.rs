@@ -6,9 +6,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
 use crate::api::{Level, SubjectConfigStatus};
+use crate::reconcile::common::written::Written;
 use crate::reconcile::retry::Failures;
-use crate::reconcile::settings::Unconfirmed;
-use crate::reconcile::written::Written;
+use crate::reconcile::settings::converge::Unconfirmed;
 
 /// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]

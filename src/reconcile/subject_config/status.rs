@@ -3,8 +3,8 @@
 use super::plan::{Blocked, Observed, PUT_BACKS_AN_HOUR, Plan, RegistryView, Wait};
 use crate::api::{LevelStatus, RECONCILE_ANNOTATION, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
-use crate::reconcile::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::messages::registry_not_found;
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::common::messages::registry_not_found;
 use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 
 /// The CRD's limit for `status.plan`.

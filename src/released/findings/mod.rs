@@ -149,7 +149,7 @@ mod tests {
     #[test]
     fn recorded_findings_survive_the_round_trip() {
         let mut count = 0;
-        for line in include_str!("../../../../tests/conformance/slice/confluent-verdicts.jsonl").lines() {
+        for line in include_str!("../../../tests/conformance/slice/confluent-verdicts.jsonl").lines() {
             let case: serde_json::Value = serde_json::from_str(line).unwrap();
             let schema_type = case["format"].as_str().unwrap().parse().unwrap();
             let parse = |key: &str| {

@@ -1,0 +1,70 @@
+//! The operator's view of the cluster: its API client and watch caches.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use kube::Client;
+
+use super::config_maps::ConfigMaps;
+use super::forbidden::Forbidden;
+use super::stores::Stores;
+use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText};
+use crate::sync::lock;
+
+pub struct Cluster {
+    pub client: Client,
+    pub forbidden: Arc<Forbidden>,
+    /// Both kinds of registry resource.
+    pub registries: Stores<SchemaRegistry>,
+    pub cluster_registries: Stores<SchemaRegistry>,
+    pub namespaces: std::sync::Mutex<std::collections::HashMap<String, Arc<NamespaceInfo>>>,
+    pub namespaces_synced: tokio::sync::watch::Sender<bool>,
+    pub configs: Stores<SubjectConfig>,
+    pub schemas: Stores<Schema>,
+    pub config_maps: ConfigMaps,
+}
+
+impl Resources for Cluster {
+    fn is_incomplete(&self) -> bool {
+        !self.forbidden.namespaces().is_empty()
+    }
+
+    fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
+        self.registries.get(key)
+    }
+
+    fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        self.cluster_registries.all()
+    }
+
+    fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>> {
+        lock(&self.namespaces).get(name).cloned()
+    }
+
+    fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {
+        self.configs.get(key)
+    }
+
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>> {
+        self.schemas.get(key)
+    }
+
+    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>> {
+        self.schemas.all()
+    }
+
+    fn schema_text<'a>(
+        &'a self,
+        namespace: &'a str,
+        source: &'a KeyRef,
+    ) -> BoxFuture<'a, Result<SchemaText, InputError>> {
+        Box::pin(self.config_maps.read(&self.client, namespace, source))
+    }
+
+    fn is_config_map_current(&self, key: &ObjectKey, version: Option<&str>) -> bool {
+        self.config_maps.is_current(key, version)
+    }
+}

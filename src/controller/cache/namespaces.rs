@@ -1,0 +1,57 @@
+//! Caches the labels of namespaces, and re-evaluates access when they change.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use futures::StreamExt;
+use k8s_openapi::api::core::v1::Namespace;
+use kube::core::PartialObjectMeta;
+use kube::runtime::watcher::Event;
+use kube::{Api, ResourceExt};
+
+use super::stores::optional_events;
+use crate::controller::context::Context;
+use crate::reconcile::resources::NamespaceInfo;
+use crate::sync::lock;
+
+/// Keeps the namespace cache current. Never returns.
+pub async fn watch(context: &Context) {
+    let cluster = &context.cluster;
+    let mut events = optional_events(Api::<PartialObjectMeta<Namespace>>::all(cluster.client.clone()));
+    let mut listed = HashSet::new();
+    while let Some(event) = events.next().await {
+        match event {
+            Ok(Event::InitApply(namespace)) => {
+                listed.insert(namespace.name_any());
+                update(context, &namespace);
+            }
+            Ok(Event::Apply(namespace)) => update(context, &namespace),
+            Ok(Event::Delete(namespace)) => drop(lock(&cluster.namespaces).remove(&namespace.name_any())),
+            Ok(Event::Init) => listed.clear(),
+            Ok(Event::InitDone) => {
+                lock(&cluster.namespaces).retain(|name, _| listed.contains(name));
+                cluster.namespaces_synced.send_replace(true);
+            }
+            Err(error) => tracing::warn!(%error, "Namespace watch failed; retrying"),
+        }
+    }
+}
+
+fn update(context: &Context, namespace: &PartialObjectMeta<Namespace>) {
+    let (cluster, name) = (&context.cluster, namespace.name_any());
+    let info = NamespaceInfo {
+        labels: namespace.labels().clone(),
+        is_terminating: namespace.metadata.deletion_timestamp.is_some(),
+    };
+    let before = lock(&cluster.namespaces).insert(name.clone(), Arc::new(info));
+    let is_changed = before.is_none_or(|it| it.labels != *namespace.labels()) && *cluster.namespaces_synced.borrow();
+    if is_changed && !cluster.registries.keys_where(|it| it.spec.access.is_some()).is_empty() {
+        let configs = cluster.configs.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name));
+        let schemas = cluster.schemas.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name));
+        if configs.len() + schemas.len() > 0 {
+            context.enqueue_contested();
+        }
+        context.queues.configs.enqueue_all(configs);
+        context.queues.schemas.enqueue_all(schemas);
+    }
+}

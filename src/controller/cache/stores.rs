@@ -1,0 +1,258 @@
+//! Watches and their caches, one per kind and scope. An object that cannot be decoded does not affect the others.
+
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::BoxStream;
+use futures::{StreamExt, TryStreamExt};
+use kube::runtime::WatchStreamExt;
+use kube::runtime::reflector::{self, ObjectRef, Store};
+use kube::runtime::watcher::{self, watcher};
+use kube::{Api, Client, Resource, ResourceExt};
+use serde::de::DeserializeOwned;
+use tokio::sync::watch;
+
+use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
+use crate::backoff::Backoff;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::resources::Guarded;
+
+/// The namespaces that an installation watches.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// Every namespace.
+    Cluster,
+    /// One namespace.
+    Namespace(String),
+}
+
+impl fmt::Display for Scope {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Scope::Cluster => f.write_str("all namespaces"),
+            Scope::Namespace(namespace) => write!(f, "namespace {namespace}"),
+        }
+    }
+}
+
+impl Scope {
+    /// Whether an object of this namespace is in the scope.
+    pub fn holds(&self, namespace: &str) -> bool {
+        match self {
+            Scope::Cluster => true,
+            Scope::Namespace(own) => own == namespace,
+        }
+    }
+
+    pub(in crate::controller) fn api<K>(&self, client: &Client) -> Api<K>
+    where
+        K: Resource<DynamicType = (), Scope = kube::core::NamespaceResourceScope>,
+    {
+        match self {
+            Scope::Cluster => Api::all(client.clone()),
+            Scope::Namespace(namespace) => Api::namespaced(client.clone(), namespace),
+        }
+    }
+}
+
+/// The watch caches of one kind, one per scope.
+pub struct Stores<K>
+where
+    K: Resource<DynamicType = ()> + 'static,
+{
+    stores: Vec<Store<Guarded<K>>>,
+    synced: Vec<watch::Receiver<bool>>,
+}
+
+impl<K> Stores<K>
+where
+    K: Resource<DynamicType = ()> + Clone + 'static,
+{
+    pub fn new(stores: Vec<Store<Guarded<K>>>, synced: Vec<watch::Receiver<bool>>) -> Self {
+        Stores { stores, synced }
+    }
+
+    pub fn get(&self, key: &ObjectKey) -> Option<Arc<Guarded<K>>> {
+        let object = object_ref(key);
+        self.stores.iter().find_map(|store| store.get(&object))
+    }
+
+    /// Applies a function to the object, if it exists and decodes.
+    pub fn with<T>(&self, key: &ObjectKey, read: impl FnOnce(&K) -> T) -> Option<T> {
+        self.get(key)?.0.as_ref().ok().map(read)
+    }
+
+    pub fn all(&self) -> Vec<Arc<Guarded<K>>> {
+        self.stores.iter().flat_map(Store::state).collect()
+    }
+
+    /// The keys of the objects that match a predicate.
+    pub fn keys_where(&self, holds: impl Fn(&K) -> bool) -> Vec<ObjectKey> {
+        let objects = self.stores.iter().flat_map(Store::state);
+        objects.filter_map(|object| object.0.as_ref().ok().filter(|object| holds(object)).map(key_of)).collect()
+    }
+
+    /// Whether every initial list has finished.
+    pub fn is_synced(&self) -> bool {
+        self.synced.iter().all(|synced| *synced.borrow())
+    }
+
+    /// Waits for every initial list; false if a watch ends first. `Store::wait_until_ready` wakes only its last caller.
+    pub async fn synced(&self) -> bool {
+        for synced in &self.synced {
+            if synced.clone().wait_for(|synced| *synced).await.is_err() {
+                return false;
+            }
+        }
+        true
+    }
+}
+
+pub fn object_ref<K: Resource<DynamicType = ()>>(key: &ObjectKey) -> ObjectRef<K> {
+    if key.is_cluster_scoped() { ObjectRef::new(&key.name) } else { ObjectRef::new(&key.name).within(&key.namespace) }
+}
+
+/// Watches are renewed this often, so that a connection that silently died is replaced within a minute.
+pub const WATCH_SECONDS: u32 = 20;
+
+pub type Events<K> = BoxStream<'static, Result<watcher::Event<K>, watcher::Error>>;
+
+pub fn events<K: Resource + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static>(api: Api<K>) -> Events<K> {
+    watcher(api, watcher::Config::default().timeout(WATCH_SECONDS).page_size(100))
+        .backoff(WatchBackoff::default())
+        .boxed()
+}
+
+/// The events of a kind that is not watched: an empty list.
+pub fn no_events<K: Send + 'static>() -> Events<K> {
+    futures::stream::iter([Ok(watcher::Event::InitDone)]).chain(futures::stream::pending()).boxed()
+}
+
+/// Whether the API server rejected our credentials or permissions.
+pub fn is_rejection(error: &watcher::Error) -> bool {
+    use watcher::Error::{InitialListFailed, WatchError, WatchFailed, WatchStartFailed};
+    matches!(error, InitialListFailed(kube::Error::Api(status)) | WatchStartFailed(kube::Error::Api(status)) | WatchFailed(kube::Error::Api(status)) | WatchError(status) if matches!(status.code, 401 | 403))
+}
+
+/// Like [`events`], but a kind that is not installed or permitted at start-up counts as empty until it is.
+/// Installations with the CRDs or RBAC of release 0.1.0 depend on that.
+pub fn optional_events<K>(api: Api<K>) -> Events<K>
+where
+    K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + DeserializeOwned + Send + 'static,
+{
+    let (mut was_listed, mut was_skipped) = (false, false);
+    let filter = move |event| {
+        match event {
+Err(watcher::Error::InitialListFailed(kube::Error::Api(status))) if !was_listed && matches!(status.code, 403 | 404) => {
+(!std::mem::replace(&mut was_skipped, true)).then(|| {
+tracing::warn!(kind = %K::kind(&()), "cannot list this kind, so access rules are unavailable; install this release's CRDs and ClusterRole");
+Ok(watcher::Event::InitDone)
+})
+}
+event => { was_listed |= matches!(event, Ok(watcher::Event::InitDone)); Some(event) }
+}
+    };
+    events(api).map(filter).filter_map(std::future::ready).boxed()
+}
+
+/// ClusterSchemaRegistries, as SchemaRegistries without a namespace.
+pub fn cluster_registry_events(client: &Client) -> Events<Guarded<SchemaRegistry>> {
+    use watcher::Event::{Apply, Delete, Init, InitApply, InitDone};
+    let convert = |it: Guarded<ClusterSchemaRegistry>| kube::core::DeserializeGuard(it.0.map(|it| it.0));
+    optional_events(Api::all(client.clone()))
+        .map_ok(move |event| match event {
+            Apply(it) => Apply(convert(it)),
+            Delete(it) => Delete(convert(it)),
+            InitApply(it) => InitApply(convert(it)),
+            Init => Init,
+            InitDone => InitDone,
+        })
+        .boxed()
+}
+
+/// Feeds a cache from a watch. Calls `on_event` after the cache is updated. Logs and retries errors with its own
+/// backoff.
+pub fn watch_kind<K>(
+    events: Events<Guarded<K>>,
+    writer: reflector::store::Writer<Guarded<K>>,
+    on_event: impl Fn(&watcher::Event<Guarded<K>>) + Send + 'static,
+) -> BoxStream<'static, Result<Guarded<K>, watcher::Error>>
+where
+    K: Resource<DynamicType = (), Scope = kube::core::NamespaceResourceScope>
+        + Clone
+        + std::fmt::Debug
+        + DeserializeOwned
+        + Send
+        + Sync
+        + 'static,
+{
+    let watched = events
+        .modify(|object| {
+            // Saves memory: the annotation contains a copy of the schema.
+            object.meta_mut().managed_fields = None;
+            object.annotations_mut().remove("kubectl.kubernetes.io/last-applied-configuration");
+            object.meta_mut().annotations.take_if(|all| all.is_empty());
+        })
+        .reflect(writer)
+        .inspect_ok(move |event| on_event(event))
+        .touched_objects()
+        .filter_map(|object| {
+            if let Err(error) = &object {
+                tracing::warn!(%error, kind = %K::kind(&()), "watch failed; retrying");
+            }
+            std::future::ready(object.ok().map(Ok))
+        });
+    watched.boxed()
+}
+
+/// Doubles from 0.8 s to at most 5 s, so that a watch recovers quickly after a long outage.
+#[derive(Default)]
+pub struct WatchBackoff {
+    failures: u32,
+}
+
+impl Iterator for WatchBackoff {
+    type Item = Duration;
+
+    fn next(&mut self) -> Option<Duration> {
+        const DELAY: Backoff =
+            Backoff { first: Duration::from_millis(800), longest: Duration::from_secs(5), jitter: 0.35 };
+        self.failures = self.failures.saturating_add(1);
+        Some(DELAY.delay(self.failures - 1, fastrand::f64()))
+    }
+}
+
+impl kube::runtime::utils::Backoff for WatchBackoff {
+    fn reset(&mut self) {
+        self.failures = 0;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+    use futures::stream::FuturesUnordered;
+
+    use super::*;
+    use crate::api::Schema;
+
+    #[test]
+    fn everyone_who_waits_for_the_stores_is_woken() {
+        let (synced, is_synced) = watch::channel(false);
+        let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
+        let mut waiting: FuturesUnordered<_> = (0..3).map(|_| stores.synced()).collect();
+        assert_eq!(waiting.next().now_or_never(), None);
+
+        synced.send_replace(true);
+        assert_eq!(waiting.collect::<Vec<_>>().now_or_never(), Some(vec![true; 3]));
+    }
+
+    #[test]
+    fn nobody_takes_a_watch_that_ended_for_a_filled_store() {
+        let (synced, is_synced) = watch::channel(false);
+        let stores = Stores::<Schema>::new(Vec::new(), vec![is_synced]);
+        drop(synced);
+        assert_eq!(stores.synced().now_or_never(), Some(false));
+    }
+}

@@ -1,0 +1,74 @@
+//! Collects the metrics that are read from the caches at each scrape.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+
+use super::context::Context;
+use crate::api::{Reason, condition, find_condition};
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::connection::Connection;
+use crate::telemetry::RegistryFigures;
+use crate::telemetry::state::OperatorFigures;
+
+pub fn registries(context: &Context) -> Vec<RegistryFigures> {
+    let figures = |connection: &Arc<Connection>| RegistryFigures {
+        namespace: connection.registry.namespace.clone(),
+        name: connection.registry.name.clone(),
+        is_up: connection.failure().is_none(),
+        calls: connection.client.labelled_counts(),
+    };
+    // A standby's connections may be outdated, and must not hide the leader's errors.
+    context.env.connections.all().iter().filter(|_| context.is_leader()).map(figures).collect()
+}
+
+pub fn operator(context: &Context) -> OperatorFigures {
+    let (cluster, mut resources) = (&context.cluster, BTreeMap::new());
+    let mut count = |kind, conditions: Option<Option<&Vec<Condition>>>| {
+        let labels = conditions.map_or_else(
+            || (Reason::InvalidResource.to_string(), "stalled"),
+            |it| labels(it.map_or(&[], Vec::as_slice)),
+        );
+        *resources.entry((kind, labels.0, labels.1)).or_default() += 1;
+    };
+    cluster
+        .schemas
+        .all()
+        .iter()
+        .for_each(|it| count("Schema", it.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions))));
+    cluster.configs.all().iter().for_each(|it| {
+        count("SubjectConfig", it.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions)))
+    });
+    for registry in cluster.registries.all() {
+        let kind = if key_of(&*registry).is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
+        count(kind, registry.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions)));
+    }
+    let latencies = context
+        .env
+        .connections
+        .all()
+        .iter()
+        .map(|it| (it.registry.namespace.clone(), it.registry.name.clone(), it.client.latency().clone()))
+        .collect();
+    OperatorFigures {
+        is_leader: context.is_leader(),
+        resources,
+        latencies,
+        forbidden: context.cluster.forbidden.namespaces(),
+    }
+}
+
+/// The reason and the state.
+fn labels(conditions: &[Condition]) -> (String, &'static str) {
+    let Some(ready) = find_condition(conditions, condition::READY) else {
+        return (Reason::Progressing.to_string(), "reconciling");
+    };
+    let state = match ready.reason.as_str() {
+        "Paused" | "Planned" => "suspended",
+        _ if ready.status == "True" => "ready",
+        _ if find_condition(conditions, condition::STALLED).is_some() => "stalled",
+        _ => "reconciling",
+    };
+    (ready.reason.replace(|c: char| !c.is_ascii_alphanumeric(), ""), state)
+}

@@ -1,0 +1,36 @@
+//! Polls a suspended connection until its registry can be trusted again.
+
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep};
+
+use crate::controller::context::Context;
+use crate::reconcile::common::object::is_paused;
+use crate::reconcile::connection::{Connection, data_loss};
+
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Confirms or lifts holds for as long as the connection exists.
+pub async fn monitor(connection: &Connection, context: &Context) {
+    let registry = &connection.registry;
+    loop {
+        sleep(POLL_INTERVAL).await;
+        let is_active =
+            !connection.is_open() && context.cluster.registries.get(registry).is_some_and(|it| !is_paused(&*it));
+        let Some(hold) = connection.hold().filter(|_| is_active) else { continue };
+        if connection.client.is_loading().await != Ok(false) {
+            continue;
+        }
+        let Ok(evidence) = data_loss::gather(connection, &context.env).await else { continue };
+        let next = hold.next(evidence, &data_loss::epoch(&context.env, registry), Instant::now());
+        if next.as_ref() != Some(&hold) {
+            // The cached global level may have been read while the registry was incomplete.
+            if let Ok(global) = connection.client.global().await {
+                connection.set_global(global);
+            }
+            connection.set_hold(next);
+            context.queues.registries.enqueue(registry.clone());
+            context.enqueue_dependents(registry);
+        }
+    }
+}

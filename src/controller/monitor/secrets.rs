@@ -1,0 +1,124 @@
+//! Keeps a connection's credentials equal to its Secrets. Polls, because a watch would need `list` on all Secrets.
+
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Secret;
+use kube::ResourceExt;
+use tokio::time::Instant;
+
+use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
+use crate::controller::cache::api_reads::{self, ReadError};
+use crate::controller::cache::cluster::Cluster;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::connection::credentials::{self, CredentialsError, Object, Objects};
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::resources::entries;
+use crate::reconcile::timeouts::MISSING_TIMEOUT;
+use crate::sync::lock;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Loads the credentials of one connection.
+pub struct CredentialLoader<'a> {
+    cluster: &'a Cluster,
+    connection: &'a Connection,
+    spec: &'a SchemaRegistrySpec,
+    /// The data behind the credentials in use.
+    loaded: Option<Objects>,
+    started: Instant,
+}
+
+impl<'a> CredentialLoader<'a> {
+    pub fn new(cluster: &'a Cluster, connection: &'a Connection, spec: &'a SchemaRegistrySpec) -> Self {
+        CredentialLoader { cluster, connection, spec, loaded: None, started: Instant::now() }
+    }
+
+    /// Returns once the connection has new credentials, or a new error in their place.
+    pub async fn changed(&mut self) {
+        loop {
+            if tokio::time::timeout(POLL_INTERVAL, self.connection.reconnect.notified()).await.is_ok() {
+                self.loaded = None;
+            }
+            if self.load().await {
+                return;
+            }
+        }
+    }
+
+    /// Reads the Secrets and updates the connection. Returns whether anything changed.
+    pub async fn load(&mut self) -> bool {
+        let mut objects = Objects::new();
+        for (kind, name) in credentials::required_objects(self.spec) {
+            match self.read(kind, &name).await {
+                Ok(object) => objects.extend(object.map(|object| ((kind, name), object))),
+                // An API server outage does not revoke working credentials.
+                Err(error) if self.loaded.is_some() => {
+                    tracing::warn!(%error, %kind, name, "cannot refresh credentials; keeping the current ones");
+                    return false;
+                }
+                Err(error) => return self.fail(&format!("cannot read {kind} {name:?}: {error}"), true),
+            }
+        }
+        if self.loaded.as_ref() == Some(&objects) {
+            return false;
+        }
+        match credentials::build(self.spec, &objects) {
+            Ok(credentials) => {
+                self.loaded = Some(objects);
+                self.connection.set_credentials(Ok(credentials))
+            }
+            // A terminating namespace loses its Secrets while finalizers still need them.
+            Err(_)
+                if self.loaded.is_some()
+                    && lock(&self.cluster.namespaces)
+                        .get(&self.connection.registry.namespace)
+                        .is_some_and(|it| it.is_terminating) =>
+            {
+                false
+            }
+            Err(error) => {
+                // Another controller may be about to create the Secret.
+                let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));
+                let note = match is_missing && self.connection.registry.is_cluster_scoped() {
+                    true => format!(
+                        " (a ClusterSchemaRegistry uses the operator's namespace, {:?})",
+                        api_reads::own_namespace(&self.cluster.client)
+                    ),
+                    false => String::new(),
+                };
+                self.fail(&format!("{error}{note}"), is_missing && self.started.elapsed() < MISSING_TIMEOUT)
+            }
+        }
+    }
+
+    fn fail(&mut self, why: &str, is_transient: bool) -> bool {
+        self.loaded = None;
+        self.connection.set_credentials(Err(RegistryFailure {
+            reason: Reason::InvalidCredentials,
+            message: format!("registry {:?}: {why}", self.connection.registry.name),
+            passes: is_transient,
+            is_of_subject: false,
+        }))
+    }
+
+    async fn read(&self, kind: DataKind, name: &str) -> Result<Option<Object>, ReadError> {
+        let registry = &self.connection.registry;
+        let namespace = &if registry.is_cluster_scoped() {
+            api_reads::own_namespace(&self.cluster.client)
+        } else {
+            registry.namespace.clone()
+        };
+        Ok(match kind {
+            DataKind::Secret => {
+                api_reads::get(&self.cluster.client, namespace, name).await?.map(|secret: Secret| Object {
+                    is_labelled: secret.labels().get(CREDENTIALS_LABEL).is_some_and(|value| value == "true"),
+                    data: secret.data.into_iter().flatten().map(|(key, value)| (key, value.0)).collect(),
+                })
+            }
+            DataKind::ConfigMap => {
+                let found = api_reads::get(&self.cluster.client, namespace, name).await?;
+                found.map(|config_map| Object { is_labelled: false, data: entries(config_map) })
+            }
+        })
+    }
+}

@@ -1,0 +1,59 @@
+//! Reports an object that cannot be decoded, which happens only with a modified CRD.
+
+use std::sync::Arc;
+
+use kube::Api;
+use kube::core::error_boundary::InvalidObject;
+use kube::runtime::controller::Action;
+
+use super::kind::Kind;
+use crate::api::{ClusterSchemaRegistry, Reason};
+use crate::controller::context::Context;
+use crate::controller::report::status_write;
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, one_line};
+use crate::reconcile::common::messages::without_values;
+use crate::reconcile::common::object::ObjectKey;
+use crate::sync::lock;
+
+/// Sets `InvalidResource` on the object, once per generation.
+pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) -> Action {
+    let meta = &invalid.metadata;
+    let key = ObjectKey {
+        namespace: meta.namespace.clone().unwrap_or_default(),
+        name: meta.name.clone().unwrap_or_default(),
+    };
+    let generation = meta.generation.unwrap_or_default();
+    let stamp = (meta.uid.clone(), meta.generation);
+    let kind = K::kind(&()).into_owned();
+    if lock(&context.states.unreadable).insert((kind.clone(), key.clone()), stamp.clone()) == Some(stamp) {
+        return Action::await_change();
+    }
+    let why = one_line(&without_values(&invalid.error), 500);
+    let verdict = Verdict {
+        ready: Truth::False,
+        progress: Progress::Stalled,
+        reason: Reason::InvalidResource,
+        message: format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release"),
+        compatible: None,
+        drifted: false,
+    };
+    let all = conditions(&verdict, &[], generation, &context.env.now());
+    let client = context.cluster.client.clone();
+    let written = match key.is_cluster_scoped() {
+        true => {
+            status_write::write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &all).await
+        }
+        false => {
+            status_write::write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &all).await
+        }
+    };
+    match written {
+        Ok(()) => context.metrics.status_written(&kind),
+        Err(error) => {
+            tracing::warn!(%error, "failed to write the status; retrying");
+            lock(&context.states.unreadable).remove(&(kind, key));
+            return Action::requeue(crate::reconcile::retry::backoff(2, fastrand::f64()));
+        }
+    }
+    Action::await_change()
+}

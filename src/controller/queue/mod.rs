@@ -1,0 +1,8 @@
+//! Decides which objects to reconcile, and when.
+
+pub mod dispatch;
+pub mod invalid_object;
+pub mod kind;
+pub mod lanes;
+pub mod triggers;
+pub mod watches;

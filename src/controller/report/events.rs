@@ -1,0 +1,111 @@
+//! Publishes Kubernetes events, best effort.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, ObjectMeta};
+use kube::runtime::events::{Event, EventType, Recorder, Reporter};
+use kube::{Api, Client};
+use tokio::sync::Semaphore;
+
+use crate::api::Reason;
+use crate::reconcile::common::conditions::one_line;
+
+/// The API server limits an event's note to 1 kB.
+const MAX_NOTE: usize = 1000;
+
+/// kube's recorder appends 17 characters to the object's name, and an event's name may have 253.
+const MAX_RECORDER_NAME: usize = 236;
+
+/// Bounds concurrent publishes: each needs its own connection.
+const MAX_CONCURRENT: usize = 8;
+
+/// The longest that publishing may delay a reconcile.
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+pub struct Events {
+    recorder: Recorder,
+    client: Client,
+    reporter: Reporter,
+    permits: Semaphore,
+}
+
+/// The content of one event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Transition {
+    pub warning: bool,
+    pub reason: &'static str,
+    pub note: String,
+}
+
+impl Transition {
+    pub fn normal(reason: &'static str, note: String) -> Transition {
+        Transition { warning: false, reason, note }
+    }
+
+    pub fn warning(reason: Reason, note: String) -> Transition {
+        Transition { warning: true, reason: reason.as_str(), note }
+    }
+}
+
+impl Events {
+    pub fn new(client: Client) -> Events {
+        let reporter = Reporter { controller: "schema-registrar".to_owned(), instance: std::env::var("POD_NAME").ok() };
+        Events {
+            recorder: Recorder::new(client.clone(), reporter.clone()),
+            client,
+            reporter,
+            permits: Semaphore::new(MAX_CONCURRENT),
+        }
+    }
+
+    /// Creates an event with a generated name. Repeats are not merged into a series.
+    async fn create(&self, event: Event, object: &ObjectReference) -> kube::Result<()> {
+        let Reporter { controller, instance } = self.reporter.clone();
+        let event = k8s_openapi::api::events::v1::Event {
+            metadata: ObjectMeta { generate_name: Some(format!("{controller}-")), ..ObjectMeta::default() },
+            type_: Some(if event.type_ == EventType::Warning { "Warning" } else { "Normal" }.to_owned()),
+            reason: Some(event.reason),
+            action: Some(event.action),
+            note: event.note,
+            event_time: Some(MicroTime(k8s_openapi::jiff::Timestamp::now())),
+            regarding: Some(object.clone()),
+            reporting_instance: instance.or_else(|| Some(controller.clone())),
+            reporting_controller: Some(controller),
+            ..Default::default()
+        };
+        let api = Api::namespaced(self.client.clone(), object.namespace.as_deref().unwrap_or_default());
+        api.create(&Default::default(), &event).await.map(drop)
+    }
+
+    pub async fn publish(&self, transition: &Transition, object: &ObjectReference) {
+        let note = one_line(&transition.note, MAX_NOTE);
+        let event = Event {
+            type_: if transition.warning { EventType::Warning } else { EventType::Normal },
+            reason: transition.reason.to_owned(),
+            action: action(&note),
+            note: Some(note),
+            secondary: None,
+        };
+        let publish = async {
+            let _permit = self.permits.acquire().await;
+            if object.name.as_ref().is_some_and(|name| name.len() > MAX_RECORDER_NAME) {
+                return self.create(event, object).await;
+            }
+            self.recorder.publish(&event, object).await
+        };
+        match tokio::time::timeout(TIMEOUT, publish).await {
+            Ok(Ok(())) => {}
+            Ok(Err(error)) => tracing::debug!(%error, "failed to publish an event"),
+            Err(_) => tracing::debug!("timed out publishing an event"),
+        }
+    }
+}
+
+/// A hash of the note. Otherwise the recorder merges events that differ only in their note, and keeps the first.
+fn action(note: &str) -> String {
+    let mut hasher = DefaultHasher::new();
+    note.hash(&mut hasher);
+    format!("Reconcile/{:08x}", hasher.finish() as u32)
+}

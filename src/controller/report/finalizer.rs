@@ -1,0 +1,139 @@
+//! Keeps a finalizer on resources that have something to clean up, and runs the cleanup when they are deleted.
+
+use std::fmt::Debug;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::ObjectReference;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::api::{Patch, PatchParams};
+use kube::core::NamespaceResourceScope;
+use kube::runtime::controller::Action;
+use kube::{Api, Resource, ResourceExt};
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use tokio::time::{Instant, timeout};
+
+use super::events::Transition;
+use super::status_write::{self, StatusError, with_timeout};
+use crate::api::Reason;
+use crate::controller::context::Context;
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions};
+use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::failure::RegistryFailure;
+
+const FINALIZER: &str = "schemaregistrar.dev/cleanup";
+pub const RETRY: Duration = Duration::from_secs(1);
+
+/// A kind with a deletion policy.
+pub trait Finalized:
+    Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Sync
+{
+    /// The subject and the conditions in status.
+    fn reported(&self) -> Option<(&str, &[Condition])>;
+
+    /// Carries out the policy. Returns the event message, unless the policy is Retain.
+    fn clean_up(&self, context: &Context) -> impl Future<Output = Result<Option<String>, Obstacle>> + Send;
+}
+
+fn api<K: Finalized>(object: &K, context: &Context) -> Api<K> {
+    Api::namespaced(context.cluster.client.clone(), &key_of(object).namespace)
+}
+
+pub fn is_present(object: &impl ResourceExt) -> bool {
+    object.finalizers().iter().any(|it| it == FINALIZER)
+}
+
+/// Adds or removes the finalizer. Returns false if that has to be retried.
+pub async fn set<K: Finalized>(object: &K, is_wanted: bool, context: &Context) -> bool {
+    if is_present(object) == is_wanted {
+        return true;
+    }
+    let others = object.finalizers().iter().map(String::as_str).filter(|it| *it != FINALIZER);
+    let finalizers: Vec<_> = others.chain(is_wanted.then_some(FINALIZER)).collect();
+    let patch =
+        Patch::Merge(json!({"metadata": {"resourceVersion": object.resource_version(), "finalizers": finalizers}}));
+    let params = PatchParams { field_manager: Some(status_write::MANAGER.to_owned()), ..PatchParams::default() };
+    match with_timeout(api(object, context).patch_metadata(&object.name_any(), &params, &patch)).await {
+        Ok(_) => return true,
+        Err(StatusError::Api(kube::Error::Api(status))) if status.is_conflict() || status.is_not_found() => {}
+        Err(error) => tracing::warn!(%error, "failed to update the finalizer; retrying"),
+    }
+    false
+}
+
+/// Reconciles a resource that is being deleted. `since` is the time of this process's first attempt.
+pub async fn finalize<K: Finalized>(cached: &K, since: Instant, context: &Context) -> Action {
+    if !is_present(cached) {
+        return Action::await_change();
+    }
+    // The cache may still hold an earlier object of this name, or an earlier policy.
+    let (key, api) = (key_of(cached), api(cached, context));
+    let object = match with_timeout(api.get_opt(&key.name)).await {
+        Ok(Some(live)) if live.uid() == cached.uid() && is_present(&live) => live,
+        Ok(_) => return Action::await_change(),
+        Err(_) => return Action::requeue(RETRY * 5),
+    };
+    let is_terminating = || context.env.resources.namespace(&key.namespace).is_some_and(|it| it.is_terminating);
+    let limit = Duration::from_secs(if is_terminating() { 10 } else { 30 });
+    let timed_out = |_| {
+        Err(RegistryFailure::transient(Reason::RegistryUnavailable, "the registry did not respond in time".into())
+            .into())
+    };
+    let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
+    let event = match timeout(limit, object.clean_up(context)).await.unwrap_or_else(timed_out) {
+        Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
+        Err(obstacle) if obstacle.is_final(since.elapsed(), is_terminating()) => Some(Transition {
+            warning: true,
+            reason: "LeftInRegistry",
+            note: format!("did not carry out the deletion policy for subject {subject:?}: {obstacle}"),
+        }),
+        Err(obstacle) => {
+            report_blocked(&object, subject, before, &obstacle, context).await;
+            return Action::requeue((since.elapsed() / 8).clamp(RETRY, RETRY * 15));
+        }
+    };
+    if let Some(mut event) = event {
+        tracing::info!("{}", event.note);
+        let mut target = object.object_ref(&());
+        // A terminating namespace accepts no events.
+        if is_terminating() {
+            event.note = format!("{} {:?}: {}", K::kind(&()), key.name, event.note);
+            target = ObjectReference {
+                api_version: Some("v1".into()),
+                kind: Some("Namespace".into()),
+                name: Some(key.namespace.clone()),
+                ..ObjectReference::default()
+            };
+        }
+        context.events.publish(&event, &target).await;
+    }
+    if set(&object, false, context).await { Action::await_change() } else { Action::requeue(RETRY) }
+}
+
+async fn report_blocked<K: Finalized>(
+    object: &K,
+    subject: &str,
+    before: &[Condition],
+    obstacle: &Obstacle,
+    context: &Context,
+) {
+    let verdict = Verdict {
+        ready: Truth::False,
+        progress: if matches!(obstacle, Obstacle::Blocked(_)) { Progress::Stalled } else { Progress::Reconciling },
+        reason: Reason::DeletionBlocked,
+        message: format!(
+            "cannot carry out the deletion policy for subject {subject:?}: {obstacle}; set deletionPolicy: Retain to skip it"
+        ),
+        compatible: None,
+        drifted: false,
+    };
+    let generation = object.meta().generation.unwrap_or_default();
+    let next = conditions(&verdict, before, generation, &context.env.now());
+    if next != before
+        && let Err(error) =
+            status_write::write_conditions(&api(object, context), object.meta(), generation, &next).await
+    {
+        tracing::warn!(%error, "failed to write the status; retrying");
+    }
+}

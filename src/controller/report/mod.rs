@@ -1,0 +1,5 @@
+//! Writes to the API server: status, events and finalizers.
+
+pub mod events;
+pub mod finalizer;
+pub mod status_write;

@@ -1,0 +1,221 @@
+//! Writes a status onto exactly the object that was observed.
+//!
+//! Uses forced server-side apply with the observed resourceVersion, because a UID in the patch is ignored and the
+//! status could land on a recreated object. After a conflict, a live read decides whether to retry.
+
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
+use kube::api::{DynamicObject, GetParams, Patch, PatchParams};
+use kube::core::{PartialObjectMeta, Request};
+use kube::{Api, Resource};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use tokio::sync::Semaphore;
+
+use crate::reconcile::common::written::{Written, number};
+
+/// Our name as a field manager.
+pub const MANAGER: &str = "schema-registrar";
+
+/// A status field that the CRDs of the previous release lack. It is left out until they are upgraded.
+const NEW_FIELD: &str = "declaredEntries";
+
+const METADATA_ONLY: &str = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
+
+const TIMEOUT: Duration = Duration::from_secs(15);
+
+/// Bounds concurrent writes. Each needs its own HTTP/1.1 connection, and hundreds of TLS handshakes during a registry
+/// outage would overload the API server.
+const MAX_CONCURRENT: usize = 32;
+static PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT);
+
+/// The number of conflicts after which the write fails and is requeued.
+const TRIES: usize = 4;
+
+/// Whether a status must be written even if the spec has changed meanwhile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Importance {
+    /// It only describes the observed spec, and can be dropped.
+    Current,
+    /// It is the only record of a registry write.
+    ReportsWrite,
+}
+
+/// Why a status could not be written.
+#[derive(Debug, thiserror::Error)]
+pub enum StatusError {
+    #[error("{}", describe(.0))]
+    Api(#[from] kube::Error),
+    #[error("the API server did not answer within {} s", TIMEOUT.as_secs())]
+    Timeout,
+    #[error("the object changed {TRIES} times while the status was being written")]
+    Busy,
+}
+
+/// The API server's message, with a hint.
+fn describe(error: &kube::Error) -> String {
+    let kube::Error::Api(status) = error else {
+        return format!("cannot reach the API server to write the status: {error}");
+    };
+    let hint = match status.code {
+        401 => "; the operator's token is no longer valid, so check its ServiceAccount and restart it",
+        403 => "; check the chart's ClusterRole and its binding",
+        _ => "",
+    };
+    format!("the API server rejected the status ({}): {}{hint}", status.code, status.message)
+}
+
+/// Writes the status. Returns None if the object was deleted or edited, which triggers its own reconcile.
+pub async fn write<K, S>(
+    api: &Api<K>,
+    observed: &ObjectMeta,
+    written: Option<&Written<S>>,
+    status: S,
+    importance: Importance,
+) -> Result<Option<Written<S>>, StatusError>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+    S: Serialize,
+{
+    let name = observed.name.clone().unwrap_or_default();
+    let mut version = observed.resource_version.clone().unwrap_or_default();
+    if let Some(written) = written.filter(|written| number(Some(&version)) < written.version) {
+        version = written.version.to_string();
+    }
+    for _ in 0..TRIES {
+        match with_timeout(apply(api, &name, &version, &status)).await {
+            Ok(applied) => {
+                return Ok(Some(Written { version: number(applied.metadata.resource_version.as_deref()), status }));
+            }
+            Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_conflict() => {}
+            Err(StatusError::Api(kube::Error::Api(answer))) if answer.is_not_found() => return Ok(None),
+            Err(error) => return Err(error),
+        }
+        let Some(live) = with_timeout(api.get_metadata_opt(&name)).await? else { return Ok(None) };
+        let same_object = live.metadata.uid == observed.uid;
+        let same_spec = live.metadata.generation == observed.generation;
+        if !same_object || !(same_spec || importance == Importance::ReportsWrite) {
+            return Ok(None);
+        }
+        version = live.metadata.resource_version.unwrap_or_default();
+    }
+    Err(StatusError::Busy)
+}
+
+/// Removes a status that another field manager wrote. Applying ours would leave that manager's fields in place.
+pub async fn clear<K>(api: &Api<K>, observed: &ObjectMeta) -> Result<(), StatusError>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+{
+    let patch = Patch::Merge(json!({"metadata": {"resourceVersion": observed.resource_version}, "status": null}));
+    with_timeout(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch))
+        .await
+        .map(drop)
+}
+
+/// Replaces only the conditions, even of an object that cannot be decoded.
+///
+/// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
+pub async fn write_conditions<K>(
+    api: &Api<K>,
+    observed: &ObjectMeta,
+    generation: i64,
+    conditions: &[Condition],
+) -> Result<(), StatusError>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+{
+    let name = observed.name.as_deref().unwrap_or_default();
+    let Some(mut live) = with_timeout(get_untyped(api, name)).await? else { return Ok(()) };
+    if live.metadata.uid != observed.uid || live.metadata.generation != observed.generation {
+        return Ok(());
+    }
+    let mut status = live.data.get_mut("status").map(Value::take).filter(Value::is_object).unwrap_or_else(|| json!({}));
+    status["observedGeneration"] = json!(generation);
+    status["conditions"] = json!(conditions);
+    let version = live.metadata.resource_version.unwrap_or_default();
+    with_timeout(apply(api, name, &version, &status)).await.map(|_| ())
+}
+
+/// An object that may not decode into its type.
+async fn get_untyped<K>(api: &Api<K>, name: &str) -> Result<Option<DynamicObject>, kube::Error>
+where
+    K: Resource<DynamicType = ()> + Clone,
+{
+    let request =
+        Request::new(api.resource_url()).get(name, &GetParams::default()).map_err(kube::Error::BuildRequest)?;
+    match api.clone().into_client().request(request).await {
+        Err(kube::Error::Api(answer)) if answer.is_not_found() => Ok(None),
+        answer => answer.map(Some),
+    }
+}
+
+async fn apply<K, S>(api: &Api<K>, name: &str, version: &str, status: &S) -> Result<PartialObjectMeta<K>, kube::Error>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+    S: Serialize,
+{
+    let mut object = json!({
+        "apiVersion": K::api_version(&()),
+        "kind": K::kind(&()),
+        "metadata": { "name": name, "resourceVersion": version },
+        "status": status,
+    });
+    let params = PatchParams::apply(MANAGER).force();
+    match send(api, name, &params, &Patch::Apply(object.clone())).await {
+        Err(kube::Error::Api(answer))
+            if answer.message.contains(&format!(".status.{NEW_FIELD}: field not declared")) =>
+        {
+            object["status"].as_object_mut().map(|status| status.remove(NEW_FIELD));
+            send(api, name, &params, &Patch::Apply(object)).await
+        }
+        result => result,
+    }
+}
+
+/// Requests only metadata in the response, to avoid transferring the schema text.
+async fn send<K>(
+    api: &Api<K>,
+    name: &str,
+    params: &PatchParams,
+    patch: &Patch<serde_json::Value>,
+) -> Result<PartialObjectMeta<K>, kube::Error>
+where
+    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
+{
+    let request = Request::new(api.resource_url()).patch_subresource("status", name, params, patch);
+    let mut request = request.map_err(kube::Error::BuildRequest)?;
+    request.headers_mut().insert(http::header::ACCEPT, http::HeaderValue::from_static(METADATA_ONLY));
+    api.clone().into_client().request(request).await
+}
+
+pub async fn with_timeout<T>(call: impl Future<Output = Result<T, kube::Error>>) -> Result<T, StatusError> {
+    // The timeout excludes the wait for a permit.
+    let _permit = PERMITS.acquire().await;
+    Ok(tokio::time::timeout(TIMEOUT, call).await.map_err(|_| StatusError::Timeout)??)
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::core::Status;
+
+    use super::*;
+
+    #[test]
+    fn what_the_api_server_refuses_is_reported_in_one_line_with_what_to_do() {
+        let refused = |code: u16, message: &str| {
+            let status = Status { code, message: message.into(), ..Status::default() };
+            StatusError::Api(kube::Error::Api(Box::new(status))).to_string()
+        };
+        assert_eq!(
+            refused(401, "Unauthorized"),
+            "the API server rejected the status (401): Unauthorized; the operator's token is no longer valid, so check its ServiceAccount and restart it"
+        );
+        assert_eq!(
+            refused(422, "status.id: Invalid value"),
+            "the API server rejected the status (422): status.id: Invalid value"
+        );
+    }
+}

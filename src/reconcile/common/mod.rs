@@ -1,0 +1,10 @@
+//! The parts that all kinds share: identity, in-memory state, conditions and messages.
+
+pub mod conditions;
+pub mod deletion;
+pub mod input_error;
+pub mod messages;
+pub mod naming;
+pub mod object;
+pub mod state;
+pub mod written;

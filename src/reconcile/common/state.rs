@@ -1,0 +1,192 @@
+//! Per-object state between reconciles: caches, timers, and writes that the watch has not delivered yet. None of it is
+//! needed after a restart.
+
+use std::collections::HashMap;
+use std::sync::Mutex;
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
+use k8s_openapi::jiff::SignedDuration;
+use tokio::time::Instant;
+
+use super::object::ObjectKey;
+use crate::api::RECONCILE_ANNOTATION;
+use crate::reconcile::env::RunMode;
+use crate::sync::lock;
+
+/// The state of all objects of one kind. `M` is the kind-specific part.
+pub struct StateStore<M>(Mutex<HashMap<ObjectKey, Box<ObjectState<M>>>>);
+
+/// The state of one object.
+#[derive(Debug, Default)]
+pub struct ObjectState<M> {
+    uid: String,
+    generation: Option<i64>,
+    generation_since: Option<Instant>,
+    request: Option<String>,
+    /// Whether the reconcile annotation has changed since the last reconcile.
+    pub is_requested: bool,
+    /// The number of consecutive reconciles that ended in a wait.
+    pub waits: u32,
+    /// Since when the registry resource has been missing.
+    pub missed_since: Option<Instant>,
+    /// When this process first tried to carry out the deletion policy.
+    pub deleting_since: Option<Instant>,
+    /// The kind-specific state.
+    pub own: M,
+}
+
+impl<M: Default> Default for StateStore<M> {
+    fn default() -> Self {
+        StateStore(Mutex::default())
+    }
+}
+
+impl<M: Default> StateStore<M> {
+    /// Takes an object's state for one reconcile. Drops the state of an earlier object with that name.
+    pub fn take(&self, key: &ObjectKey, meta: &ObjectMeta) -> ObjectState<M> {
+        let uid = meta.uid.clone().unwrap_or_default();
+        let kept = self.lock().remove(key).filter(|state| state.uid == uid);
+        let request = meta.annotations.as_ref().and_then(|all| all.get(RECONCILE_ANNOTATION)).cloned();
+        if let Some(mut state) = kept {
+            state.is_requested = request.is_some() && state.request != request;
+            state.request = request;
+            return *state;
+        }
+        ObjectState { uid, request, ..ObjectState::default() }
+    }
+
+    /// Stores the state again, unless the object was deleted.
+    pub fn put(&self, key: ObjectKey, state: ObjectState<M>, exists: impl FnOnce(&ObjectKey) -> bool) {
+        self.lock().insert(key.clone(), Box::new(state));
+        // Checked after the insert, so that it cannot race with the delete event.
+        if !exists(&key) {
+            self.forget(&key);
+        }
+    }
+
+    pub fn contains(&self, key: &ObjectKey) -> bool {
+        self.lock().contains_key(key)
+    }
+
+    pub fn retain(&self, keep: impl Fn(&ObjectKey) -> bool) {
+        self.lock().retain(|key, _| keep(key));
+    }
+
+    pub fn forget(&self, key: &ObjectKey) {
+        self.lock().remove(key);
+    }
+
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Box<ObjectState<M>>>> {
+        lock(&self.0)
+    }
+}
+
+impl<M> ObjectState<M> {
+    /// The time since this process first saw the generation. None if it was already reported.
+    pub fn generation_age(&mut self, generation: i64, reported: Option<i64>, now: Instant) -> Option<Duration> {
+        if self.generation != Some(generation) {
+            self.generation = Some(generation);
+            self.generation_since = (reported != Some(generation)).then_some(now);
+        }
+        self.generation_since.map(|since| now.duration_since(since))
+    }
+
+    /// Treats the spec as just edited: its text changed without a new generation.
+    pub(crate) fn mark_edited(&mut self, now: Instant) {
+        self.generation_since = Some(now);
+    }
+
+    /// For how long the registry resource has been missing. The first call starts the timer.
+    pub fn missed_for(&mut self, now: Instant, mode: RunMode) -> Duration {
+        if mode == RunMode::OneShot {
+            return Duration::MAX;
+        }
+        now.duration_since(*self.missed_since.get_or_insert(now))
+    }
+}
+
+/// The window of the limits on reverts.
+const REVERT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
+
+/// The times within the last hour, oldest first.
+pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) -> Vec<Time> {
+    let mut recent: Vec<Time> = times.filter(|at| now.0.duration_since(at.0) < REVERT_WINDOW).cloned().collect();
+    recent.sort();
+    // One revert may be both in status, rounded to seconds, and in memory.
+    recent.dedup_by_key(|at| at.0.as_second());
+    recent
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::reconcile::retry::backoff;
+
+    #[test]
+    fn waiting_grows_to_twenty_seconds() {
+        assert_eq!(backoff(0, 0.0), Duration::from_secs(1));
+        assert_eq!(backoff(3, 0.0), Duration::from_secs(8));
+        assert_eq!(backoff(99, 0.0), Duration::from_secs(20));
+        assert_eq!(backoff(0, 1.0), Duration::from_millis(750));
+    }
+
+    #[test]
+    fn a_generation_that_was_reported_before_has_no_age() {
+        let memories = StateStore::<()>::default();
+        let key = ObjectKey { namespace: "a".into(), name: "b".into() };
+        let mut state = memories.take(&key, &ObjectMeta::default());
+        let now = Instant::now();
+        assert_eq!(state.generation_age(3, Some(3), now), None);
+        assert_eq!(state.generation_age(4, Some(3), now), Some(Duration::ZERO));
+        assert_eq!(state.generation_age(4, Some(3), now + Duration::from_secs(2)), Some(Duration::from_secs(2)));
+    }
+
+    #[test]
+    fn a_person_asks_once_with_each_value_of_the_annotation() {
+        let memories = StateStore::<()>::default();
+        let key = ObjectKey { namespace: "a".into(), name: "b".into() };
+        let request = |value: Option<&str>| {
+            let annotations = value.map(|value| [(RECONCILE_ANNOTATION.to_owned(), value.to_owned())].into());
+            let state = memories.take(&key, &ObjectMeta { annotations, ..ObjectMeta::default() });
+            let is_requested = state.is_requested;
+            memories.put(key.clone(), state, |_| true);
+            is_requested
+        };
+        let values = [Some("before this process"), None, Some("now"), Some("now"), Some("again"), None];
+        assert_eq!(values.map(request), [false, false, true, false, true, false]);
+    }
+
+    #[test]
+    fn an_object_of_the_same_name_is_another_object() {
+        let memories = StateStore::<u8>::default();
+        let key = ObjectKey { namespace: "a".into(), name: "b".into() };
+        let meta = |uid: &str| ObjectMeta { uid: Some(uid.into()), ..ObjectMeta::default() };
+        let mut state = memories.take(&key, &meta("one"));
+        state.own = 7;
+        memories.put(key.clone(), state, |_| true);
+        assert_eq!(memories.take(&key, &meta("two")).own, 0);
+    }
+
+    #[test]
+    fn nothing_is_kept_of_an_object_that_goes_during_a_look() {
+        let memories = StateStore::<u8>::default();
+        let key = ObjectKey { namespace: "a".into(), name: "b".into() };
+        let mut state = memories.take(&key, &ObjectMeta::default());
+        state.own = 7;
+        memories.forget(&key);
+        memories.put(key.clone(), state, |_| false);
+        assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
+    }
+
+    #[test]
+    fn a_list_forgets_what_it_does_not_hold() {
+        let memories = StateStore::<u8>::default();
+        let key = ObjectKey { namespace: "a".into(), name: "b".into() };
+        let mut state = memories.take(&key, &ObjectMeta::default());
+        state.own = 7;
+        memories.put(key.clone(), state, |_| true);
+        memories.retain(|_| false);
+        assert_eq!(memories.take(&key, &ObjectMeta::default()).own, 0);
+    }
+}

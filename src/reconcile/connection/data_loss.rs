@@ -1,0 +1,133 @@
+//! Checks whether a registry still has the versions that Schemas recorded. Reads only.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use kube::ResourceExt;
+use tokio::time::Instant;
+
+use super::Connection;
+use super::hold::Evidence;
+use super::version_cache::PLANNED_ID;
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::object::{ObjectKey, is_paused, key_of};
+use crate::reconcile::env::Env;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::dependencies::subject_of;
+use crate::registry::RegistryError;
+use crate::schema::{CanonicalForm, SchemaId, Version};
+use crate::sync::lock;
+
+/// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
+pub const CONCLUSIVE: usize = 2;
+
+/// The number of versions that may fail to be read before the check gives up.
+const MAX_UNREADABLE: usize = 8;
+/// With more Schemas than this, a scan serves all writes for [`RESCAN`]. One scan per write would be quadratic.
+const ALWAYS_SCANNED: usize = 500;
+const RESCAN: Duration = Duration::from_secs(1);
+
+/// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
+pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
+    env.resources.registry(registry)?.annotations().get(ACCEPT_IDENTITY_ANNOTATION).map(|value| one_line(value, 128))
+}
+
+/// Checks the highest ids recorded through any connection to the same storage. A restore from a backup loses those.
+pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, RegistryFailure> {
+    let is_accepted = epoch(env, &connection.registry).is_some();
+    let id = env.registry_id(&connection.resource);
+    let mut peers = env.connections.all();
+    peers.retain(|other| {
+        !is_accepted
+            && (other.registry == connection.registry || env.registry_id(&other.resource).shares_storage(&id))
+            && !other.is_open()
+            && env.resources.registry(&other.registry).is_some_and(|registry| !is_paused(&*registry))
+    });
+    let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
+        .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(env, &it.registry))))
+        .collect();
+    let cached = lock(&connection.newest_schemas).clone().filter(|it| Instant::now() < it.0);
+    let all = match &cached {
+        Some((_, keys)) => keys.iter().filter_map(|key| env.resources.schema(key)).collect(),
+        None => env.resources.schemas(),
+    };
+    let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
+        let is_shared = schema.spec.registry_ref.kind == RegistryKind::ClusterSchemaRegistry;
+        // A deletion policy may have removed the version on purpose.
+        let namespace =
+            schema.metadata.namespace.as_deref().filter(|_| schema.metadata.deletion_timestamp.is_none())?;
+        let (source, epoch) =
+            sources.get(&(if is_shared { "" } else { namespace }, &*schema.spec.registry_ref.name))?;
+        let status = schema.status.as_ref().filter(|status| status.registry_epoch == *epoch)?;
+        Some((status.last_applied.as_ref().filter(|it| it.id != PLANNED_ID.0)?.id, schema, *source))
+    });
+    let mut recorded: Vec<_> = recorded.collect();
+    if cached.is_none() && all.len() > ALWAYS_SCANNED {
+        // The connection's own Schemas stay in the list, in case the other accounts fail.
+        recorded.sort_unstable_by_key(|it| std::cmp::Reverse(it.0));
+        let highest = |is_own| {
+            recorded
+                .iter()
+                .filter(move |it| (it.2.registry == connection.registry) == is_own)
+                .take(MAX_UNREADABLE)
+                .map(|it| key_of(it.1))
+        };
+        *lock(&connection.newest_schemas) =
+            Some((Instant::now() + RESCAN, highest(true).chain(highest(false)).collect()));
+    }
+    let (mut lost, mut unreadable) = (0, 0);
+    while lost < CONCLUSIVE
+        && unreadable < MAX_UNREADABLE
+        && let Some(highest) = (0..recorded.len()).max_by_key(|at| recorded[*at].0)
+    {
+        let (_, schema, source) = recorded.swap_remove(highest);
+        match is_intact(schema, source).await {
+            Ok(true) => return Ok(Evidence::Intact),
+            Ok(false) => lost += 1,
+            // Another account's error must neither block this connection nor replace its check.
+            Err(_) if source.registry != connection.registry => {
+                recorded.retain(|(.., other)| other.registry != source.registry);
+            }
+            // An error for one subject proves nothing, so the next one is asked.
+            Err(error) if error.is_of_subject => unreadable += 1,
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(if lost == 0 && unreadable > 0 { Evidence::Unreadable } else { Evidence::Lost(lost) })
+}
+
+/// Whether the recorded id still means the recorded schema.
+pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
+    let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
+    let Some(applied) = status.last_applied else { return Ok(true) };
+    let (client, id) = (&connection.client, SchemaId(applied.id));
+    let stored =
+        connection.track(client.version(&subject, Version::new(applied.version).unwrap_or(Version::FIRST)).await)?;
+    let (text, references): (_, Vec<_>) = match stored.filter(|stored| stored.id == id) {
+        Some(stored) => {
+            let references =
+                stored.references.into_iter().map(|it| (it.name, it.subject, it.version.map_or(-1, Version::number)));
+            (Some(stored.text.to_string()), references.collect())
+        }
+        None => {
+            let references = status.references.into_iter().map(|it| (it.name, it.subject, it.version));
+            let text = match client.text_by_id(&subject, id).await {
+                // Redpanda with ACLs answers 403 for an unknown id. The version is gone, and nothing shows the id.
+                Err(RegistryError::Forbidden { .. }) => None,
+                result => connection.track(result)?,
+            };
+            (text, references.collect())
+        }
+    };
+    let Some(text) = text else { return Ok(false) };
+    // The spec may have another type by now.
+    let types = [schema.spec.schema_type, SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
+    let is_recorded = move || {
+        types.into_iter().flat_map(|schema_type| CanonicalForm::read(schema_type, &text)).any(|form| {
+            let form = form.with_references(&subject, references.iter().map(|it| (it.0.as_str(), it.1.as_str(), it.2)));
+            applied.stored.iter().chain([&applied.fingerprint]).any(|recorded| form.has_fingerprint(recorded))
+        })
+    };
+    Ok(tokio::task::spawn_blocking(is_recorded).await.unwrap_or(true))
+}

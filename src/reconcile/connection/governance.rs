@@ -1,0 +1,70 @@
+//! A governed SchemaRegistry checks changes at least as strictly as the ClusterSchemaRegistries for its registry.
+
+use std::sync::Arc;
+
+use super::declared_implementation;
+use crate::api::{Reason, SchemaRegistry, VerdictChoice};
+use crate::reconcile::common::object::{key_of, registry_name};
+use crate::reconcile::env::Env;
+use crate::reconcile::failure::RegistryFailure;
+use crate::registry::{Implementation, ServerInfo};
+
+/// The product and the verdict setting by which changes through `registry` are checked. `server` is its own probe.
+pub fn terms(
+    env: &Env,
+    registry: &SchemaRegistry,
+    mut server: Arc<ServerInfo>,
+) -> Result<(Arc<ServerInfo>, VerdictChoice), RegistryFailure> {
+    let mut verdict = registry.spec.verdict;
+    for shared in env.registry_id(registry).governing().filter_map(|key| env.resources.registry(key)) {
+        let Ok(shared) = &shared.0 else { continue };
+        verdict = stricter(verdict, shared.spec.verdict);
+        let Some((product, release)) = product(env, shared) else { continue };
+        if declared_implementation(registry.spec.implementation).is_some_and(|own| own != product) {
+            let message = format!(
+                "this registry is {product} according to {}; remove spec.implementation from {}",
+                registry_name(&key_of(shared)),
+                registry_name(&key_of(registry))
+            );
+            return Err(RegistryFailure::permanent(Reason::AccessDenied, message));
+        }
+        // Another URL or account may hide the product or its release.
+        let is_hidden = server.implementation == Implementation::Unknown
+            || (server.implementation == product && server.version.is_none());
+        if is_hidden {
+            server = Arc::new(ServerInfo { implementation: product, version: release, ..(*server).clone() });
+        }
+    }
+    Ok((server, verdict))
+}
+
+fn stricter(one: VerdictChoice, other: VerdictChoice) -> VerdictChoice {
+    match (one, other) {
+        (VerdictChoice::Both, _) | (_, VerdictChoice::Registry) => one,
+        _ => other,
+    }
+}
+
+/// The product and release behind a registry resource, as probed or as in its status.
+fn product(env: &Env, registry: &SchemaRegistry) -> Option<(Implementation, Option<String>)> {
+    let probed = env.connections.existing(registry).and_then(|connection| connection.cached_server());
+    let recorded = || {
+        let status = registry.status.as_ref()?.implementation.as_ref()?;
+        Some((status.name.parse().ok()?, status.version.clone()))
+    };
+    let known = probed.map(|server| (server.implementation, server.version.clone())).or_else(recorded);
+    known.filter(|(product, _)| *product != Implementation::Unknown)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_stricter_verdict_setting_applies() {
+        let ascending = [VerdictChoice::Registry, VerdictChoice::Auto, VerdictChoice::Both];
+        for (one, other) in (0..3).flat_map(|one| (0..3).map(move |other| (one, other))) {
+            assert_eq!(stricter(ascending[one], ascending[other]), ascending[one.max(other)]);
+        }
+    }
+}

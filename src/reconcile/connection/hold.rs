@@ -1,0 +1,90 @@
+//! Why a connection is suspended, and when that ends. Pure.
+
+use tokio::time::Instant;
+
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::timeouts::READBACK_TIMEOUT;
+
+/// The result of checking the newest recorded versions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Evidence {
+    /// One of them still has its id.
+    Intact,
+    /// All that could be checked are lost. Zero if nothing is recorded.
+    Lost(usize),
+    /// Versions are recorded, but none could be read.
+    Unreadable,
+}
+
+/// Why no resource may use a connection.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Hold {
+    /// The registry is replaying its storage.
+    Loading,
+    /// Recorded versions are missing, possibly only on a node that lags.
+    Suspect { since: Instant, epoch: Option<String> },
+    /// They stayed missing. `epoch` is the accept-identity annotation at that time.
+    IdentityChanged { epoch: Option<String> },
+}
+
+/// The command that makes the operator forget the versions recorded so far.
+pub fn accept_command(registry: &ObjectKey) -> String {
+    let kind = if registry.is_cluster_scoped() { "rcregistry" } else { "rregistry" };
+    format!("kubectl annotate --overwrite {kind} {} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)", registry.name)
+}
+
+impl Hold {
+    pub fn error(&self, key: &ObjectKey) -> RegistryFailure {
+        let registry = &key.name;
+        let (reason, problem) = match self {
+            Hold::Loading => (Reason::RegistryUnavailable, "is still loading its schemas".to_owned()),
+            Hold::Suspect { .. } => (Reason::RegistryUnavailable, "does not return versions that it had".to_owned()),
+            Hold::IdentityChanged { .. } => (
+                Reason::RegistryIdentityChanged,
+                format!(
+                    "has lost versions that it had, so new schemas could reuse the ids in existing messages; restore its data, or allow writes again with: {}",
+                    accept_command(key)
+                ),
+            ),
+        };
+        let message = format!("registry {registry:?} {problem}");
+        RegistryFailure { reason, message, passes: reason == Reason::RegistryUnavailable, is_of_subject: false }
+    }
+
+    /// The hold after new evidence from a registry that is ready.
+    pub(crate) fn next(&self, evidence: Evidence, current_epoch: &Option<String>, now: Instant) -> Option<Hold> {
+        match self {
+            Hold::Loading => None,
+            _ if evidence == Evidence::Intact => None,
+            Hold::Suspect { epoch, .. } | Hold::IdentityChanged { epoch } if epoch != current_epoch => None,
+            Hold::Suspect { since, epoch } if now >= *since + READBACK_TIMEOUT => {
+                Some(Hold::IdentityChanged { epoch: epoch.clone() })
+            }
+            _ => Some(self.clone()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_loss_is_confirmed_and_ends_only_by_recovery_or_acceptance() {
+        let since = Instant::now();
+        let (suspect, changed) = (Hold::Suspect { since, epoch: None }, Hold::IdentityChanged { epoch: None });
+        for (hold, evidence, epoch, seconds, expected) in [
+            (&suspect, Evidence::Lost(2), None, 9, Some(&suspect)),
+            (&suspect, Evidence::Lost(2), None, 10, Some(&changed)),
+            (&suspect, Evidence::Intact, None, 10, None),
+            (&changed, Evidence::Lost(0), None, 99, Some(&changed)),
+            (&changed, Evidence::Intact, None, 99, None),
+            (&changed, Evidence::Lost(0), Some("1".to_owned()), 99, None),
+        ] {
+            assert_eq!(hold.next(evidence, &epoch, since + Duration::from_secs(seconds)).as_ref(), expected);
+        }
+    }
+}

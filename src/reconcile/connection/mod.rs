@@ -1,0 +1,531 @@
+//! The connection of one registry resource: client, limits, circuit breaker and server info.
+
+pub mod credentials;
+pub mod data_loss;
+pub mod governance;
+pub mod hold;
+pub mod pool;
+pub mod profile;
+pub mod registry_id;
+pub mod session;
+pub mod subject_lock;
+pub mod trust;
+pub mod version_cache;
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use tokio::sync::{Notify, Semaphore, watch};
+use tokio::time::Instant;
+
+use self::hold::Hold;
+use self::registry_id::Reported;
+use self::version_cache::VersionCache;
+use super::common::object::{ObjectKey, key_of, registry_name};
+use super::failure::RegistryFailure;
+use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
+use crate::registry::auth::Credentials;
+use crate::registry::network::reject_link_local;
+use crate::registry::{
+    BaseUrl, Breaker, Client, ClientConfig, ClientOptions, DEFAULT_MAX_REPLY_BYTES, Detection, GlobalSettings,
+    Implementation, Permits, RegistryError, ServerInfo,
+};
+use crate::schema::Fingerprint;
+use crate::sync::lock;
+
+/// Enough attempts for the request rate to fall below Confluent Cloud's limits.
+const RATE_LIMIT_RETRIES: u32 = 4;
+
+/// After this many failed probes, `spec.implementation` is trusted over a gateway that fails on detection routes.
+const DETECTION_TRIES: u32 = 3;
+
+/// The number, id and fingerprint of each subject's latest version.
+pub type Listing = std::collections::HashMap<String, (i64, i64, Fingerprint)>;
+
+/// A connection to one registry.
+pub struct Connection {
+    /// The registry resource.
+    pub registry: ObjectKey,
+    /// The registry resource when the connection was opened.
+    pub resource: SchemaRegistry,
+    /// Whether `spec.global` still has to be written for the first time.
+    pub global_pending: std::sync::atomic::AtomicBool,
+    pub client: Client,
+    /// Bounds concurrent reconciles. Each holds one permit throughout.
+    pub permits: Permits,
+    /// Allows one comparison at a time for this registry.
+    pub comparing: Semaphore,
+    pub management: Management,
+    /// The interval between drift checks.
+    pub drift_check: Duration,
+    /// Notified when the breaker opens, or the registry's status changes otherwise.
+    pub status_changed: Notify,
+    /// Notified when the cached global settings may be stale: after a 401 or an unexpected verdict.
+    pub global_stale: Notify,
+    /// Notified when a user requests a reconcile: credentials are reloaded, and rejected ones are tried again.
+    pub reconnect: Notify,
+    /// Referenced versions that were read recently.
+    pub versions: VersionCache,
+    /// The result of one bulk read, and its time.
+    pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
+    /// The Schemas with the highest ids, and when to search for them again.
+    pub newest_schemas: Mutex<Option<(Instant, Vec<ObjectKey>)>>,
+    max_in_flight: usize,
+    implementation: ImplementationChoice,
+    state: Mutex<State>,
+    probed: watch::Sender<bool>,
+}
+
+struct State {
+    breaker: Breaker,
+    server: Option<Arc<ServerInfo>>,
+    ignores_group: bool,
+    /// The consecutive probes that have failed.
+    failed_probes: u32,
+    failure: Option<RegistryFailure>,
+    /// Why there are no usable credentials. No request is sent meanwhile.
+    credentials_error: Option<RegistryFailure>,
+    hold: Option<Hold>,
+    /// The error of the last read of the global settings. It does not block requests.
+    settings: Option<RegistryFailure>,
+    /// When the last call ended.
+    last_response: Instant,
+}
+
+impl Connection {
+    /// Creates the connection without making a request.
+    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, RegistryFailure> {
+        let (name, spec) = (registry_name(&key_of(resource)), &resource.spec);
+        let invalid = |field: &str, why: &dyn std::fmt::Display| RegistryFailure {
+            reason: Reason::InvalidUrl,
+            message: format!("{field} of {name}: {why}"),
+            passes: false,
+            is_of_subject: false,
+        };
+        let parse = |url: &str| BaseUrl::parse(url).map_err(|error| invalid("spec.urls", &error));
+        let base = parse(spec.urls.first().map(String::as_str).unwrap_or_default())?;
+        let fallbacks: Vec<_> = spec.urls.iter().skip(1).map(|url| parse(url)).collect::<Result<_, _>>()?;
+        if !allow_link_local {
+            for url in std::iter::once(&base).chain(&fallbacks) {
+                reject_link_local(url.url()).map_err(|error| invalid("spec.urls", &error))?;
+            }
+            if let Some(url) = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.token_url.parse().ok()) {
+                reject_link_local(&url).map_err(|error| invalid("spec.auth.oauth2.tokenUrl", &error))?;
+            }
+        }
+        let options = ClientOptions { fallbacks, allow_link_local, rate_limit_retries: RATE_LIMIT_RETRIES };
+        let limits = &spec.limits;
+        let config = ClientConfig {
+            base,
+            timeout: Duration::from_secs(u64::from(limits.timeout_seconds.unsigned_abs().max(1))),
+            requests_per_second: limits.requests_per_second.unsigned_abs().max(1),
+            max_reply_bytes: DEFAULT_MAX_REPLY_BYTES,
+        };
+        let max_in_flight = limits.max_in_flight.unsigned_abs().max(1) as usize;
+        Ok(Connection {
+            registry: key_of(resource),
+            client: Client::with_options(config, options),
+            permits: Permits::new(max_in_flight),
+            comparing: Semaphore::new(1),
+            management: if spec.role == Some(Role::Replica) { Management::Observe } else { spec.management },
+            resource: resource.clone(),
+            global_pending: spec.global.is_some().into(),
+            drift_check: Duration::from_secs(u64::from(spec.drift_check_seconds.unsigned_abs().max(1))),
+            status_changed: Notify::new(),
+            global_stale: Notify::new(),
+            reconnect: Notify::new(),
+            versions: VersionCache::default(),
+            listing: Default::default(),
+            newest_schemas: Mutex::default(),
+            max_in_flight,
+            implementation: spec.implementation,
+            state: Mutex::new(State {
+                breaker: Breaker::new(),
+                server: None,
+                ignores_group: false,
+                failed_probes: 0,
+                failure: None,
+                credentials_error: None,
+                hold: None,
+                settings: None,
+                last_response: Instant::now(),
+            }),
+            probed: watch::Sender::new(false),
+        })
+    }
+
+    /// A connection in Observe mode that shares this one's client, rate limit and probe.
+    pub async fn read_only(&self) -> Result<Connection, RegistryFailure> {
+        let server = self.server().await?;
+        let copy = Connection {
+            client: self.client.clone(),
+            management: Management::Observe,
+            ..Connection::new(&self.resource, true)?
+        };
+        copy.state().server = Some(server);
+        copy.state().ignores_group = self.state().ignores_group;
+        copy.probed.send_replace(true);
+        Ok(copy)
+    }
+
+    /// The number of concurrent drift checks: half of the permits.
+    pub fn drift_lanes(&self) -> usize {
+        self.max_in_flight.div_ceil(2)
+    }
+
+    /// The error that currently blocks all requests, if any.
+    pub fn failure(&self) -> Option<RegistryFailure> {
+        let state = self.state();
+        let unavailable = || state.failure.clone().filter(|_| state.breaker.is_open() || state.server.is_none());
+        state
+            .credentials_error
+            .clone()
+            .or_else(unavailable)
+            .or_else(|| state.hold.as_ref().map(|hold| hold.error(&self.registry)))
+    }
+
+    pub fn is_replica(&self) -> bool {
+        self.resource.spec.role == Some(Role::Replica)
+    }
+
+    pub fn hold(&self) -> Option<Hold> {
+        self.state().hold.clone()
+    }
+
+    pub fn set_hold(&self, hold: Option<Hold>) {
+        self.state().hold = hold;
+    }
+
+    /// Suspends the connection, unless it is suspended already. Returns the error to report.
+    pub fn suspend(&self, hold: Hold) -> RegistryFailure {
+        let error = self.state().hold.get_or_insert(hold).error(&self.registry);
+        self.status_changed.notify_one();
+        error
+    }
+
+    /// Records that the registry ignored a request to make an older version the latest.
+    pub fn disable_make_latest(&self) {
+        if let Some(server) = &mut self.state().server {
+            Arc::make_mut(server).capabilities.make_latest = false;
+            self.client.learn(server);
+        }
+    }
+
+    /// Switches to new credentials, or stops all requests. Returns whether that is a change.
+    pub fn set_credentials(&self, credentials: Result<Credentials, RegistryFailure>) -> bool {
+        let result =
+            credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
+        let mut state = self.state();
+        if let Err(error) = result {
+            self.client.clear_credentials();
+            return state.credentials_error.replace(error.clone()) != Some(error);
+        }
+        // The old certificates may have caused the failures so far.
+        state.breaker = Breaker::new();
+        state.credentials_error = None;
+        true
+    }
+
+    /// Records a request's result in the breaker, and converts its error for reporting.
+    pub fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryFailure> {
+        self.record(&result);
+        result.map_err(|error| self.describe(&error))
+    }
+
+    /// Records a request's result in the breaker.
+    pub fn record<T>(&self, result: &Result<T, RegistryError>) {
+        let reported = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
+        let mut state = self.state();
+        state.last_response = Instant::now();
+        match result {
+            Err(error) if error.hits_breaker() => {
+                let was_open = state.breaker.is_open();
+                state.breaker.on_failure(Instant::now().into_std(), fastrand::f64());
+                state.failure = reported;
+                if state.breaker.is_open() && !was_open {
+                    tracing::warn!(registry = %self.registry.name, namespace = %self.registry.namespace, %error, "registry is unavailable");
+                    self.status_changed.notify_one();
+                }
+            }
+            // Any other error shows that the registry is reachable.
+            Err(error) => {
+                state.breaker.on_success();
+                if matches!(error, RegistryError::Unauthorized { .. }) && state.settings.is_none() {
+                    self.global_stale.notify_one();
+                }
+            }
+            Ok(_) => {
+                state.breaker.on_success();
+                if state.settings.take_if(|failure| failure.passes).is_some() {
+                    self.status_changed.notify_one();
+                }
+            }
+        }
+    }
+
+    /// The error for the registry's status. Includes denied reads, which converged resources do not report.
+    pub fn reported_failure(&self) -> Option<RegistryFailure> {
+        self.failure().or_else(|| self.state().settings.clone())
+    }
+
+    /// Reclassifies a subject error as registry-wide if the global config fails too, so that a broken gateway is
+    /// reported once.
+    pub async fn classify(&self, failure: RegistryFailure) -> RegistryFailure {
+        if failure.is_of_subject && self.reported_failure().is_none() {
+            let of_all = self.track(self.client.global().await).err();
+            if of_all.is_some_and(|of_all| self.set_global_failed(of_all)) {
+                self.status_changed.notify_one();
+            }
+        }
+        RegistryFailure { is_of_subject: failure.is_of_subject && self.reported_failure().is_none(), ..failure }
+    }
+
+    /// Converts an error for reporting, with credentials redacted.
+    pub fn describe(&self, error: &RegistryError) -> RegistryFailure {
+        if let (RegistryError::NoClient { .. }, Some(cause)) = (error, &self.state().credentials_error) {
+            return cause.clone();
+        }
+        let name = &self.registry.name;
+        RegistryFailure {
+            message: format!("registry {name:?}: {}", self.client.describe(error)),
+            ..RegistryFailure::of(name, error)
+        }
+    }
+
+    /// The server info. Waits for the monitor's first probe.
+    pub async fn server(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        // The sender lives in self: waiting cannot fail.
+        let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
+        match (self.failure(), self.cached_server()) {
+            (None, Some(server)) => Ok(server),
+            (Some(failure), _) => Err(failure),
+            (None, None) => Err(self.not_probed()),
+        }
+    }
+
+    /// Unblocks callers that wait for the first probe, when the monitor task stops.
+    pub fn close(&self) {
+        self.probed.send_replace(true);
+    }
+
+    fn not_probed(&self) -> RegistryFailure {
+        let message = format!("registry {:?} has not been reached yet", self.registry.name);
+        RegistryFailure { reason: Reason::RegistryUnavailable, message, passes: true, is_of_subject: false }
+    }
+
+    /// Detects the product and its capabilities.
+    pub async fn probe(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;
+        let is_declared = self.implementation != ImplementationChoice::Auto;
+        let result =
+            self.detect(if keeps_failing && is_declared { Detection::BestEffort } else { Detection::Required }).await;
+        let is_hidden = keeps_failing
+            && !is_declared
+            && is_server_error(&result)
+            && self.detect(Detection::BestEffort).await.is_ok();
+        self.take_probe(result, is_hidden)
+    }
+
+    /// Like [`probe`](Self::probe), for a command, which cannot wait. If detection keeps failing, the product is unknown.
+    pub async fn probe_once(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        let mut result = self.detect(Detection::Required).await;
+        if is_server_error(&result) {
+            result = self.detect(Detection::BestEffort).await;
+        }
+        self.take_probe(result, false)
+    }
+
+    /// `is_hidden` says that only the detection routes fail.
+    fn take_probe(
+        &self,
+        result: Result<ServerInfo, RegistryError>,
+        is_hidden: bool,
+    ) -> Result<Arc<ServerInfo>, RegistryFailure> {
+        self.record(&result);
+        let server = match result {
+            Ok(server) => {
+                self.state().failed_probes = 0;
+                Ok(self.store_server(server))
+            }
+            Err(error) => {
+                let mut reported = self.describe(&error);
+                if is_hidden {
+                    reported.message += ", but only on the routes that identify its product; set spec.implementation";
+                }
+                let mut state = self.state();
+                (state.failure, state.failed_probes) = (Some(reported.clone()), state.failed_probes.saturating_add(1));
+                Err(reported)
+            }
+        };
+        self.probed.send_replace(true);
+        server
+    }
+
+    async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
+        let server = self.client.probe_with(detection).await?;
+        let ignores_group = self.client.ignores_group(server.implementation).await?;
+        self.state().ignores_group = ignores_group;
+        Ok(server)
+    }
+
+    fn store_server(&self, mut server: ServerInfo) -> Arc<ServerInfo> {
+        if let Some(set) = declared_implementation(self.implementation) {
+            server = server.overridden(set, None);
+        }
+        let mut state = self.state();
+        if let Some(known) = &state.server {
+            server = server.or_known(known);
+        }
+        self.client.learn(&server);
+        if state.server.is_none() {
+            // Retries of the first probe bypass the breaker.
+            state.breaker = Breaker::new();
+        }
+        let server = Arc::new(server);
+        state.server = Some(server.clone());
+        state.settings = None;
+        server
+    }
+
+    /// Records a failed read of the global settings. Returns whether the error is new.
+    pub fn set_global_failed(&self, failure: RegistryFailure) -> bool {
+        let before = self.state().settings.replace(failure.clone());
+        before != Some(failure)
+    }
+
+    /// Caches the global settings. Returns whether they changed.
+    pub fn set_global(&self, global: GlobalSettings) -> bool {
+        let mut state = self.state();
+        if state.settings.take().is_some() {
+            self.status_changed.notify_one();
+        }
+        match &mut state.server {
+            Some(server) if server.global != global => {
+                Arc::make_mut(server).global = global;
+                true
+            }
+            _ => false,
+        }
+    }
+
+    /// The server info of the last successful probe.
+    pub fn cached_server(&self) -> Option<Arc<ServerInfo>> {
+        self.state().server.clone()
+    }
+
+    /// Whether the circuit breaker blocks requests.
+    pub fn is_open(&self) -> bool {
+        self.state().breaker.is_open()
+    }
+
+    pub fn last_response(&self) -> Instant {
+        self.state().last_response
+    }
+
+    /// When the next trial call may be made, while the breaker is open.
+    pub fn next_trial(&self) -> Option<std::time::Instant> {
+        self.state().breaker.next_trial()
+    }
+
+    /// Whether a trial call may be made now.
+    pub fn may_try(&self) -> bool {
+        self.state().breaker.may_call(Instant::now().into_std())
+    }
+
+    /// The facts that identify the registry, once it has been probed.
+    pub fn reported(&self) -> Option<Reported> {
+        let state = self.state();
+        let ServerInfo { cluster_id, implementation, version, .. } = &**state.server.as_ref()?;
+        // Confluent Cloud hides its release.
+        let may_be_cloud =
+            version.is_none() && matches!(implementation, Implementation::Confluent | Implementation::Unknown);
+        Some(Reported { cluster_id: cluster_id.clone(), ignores_group: state.ignores_group, may_be_cloud })
+    }
+
+    fn state(&self) -> std::sync::MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+}
+
+pub fn declared_implementation(choice: ImplementationChoice) -> Option<Implementation> {
+    match choice {
+        ImplementationChoice::Auto => None,
+        ImplementationChoice::Confluent => Some(Implementation::Confluent),
+        ImplementationChoice::Karapace => Some(Implementation::Karapace),
+        ImplementationChoice::Redpanda => Some(Implementation::Redpanda),
+        ImplementationChoice::Apicurio => Some(Implementation::Apicurio),
+    }
+}
+
+fn is_server_error<T>(result: &Result<T, RegistryError>) -> bool {
+    matches!(result, Err(RegistryError::Failing { .. } | RegistryError::Overloaded { .. }))
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    fn connection() -> Connection {
+        // Another test may have installed it.
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let spec = serde_json::from_value(serde_json::json!({ "urls": ["http://registry:8081"] })).unwrap();
+        Connection::new(&SchemaRegistry::new("default", spec), false).unwrap()
+    }
+
+    fn server() -> ServerInfo {
+        ServerInfo {
+            implementation: Implementation::Unknown,
+            version: None,
+            cluster_id: None,
+            capabilities: crate::registry::Capabilities::of(Implementation::Unknown, None),
+            global: GlobalSettings { level: None, mode: crate::api::Mode::Readwrite },
+        }
+    }
+
+    #[test]
+    fn a_registry_that_refuses_its_readers_is_shown_though_its_breaker_is_closed() {
+        let connection = connection();
+        connection.store_server(server());
+        assert_eq!(connection.reported_failure(), None);
+
+        let refused = connection.track::<()>(Err(RegistryError::Unauthorized { host: "registry:8081".into() }));
+        assert!(connection.set_global_failed(refused.clone().unwrap_err()), "it is new");
+        assert!(!connection.set_global_failed(refused.clone().unwrap_err()), "it is not told again");
+        assert_eq!((connection.failure(), connection.reported_failure()), (None, refused.err()));
+        connection.record(&Ok(()));
+        assert!(
+            connection.reported_failure().is_some(),
+            "another call that passes does not end what a person has to end"
+        );
+        connection.set_global(server().global);
+        assert_eq!(connection.reported_failure(), None);
+    }
+
+    #[test]
+    fn a_registry_that_comes_up_after_its_first_probes_is_not_unavailable() {
+        let connection = connection();
+        let down = RegistryError::Unreachable { host: "registry:8081".into(), cause: crate::registry::Cause::Refused };
+        for _ in 0..3 {
+            connection.record::<()>(&Err(down.clone()));
+        }
+        assert!(connection.is_open());
+        connection.record(&Ok(()));
+        assert!(connection.is_open(), "one call that ends well was under way before");
+        connection.store_server(server());
+        assert_eq!((connection.is_open(), connection.failure()), (false, None));
+    }
+
+    #[test]
+    fn whoever_waits_for_a_first_probe_that_never_ends_is_reported_when_the_connection_ends() {
+        let connection = connection();
+        let waiting = connection.server();
+        futures::pin_mut!(waiting);
+        assert!(waiting.as_mut().now_or_never().is_none());
+
+        connection.close();
+        let failure = waiting.now_or_never().unwrap().unwrap_err();
+        assert!(failure.passes, "looked at again: {}", failure.message);
+    }
+}

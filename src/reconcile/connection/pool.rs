@@ -1,0 +1,118 @@
+//! The connection pool. A connection opens on first use, and is replaced when its resource's spec changes.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+
+use futures::future::BoxFuture;
+use kube::ResourceExt;
+
+use super::Connection;
+use crate::api::{SchemaRegistry, SchemaRegistrySpec};
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::failure::RegistryFailure;
+use crate::sync::lock;
+
+pub struct Connections {
+    open: Mutex<HashMap<ObjectKey, Entry>>,
+    retired: Arc<Mutex<HashMap<ObjectKey, Arc<Connection>>>>,
+    allow_link_local: bool,
+    monitor: Box<Monitor>,
+}
+
+/// Creates a connection's background task. It must probe the registry, and is aborted when the connection closes.
+type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
+
+/// A connection with its spec revision and monitor task.
+struct Entry {
+    uid: Option<String>,
+    generation: Option<i64>,
+    connection: Arc<Connection>,
+    task: Option<tokio::task::AbortHandle>,
+}
+
+impl Drop for Entry {
+    fn drop(&mut self) {
+        self.task.iter().for_each(|task| task.abort());
+        self.connection.close();
+    }
+}
+
+impl Connections {
+    pub fn new(
+        allow_link_local: bool,
+        monitor: impl Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync + 'static,
+    ) -> Connections {
+        Connections { open: Mutex::default(), retired: Arc::default(), allow_link_local, monitor: Box::new(monitor) }
+    }
+
+    /// A pool of one existing connection. Any other one fails.
+    pub fn only(connection: Connection) -> Connections {
+        let pool = Connections::new(false, |other, _| Box::pin(async move { other.close() }));
+        let (key, uid) = (connection.registry.clone(), connection.resource.uid());
+        pool.lock()
+            .insert(key, Entry { uid, generation: Some(i64::MAX), connection: Arc::new(connection), task: None });
+        pool
+    }
+
+    /// Closes all connections and stops their monitors.
+    pub fn clear(&self) {
+        self.lock().clear();
+    }
+
+    /// Returns the resource's connection. A caller with an older generation gets the newer connection.
+    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
+        let key = key_of(resource);
+        let mut all = self.lock();
+        let entry = all.get(&key);
+        if let Some(entry) =
+            entry.filter(|entry| entry.uid == resource.uid() && entry.generation >= resource.metadata.generation)
+        {
+            return Ok(entry.connection.clone());
+        }
+        all.remove(&key);
+        let connection = Arc::new(Connection::new(resource, self.allow_link_local)?);
+        let task = tokio::spawn((self.monitor)(connection.clone(), resource.spec.clone())).abort_handle();
+        let (uid, generation) = (resource.uid(), resource.metadata.generation);
+        all.insert(key, Entry { uid, generation, connection: connection.clone(), task: Some(task) });
+
+        Ok(connection)
+    }
+
+    /// Keeps a deleted resource's connection briefly for finalizers, because `kubectl delete -f` and namespace deletion
+    /// remove resources in any order.
+    pub fn retire(&self, key: ObjectKey) {
+        let Some(entry) = self.lock().remove(&key) else { return };
+        lock(&self.retired).insert(key.clone(), entry.connection.clone());
+        let retired = self.retired.clone();
+        tokio::spawn(async move {
+            tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+            lock(&retired).remove(&key);
+        });
+    }
+
+    pub fn retired(&self, key: &ObjectKey) -> Option<Arc<Connection>> {
+        lock(&self.retired).get(key).cloned()
+    }
+
+    /// Closes the connection of a deleted resource.
+    pub fn remove(&self, key: &ObjectKey) {
+        self.lock().remove(key);
+    }
+
+    /// The open or retired connection of a resource, without opening one.
+    pub fn existing(&self, resource: &SchemaRegistry) -> Option<Arc<Connection>> {
+        let key = key_of(resource);
+        let is_of_resource = |connection: &Arc<Connection>| connection.resource.uid() == resource.uid();
+        let open = self.lock().get(&key).map(|entry| entry.connection.clone());
+        open.filter(is_of_resource).or_else(|| self.retired(&key).filter(is_of_resource))
+    }
+
+    /// Every connection, for metrics.
+    pub fn all(&self) -> Vec<Arc<Connection>> {
+        self.lock().values().map(|entry| entry.connection.clone()).collect()
+    }
+
+    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<ObjectKey, Entry>> {
+        lock(&self.open)
+    }
+}

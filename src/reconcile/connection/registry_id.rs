@@ -1,0 +1,222 @@
+//! Decides which registry a registry resource reaches. Pure; `Env::registry_id` collects its input.
+//!
+//! Ownership, access rules and data-loss checks all ask a [`RegistryId`]. Where the evidence is unclear, a shared
+//! registry's rules bind: only its owner can declare that a server has several tenants.
+
+use std::collections::BTreeSet;
+
+use percent_encoding::percent_decode_str;
+
+use crate::api::{Role, SchemaRegistrySpec};
+use crate::reconcile::common::object::ObjectKey;
+use crate::registry::BaseUrl;
+use crate::registry::settings::GROUP_HEADER;
+
+/// Confluent Cloud selects an environment with this header.
+const CLUSTER_HEADER: &str = "target-sr-cluster";
+
+/// The facts that a registry has reported about itself.
+#[derive(Clone, Debug, Default)]
+pub struct Reported {
+    pub cluster_id: Option<String>,
+    /// Apicurio in group-concat mode takes the group from the subject instead of the header.
+    pub ignores_group: bool,
+    /// Whether it looks like Confluent Cloud, where credentials select a tenant.
+    pub may_be_cloud: bool,
+}
+
+/// One registry resource's way to its registry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Address {
+    /// Host, port and root path of each URL.
+    servers: BTreeSet<String>,
+    url: String,
+    declared: Option<String>,
+    cluster_id: Option<String>,
+    /// Apicurio's group. None if it is unknown, because it comes from a Secret, or has no effect.
+    group: Option<String>,
+    is_apicurio: bool,
+    /// Confluent Cloud's logical cluster.
+    environment: Option<String>,
+    has_credentials: bool,
+    may_be_cloud: bool,
+}
+
+impl Address {
+    pub fn of(spec: &SchemaRegistrySpec, reported: Reported) -> Address {
+        let header = |name: &str| spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
+        let literal = |name: &str| Some(header(name)?.value.as_ref()?.trim().to_owned()).filter(|it| !it.is_empty());
+        let is_default = |group: &String| group.eq_ignore_ascii_case("default") || group == "__$GROUPID$__";
+        let group = match header(GROUP_HEADER) {
+            _ if reported.ignores_group => None,
+            Some(_) => literal(GROUP_HEADER).map(|group| if is_default(&group) { String::new() } else { group }),
+            None => Some(String::new()),
+        };
+        let logical_cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
+        Address {
+            servers: spec.urls.iter().flat_map(|url| BaseUrl::parse(url)).map(|base| server(&base)).collect(),
+            url: url_name(spec),
+            declared: spec.identity.clone(),
+            cluster_id: reported.cluster_id,
+            group,
+            is_apicurio: spec.urls.iter().all(|url| url.contains("/apis/ccompat")),
+            environment: logical_cluster.or_else(|| literal(CLUSTER_HEADER)).map(|it| it.to_lowercase()),
+            has_credentials: spec.auth.is_some(),
+            may_be_cloud: reported.may_be_cloud,
+        }
+    }
+
+    /// The address in a manifest.
+    pub fn unprobed(spec: &SchemaRegistrySpec) -> Address {
+        Address::of(spec, Reported::default())
+    }
+
+    /// `status.identity`: the declared identity, else the cluster id, else the URL.
+    pub fn name(&self) -> &str {
+        self.declared.as_ref().or(self.cluster_id.as_ref()).unwrap_or(&self.url)
+    }
+
+    /// Names decide where both sides have one, or one was declared. Otherwise a common server does.
+    pub fn is_same(&self, other: &Address) -> bool {
+        let is_declared = self.declared.is_some() || other.declared.is_some();
+        if is_declared || (self.cluster_id.is_some() && other.cluster_id.is_some()) {
+            return self.name() == other.name();
+        }
+        self.is_same_tenant(other)
+    }
+
+    /// Whether both reach the same tenant through a common server.
+    pub fn is_same_tenant(&self, other: &Address) -> bool {
+        let is_same_group = match (&self.group, &other.group) {
+            (Some(own), Some(other)) => own == other,
+            (own, other) => own.iter().chain(other).all(String::is_empty),
+        };
+        self.shares_server(other) && is_same_group && self.environment == other.environment
+    }
+
+    fn shares_server(&self, other: &Address) -> bool {
+        !self.servers.is_disjoint(&other.servers)
+    }
+
+    /// Whether the rules of this ClusterSchemaRegistry bind a namespaced resource.
+    fn governs(&self, own: &Address) -> bool {
+        if own.declared.as_deref() == Some(self.name()) {
+            return true;
+        }
+        if self.shares_server(own) {
+            return !self.is_in_other_group(own) && !self.declares_other_tenant(own);
+        }
+        own.cluster_id.as_deref() == Some(self.name())
+    }
+
+    fn is_in_other_group(&self, own: &Address) -> bool {
+        self.is_apicurio && own.is_apicurio && differ(&self.group, &own.group)
+    }
+
+    /// The owner has named an environment, or has named the tenant that its credentials select.
+    fn declares_other_tenant(&self, own: &Address) -> bool {
+        let has_own_account = self.has_credentials && own.has_credentials && differ(&self.declared, &own.declared);
+        // On a server with one tenant, `identity` is only a name.
+        let has_tenants = self.may_be_cloud || differ(&self.cluster_id, &own.cluster_id);
+        differ(&self.environment, &own.environment) || (has_own_account && has_tenants)
+    }
+
+    /// Whether the global settings of this ClusterSchemaRegistry apply to a namespaced resource. Apicurio's groups
+    /// share theirs.
+    pub fn has_global_settings_of(&self, own: &Address) -> bool {
+        self.governs(own) || (self.shares_server(own) && !self.declares_other_tenant(own))
+    }
+}
+
+fn differ(one: &Option<String>, other: &Option<String>) -> bool {
+    one.is_some() && other.is_some() && one != other
+}
+
+/// One spelling of a server. Ignores the scheme, the cluster's DNS suffix, Apicurio's API version, Confluent's context
+/// prefix, and whatever servers ignore in a path.
+fn server(base: &BaseUrl) -> String {
+    let url = base.url();
+    let host = url.host_str().unwrap_or_default().trim_end_matches('.');
+    let host = host.trim_end_matches(".cluster.local").trim_end_matches(".svc");
+    let path = percent_decode_str(url.path()).decode_utf8_lossy();
+    let segments = path.split('/').filter_map(|segment| segment.split(';').next()).filter(|it| !it.is_empty());
+    let path: String = segments.map(|segment| format!("/{segment}")).collect();
+    let root = ["/apis/ccompat", "/contexts/"].iter().fold(&*path, |path, end| path.split(end).next().unwrap_or(path));
+    format!("{host}:{}{root}", url.port().map(|port| port.to_string()).unwrap_or_default())
+}
+
+/// The name of a registry that reports no cluster id. The order of its URLs does not matter.
+fn url_name(spec: &SchemaRegistrySpec) -> String {
+    let urls = spec.urls.iter().map(|url| BaseUrl::parse(url).map_or_else(|_| url.clone(), |base| base.identity()));
+    let group = spec.headers.iter().find(|header| header.name.eq_ignore_ascii_case(GROUP_HEADER));
+    let cluster = spec.auth.as_ref().and_then(|auth| auth.oauth2.as_ref()?.logical_cluster.clone());
+    let parts = [urls.min(), group.and_then(|header| header.value.clone()), cluster];
+    parts.into_iter().flatten().collect::<Vec<_>>().join("#")
+}
+
+/// The registry behind a registry resource.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RegistryId {
+    own: Address,
+    /// The ClusterSchemaRegistries that govern it, by name. They replace `own` in comparisons, so that a governed
+    /// resource cannot choose its identity.
+    shared: Vec<(ObjectKey, Address)>,
+    /// A replica may report its primary's cluster id.
+    is_replica: bool,
+}
+
+impl RegistryId {
+    /// `shared` holds every ClusterSchemaRegistry if the resource is namespaced, and nothing otherwise.
+    pub fn new(own: Address, role: Option<Role>, shared: impl Iterator<Item = (ObjectKey, Address)>) -> RegistryId {
+        let mut shared: Vec<_> = shared.filter(|(_, address)| address.governs(&own)).collect();
+        shared.sort_by(|one, other| one.0.cmp(&other.0));
+        RegistryId { own, shared, is_replica: role == Some(Role::Replica) }
+    }
+
+    fn addresses(&self) -> impl Iterator<Item = &Address> {
+        self.shared.iter().map(|(_, address)| address).chain(self.shared.is_empty().then_some(&self.own))
+    }
+
+    /// Whether both may reach the same subjects, so that each subject has one owner among their resources.
+    pub fn is_same(&self, other: &RegistryId) -> bool {
+        self.is_replica == other.is_replica
+            && (!self.is_replica || self.own.shares_server(&other.own))
+            && self.addresses().any(|own| other.addresses().any(|other| own.is_same(other)))
+    }
+
+    /// Whether a version that one recorded must exist in the other. Unlike for ownership, an equal cluster id is not
+    /// enough: copies of one installation report the same, and the data of one would hide the loss of the other's.
+    pub fn shares_storage(&self, other: &RegistryId) -> bool {
+        self.is_same(other) && self.own.is_same_tenant(&other.own)
+    }
+
+    /// The ClusterSchemaRegistries whose rules bind it.
+    pub fn governing(&self) -> impl Iterator<Item = &ObjectKey> {
+        self.shared.iter().map(|(key, _)| key)
+    }
+
+    pub fn is_governed(&self) -> bool {
+        !self.shared.is_empty()
+    }
+
+    /// The first governing resource that denies a request. Every registry, and every listed server of it, must have
+    /// a resource that permits it.
+    pub fn denied_by(&self, permits: impl Fn(&ObjectKey) -> bool) -> Option<&ObjectKey> {
+        let permitting: Vec<_> = self.shared.iter().filter(|(key, _)| permits(key)).map(|it| &it.1).collect();
+        let is_covered = |address: &Address| {
+            let same: Vec<_> = permitting.iter().filter(|other| other.is_same(address)).collect();
+            let mut listed = address.servers.intersection(&self.own.servers);
+            !same.is_empty() && listed.all(|server| same.iter().any(|other| other.servers.contains(server)))
+        };
+        self.shared.iter().find(|(key, address)| !permits(key) && !is_covered(address)).map(|(key, _)| key)
+    }
+
+    /// The keys under which a subject is locked. Two ids that are the same have one in common.
+    pub fn lock_keys(&self) -> BTreeSet<&str> {
+        self.addresses().flat_map(|it| it.servers.iter().map(String::as_str).chain([it.name()])).collect()
+    }
+}
+
+#[cfg(test)]
+#[path = "registry_id_tests.rs"]
+mod tests;

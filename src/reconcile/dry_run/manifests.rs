@@ -1,0 +1,84 @@
+//! Resources held in memory, for a run without an API server.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+
+use futures::future::BoxFuture;
+use k8s_openapi::api::core::v1::ConfigMap;
+use kube::Resource;
+use kube::core::DeserializeGuard;
+
+use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText, schema_text};
+use crate::sync::lock;
+
+/// The input of a one-shot run.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Manifests {
+    /// The registries to read. They are never written to, whatever their `management`.
+    pub registries: Vec<SchemaRegistry>,
+    /// The SubjectConfigs to plan.
+    pub configs: Vec<SubjectConfig>,
+    /// The Schemas to plan. Of a status, only `lastApplied` and `references` are used.
+    pub schemas: Vec<Schema>,
+    /// The ConfigMaps that `schemaFrom` may name.
+    pub config_maps: Vec<ConfigMap>,
+}
+
+type Objects<K> = Mutex<HashMap<ObjectKey, Arc<Guarded<K>>>>;
+
+/// Stands in for the watch caches. Planned statuses are stored here, because other resources depend on them.
+#[derive(Default)]
+pub struct MemoryStore {
+    pub registries: Objects<SchemaRegistry>,
+    pub configs: Objects<SubjectConfig>,
+    pub schemas: Objects<Schema>,
+    pub config_maps: HashMap<ObjectKey, ConfigMap>,
+}
+
+/// Adds or replaces an object.
+pub fn store<K: Resource>(objects: &Objects<K>, object: K) {
+    lock(objects).insert(key_of(&object), Arc::new(DeserializeGuard(Ok(object))));
+}
+
+impl Resources for MemoryStore {
+    fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
+        lock(&self.registries).get(key).cloned()
+    }
+
+    fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        Vec::new()
+    }
+
+    fn namespace(&self, _: &str) -> Option<Arc<NamespaceInfo>> {
+        None
+    }
+
+    fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>> {
+        lock(&self.configs).get(key).cloned()
+    }
+
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>> {
+        lock(&self.schemas).get(key).cloned()
+    }
+
+    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>> {
+        lock(&self.schemas).values().cloned().collect()
+    }
+
+    fn schema_text<'a>(
+        &'a self,
+        namespace: &'a str,
+        source: &'a KeyRef,
+    ) -> BoxFuture<'a, Result<SchemaText, InputError>> {
+        let key = ObjectKey { namespace: namespace.to_owned(), name: source.name.clone() };
+        Box::pin(std::future::ready(schema_text(self.config_maps.get(&key).cloned(), source)))
+    }
+
+    fn is_config_map_current(&self, _: &ObjectKey, _: Option<&str>) -> bool {
+        true
+    }
+}

@@ -1,0 +1,5 @@
+//! Plans without writing: for the command line and the webhook.
+
+pub mod manifests;
+pub mod one_shot;
+pub mod preview;

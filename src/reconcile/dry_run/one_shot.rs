@@ -1,0 +1,188 @@
+//! Plans manifests against a registry once, without an API server and without writing.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+
+use futures::future::BoxFuture;
+use futures::{StreamExt, stream};
+
+use super::manifests::{MemoryStore, store};
+use crate::api::{LastApplied, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition};
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::connection::credentials::{self, Objects};
+use crate::reconcile::connection::pool::Connections;
+use crate::reconcile::connection::version_cache::PLANNED_ID;
+use crate::reconcile::env::{Env, RunMode};
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::ownership::{Claimant, Ownership};
+use crate::reconcile::schema::decision::Plan;
+use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::{schema, subject_config};
+use crate::sync::lock;
+
+pub use super::manifests::Manifests;
+
+const CONCURRENCY: usize = 16;
+
+/// The resources in their input order, each with the status that `management: Observe` would give it.
+#[non_exhaustive]
+pub struct Planned {
+    /// The SubjectConfigs.
+    pub configs: Vec<SubjectConfig>,
+    /// The Schemas.
+    pub schemas: Vec<Schema>,
+    /// The inputs of the comparison of each changed Schema, and whether neither the registry nor the engine gave a verdict.
+    pub(crate) compared: HashMap<ObjectKey, (Arc<Work>, bool)>,
+}
+
+/// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
+#[derive(Debug, thiserror::Error)]
+#[error("{kind}s \"{}/{}\" and \"{}/{}\" have the same name or subject; remove one of them", first.namespace, first.name, second.namespace, second.name)]
+pub struct Duplicate {
+    kind: &'static str,
+    first: ObjectKey,
+    second: ObjectKey,
+}
+
+/// Plans every resource. A Schema without `lastApplied` is assumed to have registered its subject's latest version.
+pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
+    plan_with(manifests, Objects::new(), true, &|| {}).await
+}
+
+/// The environment of a dry run, whose connections use `secrets`.
+pub(crate) fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
+    Env::new(
+        objects,
+        Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets)),
+        RunMode::OneShot,
+    )
+}
+
+/// [`plan`] with credentials. Calls `progress` after each resource.
+pub(crate) async fn plan_with(
+    manifests: Manifests,
+    secrets: Objects,
+    assumes_ownership: bool,
+    progress: &(dyn Fn() + Sync),
+) -> Result<Planned, Duplicate> {
+    let Manifests { mut registries, mut configs, mut schemas, mut config_maps } = manifests;
+    let all = (registries.iter_mut().map(|it| &mut it.metadata))
+        .chain(configs.iter_mut().map(|it| &mut it.metadata))
+        .chain(schemas.iter_mut().map(|it| &mut it.metadata))
+        .chain(config_maps.iter_mut().map(|it| &mut it.metadata));
+    all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
+    let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
+    let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
+    let env = Arc::new(Env { assumes_ownership, ..environment(objects.clone(), secrets) });
+    for mut registry in registries {
+        registry.spec.management = Management::Observe;
+        store(&objects.registries, registry.clone());
+        // Ownership depends on the probed identity. Errors are reported on the resources that use the registry.
+        if let Ok(connection) = env.connect(&registry) {
+            let _ = connection.server().await;
+        }
+    }
+    for config in &mut configs {
+        (config.metadata.generation, config.status) = (Some(1), None);
+        let claimant = env.config_claimant(config);
+        claim("SubjectConfig", &env.config_claims, claimant, &env)?;
+        store(&objects.configs, config.clone());
+    }
+    for schema in &mut schemas {
+        let SchemaStatus { last_applied, references, .. } = schema.status.take().unwrap_or_default();
+        schema.status = Some(SchemaStatus { last_applied, references, ..SchemaStatus::default() });
+        schema.metadata.generation = Some(1);
+        let claimant = env.schema_claimant(schema);
+        claim("Schema", &env.schema_claims, claimant, &env)?;
+        store(&objects.schemas, schema.clone());
+    }
+    // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
+    stream::iter(&mut configs)
+        .for_each_concurrent(CONCURRENCY, async |config| {
+            let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
+            config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
+            store(&objects.configs, config.clone());
+            progress();
+        })
+        .await;
+    let compared = plan_schemas(&mut schemas, &objects, &env, progress).await;
+    Ok(Planned { configs, schemas, compared })
+}
+
+/// Repeats the Schemas that wait for another one. Adopting a version and following a reference take a pass each, so it
+/// stops after two passes without progress.
+async fn plan_schemas(
+    schemas: &mut [Schema],
+    objects: &MemoryStore,
+    env: &Arc<Env>,
+    progress: &(dyn Fn() + Sync),
+) -> HashMap<ObjectKey, (Arc<Work>, bool)> {
+    let (mut waiting, mut compared, mut idle): (Vec<&mut Schema>, _, _) =
+        (schemas.iter_mut().collect(), HashMap::new(), 0);
+    while idle < 2 {
+        idle += 1;
+        let drive = |schema| async move {
+            let schema: &mut Schema = schema;
+            (schema::drive::drive(schema, env, &mut ObjectState::default()).await, schema)
+        };
+        let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
+        while let Some((outcome, schema)) = pass.next().await {
+            schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
+            store(&objects.schemas, as_applied(schema.clone(), &outcome));
+            let is_unverified = matches!(outcome.plan, Plan::Planned(_)) && outcome.observed.is_unverified();
+            compared.extend(outcome.compared.map(|it| (key_of(schema), (it, is_unverified))));
+            let inputs = &outcome.observed.inputs;
+            if inputs.is_following()
+                || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
+            {
+                waiting.push(schema);
+            } else {
+                idle = 0;
+                progress();
+            }
+        }
+    }
+    compared
+}
+
+/// A Schema as its dependents would see it once its plan is carried out.
+fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
+    if let (Plan::Planned(_) | Plan::PlannedLevel(_), Some(status)) = (&outcome.plan, &mut schema.status) {
+        status.conditions.retain(|it| it.type_ == condition::READY);
+        status.conditions.iter_mut().for_each(|it| it.status = "True".into());
+        if let Some(fingerprint) = status.candidate.take() {
+            let version = schema::drive::next_version(&outcome.observed).number();
+            status.last_applied = Some(LastApplied { fingerprint, version, id: PLANNED_ID.0, stored: None });
+            status.references = outcome.observed.inputs.resolved.clone().unwrap_or_default();
+        }
+    }
+    schema
+}
+
+fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
+    let mut claims = lock(claims);
+    let own = env.registry_id_at(&claimant.registry);
+    let is_same =
+        |other: &&Claimant| env.registry_id_at(&other.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
+    let owner = claims.of_subject(&claimant.subject).iter().filter_map(|key| claims.claimant(key)).find(is_same);
+    if let Some(first) = owner.or(claims.claimant(&claimant.object)) {
+        return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
+    }
+    claims.set(claimant);
+    Ok(())
+}
+
+/// Probes a new connection once.
+fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
+    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| RegistryFailure {
+        reason: Reason::InvalidCredentials,
+        message: format!("registry {:?}: {error}", connection.registry.name),
+        passes: false,
+        is_of_subject: false,
+    }));
+    Box::pin(async move { drop(connection.probe_once().await) })
+}

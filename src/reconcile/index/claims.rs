@@ -1,0 +1,114 @@
+//! Builds the claims of resources, and finds the owner of a subject among those that have access to it.
+
+use std::sync::Mutex;
+
+use super::access::Request;
+use super::ownership::{Claim, Claimant, FOREIGN_OWNER, Ownership, claimant, name_for};
+use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SubjectConfig, condition, find_condition};
+use crate::reconcile::common::naming::{config_subject, context_of, schema_subject};
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::connection::registry_id::RegistryId;
+use crate::reconcile::env::Env;
+use crate::sync::lock;
+
+impl Env {
+    pub fn claims(&self, kind: ManagedKind) -> &Mutex<Ownership> {
+        match kind {
+            ManagedKind::Schema => &self.schema_claims,
+            ManagedKind::SubjectConfig => &self.config_claims,
+        }
+    }
+
+    /// The context of the registry that a resource uses.
+    pub fn context(&self, object: &ObjectKey, reference: &RegistryRef) -> Option<String> {
+        context_of(&self.resources.registry(&object.registry(reference))?.0.as_ref().ok()?.spec).map(str::to_owned)
+    }
+
+    /// A Schema keeps the subject that it has registered. A name from a ConfigMap is unknown until it is reconciled.
+    pub fn schema_claimant(&self, schema: &Schema) -> Claimant {
+        let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
+        let reported = schema.status.as_ref().and_then(|it| it.subject.clone());
+        let registered =
+            reported.clone().filter(|_| schema.status.as_ref().is_some_and(|it| it.last_applied.is_some()));
+        let declared = || schema_subject(schema, &schema.spec.schema, self.context(&key, reference).as_deref()).ok();
+        claimant(schema, reference, &registered.or_else(declared).or(reported).unwrap_or_else(|| unnamed(&key)))
+    }
+
+    pub fn config_claimant(&self, config: &SubjectConfig) -> Claimant {
+        let (key, reference) = (key_of(config), &config.spec.registry_ref);
+        claimant(
+            config,
+            reference,
+            &config_subject(config, self.context(&key, reference).as_deref()).unwrap_or_else(|_| unnamed(&key)),
+        )
+    }
+
+    /// The resources that claim a subject of a registry and have access to it, oldest first.
+    pub fn claimants(&self, kind: ManagedKind, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
+        let claims = lock(self.claims(kind));
+        let mut all: Vec<_> = claims.of_subject(subject).iter().filter_map(|it| claims.claimant(it).cloned()).collect();
+        drop(claims);
+        // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
+        let request = Request { kind, subjects: vec![subject.to_owned()], ..Request::default() };
+        all.retain(|claim| {
+            let has_access = |it: &_| {
+                self.registry_id(it).is_same(id) && self.check_access(it, &claim.object.namespace, &request).is_ok()
+            };
+            self.installation.allows(&claim.registry).is_ok()
+                && self.with_registry(&claim.registry, has_access) == Some(true)
+        });
+        all.sort_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)));
+        all.into_iter().map(|it| it.object).collect()
+    }
+
+    /// The claimants of kind `wanted` for the subject of one resource.
+    fn rivals(&self, kind: ManagedKind, key: &ObjectKey, wanted: ManagedKind) -> Option<Vec<ObjectKey>> {
+        let claim = lock(self.claims(kind)).claimant(key).cloned()?;
+        Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))
+    }
+
+    /// A resource without access is not in conflict; it is denied later.
+    fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
+        match self.rivals(kind, key, kind).as_deref() {
+            Some([owner, others @ ..]) if others.contains(key) => Claim::Conflict { owner: name_for(owner, key) },
+            // The owner may be in the namespace that cannot be listed.
+            _ if self.resources.is_incomplete() && self.reports_foreign_owner(kind, key) => {
+                Claim::Conflict { owner: FOREIGN_OWNER.to_owned() }
+            }
+            _ => Claim::Owner,
+        }
+    }
+
+    fn reports_foreign_owner(&self, kind: ManagedKind, key: &ObjectKey) -> bool {
+        let conditions = match kind {
+            ManagedKind::Schema => self.with_schema(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+            ManagedKind::SubjectConfig => self.with_config(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+        };
+        find_condition(&conditions.flatten().unwrap_or_default(), condition::READY).is_some_and(|ready| {
+            ready.reason == Reason::SubjectConflict.as_str() && ready.message.contains(FOREIGN_OWNER)
+        })
+    }
+
+    pub fn schema_claim(&self, key: &ObjectKey) -> Claim {
+        self.claim(ManagedKind::Schema, key)
+    }
+
+    pub fn config_claim(&self, key: &ObjectKey) -> Claim {
+        self.claim(ManagedKind::SubjectConfig, key)
+    }
+
+    /// The SubjectConfig that owns the subject of a Schema.
+    pub fn config_of(&self, schema: &ObjectKey) -> Option<ObjectKey> {
+        self.rivals(ManagedKind::Schema, schema, ManagedKind::SubjectConfig)?.into_iter().next()
+    }
+
+    /// The Schema that owns the subject of a SubjectConfig.
+    pub fn schema_of(&self, config: &ObjectKey) -> Option<ObjectKey> {
+        self.rivals(ManagedKind::SubjectConfig, config, ManagedKind::Schema)?.into_iter().next()
+    }
+}
+
+/// A unique claim that is not a valid subject.
+fn unnamed(key: &ObjectKey) -> String {
+    format!("\0{}/{}", key.namespace, key.name)
+}

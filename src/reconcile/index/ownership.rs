@@ -1,0 +1,249 @@
+//! Chooses the owner when several resources of one kind claim a subject. Pure.
+//!
+//! The key is the registry's identity and the subject without the default context. The oldest resource whose registry
+//! resource exists is the owner.
+
+use std::collections::HashMap;
+
+use kube::ResourceExt;
+
+use crate::api::RegistryRef;
+use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::schema::Subject;
+
+/// A resource's claim on a subject.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Claimant {
+    /// The resource.
+    pub object: ObjectKey,
+    /// The registry resource that it names.
+    pub registry: ObjectKey,
+    /// The subject, without the default context.
+    pub subject: String,
+    /// When the resource was created, in seconds since 1970.
+    pub created: i64,
+    /// The resource's uid; breaks ties.
+    pub uid: String,
+}
+
+/// Whether a resource owns its subject.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Claim {
+    /// It owns its subject.
+    Owner,
+    /// Another resource owns it.
+    Conflict {
+        /// The owner's name, which is hidden if it is in another namespace.
+        owner: String,
+    },
+}
+
+/// All claims of one kind.
+#[derive(Debug, Default)]
+pub struct Ownership {
+    by_object: HashMap<ObjectKey, Claimant>,
+    by_subject: HashMap<String, Vec<ObjectKey>>,
+}
+
+impl Ownership {
+    /// Adds or updates a claim. Returns the other claimants to reconcile.
+    pub fn set(&mut self, claimant: Claimant) -> Vec<ObjectKey> {
+        if self.by_object.get(&claimant.object) == Some(&claimant) {
+            return Vec::new();
+        }
+        let mut rivals = self.remove(&claimant.object);
+        rivals.extend(self.rivals(&claimant));
+        let objects = self.by_subject.entry(claimant.subject.clone()).or_insert_with(|| Vec::with_capacity(1));
+        objects.insert(objects.partition_point(|it| *it < claimant.object), claimant.object.clone());
+        self.by_object.insert(claimant.object.clone(), claimant);
+        rivals.sort();
+        rivals.dedup();
+        rivals
+    }
+
+    /// Removes a claim. Returns the other claimants to reconcile.
+    pub fn remove(&mut self, object: &ObjectKey) -> Vec<ObjectKey> {
+        let Some(claimant) = self.by_object.remove(object) else { return Vec::new() };
+        if let Some(objects) = self.by_subject.get_mut(&claimant.subject) {
+            objects.retain(|it| it != object);
+            if objects.is_empty() {
+                self.by_subject.remove(&claimant.subject);
+            }
+        }
+        self.rivals(&claimant)
+    }
+
+    /// Removes the claims that `keep` rejects. Returns the other claimants to reconcile.
+    pub fn retain(&mut self, keep: impl Fn(&ObjectKey) -> bool) -> Vec<ObjectKey> {
+        let gone: Vec<_> = self.by_object.keys().filter(|object| !keep(object)).cloned().collect();
+        gone.iter().flat_map(|object| self.remove(object)).collect()
+    }
+
+    /// The owner of a subject. `identity` maps a registry resource to its ownership key, if it exists.
+    pub fn owner(
+        &self,
+        subject: &str,
+        registry: &str,
+        identity: impl Fn(&ObjectKey) -> Option<String>,
+    ) -> Option<&Claimant> {
+        let objects = self.by_subject.get(subject)?.iter();
+        let claimants = objects.filter_map(|object| self.by_object.get(object));
+        let of_registry = claimants.filter(|claimant| identity(&claimant.registry).as_deref() == Some(registry));
+        of_registry.min_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)))
+    }
+
+    /// Whether a resource owns its subject.
+    pub fn claim(&self, object: &ObjectKey, identity: impl Fn(&ObjectKey) -> Option<String>) -> Claim {
+        let Some(claimant) = self.by_object.get(object) else { return Claim::Owner };
+        let Some(registry) = identity(&claimant.registry) else { return Claim::Owner };
+        match self.owner(&claimant.subject, &registry, identity) {
+            Some(owner) if owner.object != *object => Claim::Conflict { owner: name_for(&owner.object, object) },
+            _ => Claim::Owner,
+        }
+    }
+
+    /// The claim of one resource, where it is known.
+    pub fn claimant(&self, object: &ObjectKey) -> Option<&Claimant> {
+        self.by_object.get(object)
+    }
+
+    /// The resources that name a subject, in any registry.
+    pub(crate) fn of_subject(&self, subject: &str) -> Vec<ObjectKey> {
+        self.by_subject.get(subject).into_iter().flatten().cloned().collect()
+    }
+
+    /// Every claim on a registry resource.
+    pub fn of_registry<'a>(&'a self, registry: &'a ObjectKey) -> impl Iterator<Item = &'a Claimant> {
+        self.by_object.values().filter(move |claimant| claimant.registry == *registry)
+    }
+
+    /// The resources whose subject name is claimed more than once, in any registry.
+    pub fn contested(&self) -> Vec<ObjectKey> {
+        self.by_subject.values().filter(|objects| objects.len() > 1).flatten().cloned().collect()
+    }
+
+    fn rivals(&self, claimant: &Claimant) -> Vec<ObjectKey> {
+        let objects = self.by_subject.get(&claimant.subject).into_iter().flatten();
+        objects.filter(|object| **object != claimant.object).cloned().collect()
+    }
+}
+
+/// The name of an owner in another namespace.
+pub const FOREIGN_OWNER: &str = "a resource in another namespace";
+
+/// Does not reveal names from another namespace.
+pub fn name_for(owner: &ObjectKey, reader: &ObjectKey) -> String {
+    if owner.namespace == reader.namespace { owner.name.clone() } else { FOREIGN_OWNER.to_owned() }
+}
+
+/// Builds the claim of a resource.
+pub fn claimant<K: ResourceExt + kube::Resource>(object: &K, reference: &RegistryRef, named: &str) -> Claimant {
+    let key = key_of(object);
+
+    // An invalid subject is claimed as written; the planner rejects it.
+    let subject =
+        Subject::parse(named).map_or_else(|_| named.to_owned(), |subject| subject.without_default_context().to_owned());
+    Claimant {
+        registry: key.registry(reference),
+        subject,
+        created: object.creation_timestamp().map_or(i64::MAX, |created| created.0.as_second()),
+        uid: object.uid().unwrap_or_default(),
+        object: key,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn key(namespace: &str, name: &str) -> ObjectKey {
+        ObjectKey { namespace: namespace.into(), name: name.into() }
+    }
+
+    fn claimant(namespace: &str, name: &str, created: i64) -> Claimant {
+        Claimant {
+            object: key(namespace, name),
+            registry: key(namespace, "default"),
+            subject: "orders-value".into(),
+            created,
+            uid: format!("{namespace}/{name}"),
+        }
+    }
+
+    fn one_registry(_: &ObjectKey) -> Option<String> {
+        Some("http://registry:8081/".into())
+    }
+
+    #[test]
+    fn the_oldest_owns_the_subject_and_the_next_takes_over() {
+        let mut all = Ownership::default();
+        assert_eq!(all.set(claimant("shop", "young", 20)), []);
+        assert_eq!(all.set(claimant("shop", "old", 10)), [key("shop", "young")]);
+        assert_eq!(all.claim(&key("shop", "old"), one_registry), Claim::Owner);
+        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Conflict { owner: "old".into() });
+        assert_eq!(all.remove(&key("shop", "old")), [key("shop", "young")]);
+        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Owner);
+    }
+
+    #[test]
+    fn of_two_made_in_one_second_the_smaller_uid_owns() {
+        let mut all = Ownership::default();
+        all.set(claimant("shop", "b", 10));
+        all.set(claimant("shop", "a", 10));
+        assert_eq!(all.claim(&key("shop", "a"), one_registry), Claim::Owner);
+    }
+
+    #[test]
+    fn another_namespace_is_not_named() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let owner = "a resource in another namespace".to_owned();
+        assert_eq!(all.claim(&key("b", "mine"), one_registry), Claim::Conflict { owner });
+    }
+
+    #[test]
+    fn subjects_of_two_registries_do_not_meet() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let apart = |registry: &ObjectKey| Some(registry.namespace.clone());
+        assert_eq!(all.claim(&key("b", "mine"), apart), Claim::Owner);
+    }
+
+    #[test]
+    fn a_claim_through_a_missing_registry_resource_does_not_count() {
+        let mut all = Ownership::default();
+        all.set(claimant("a", "mine", 10));
+        all.set(claimant("b", "mine", 20));
+        let only_b = |registry: &ObjectKey| (registry.namespace == "b").then(|| "r".to_owned());
+        assert_eq!(all.claim(&key("b", "mine"), only_b), Claim::Owner);
+    }
+
+    #[test]
+    fn a_list_forgets_what_it_does_not_hold() {
+        let mut all = Ownership::default();
+        all.set(claimant("shop", "old", 10));
+        all.set(claimant("shop", "young", 20));
+        assert_eq!(all.retain(|object| object.name != "old"), [key("shop", "young")]);
+        assert_eq!(all.claim(&key("shop", "young"), one_registry), Claim::Owner);
+    }
+
+    #[test]
+    fn who_shares_a_name_may_gain_or_lose_it_when_two_registries_turn_out_to_be_one() {
+        let mut claims = Ownership::default();
+        claims.set(claimant("a", "orders", 1));
+        claims.set(Claimant { subject: "payments-value".into(), ..claimant("a", "payments", 1) });
+        assert_eq!(claims.contested(), [], "nobody else names these");
+        claims.set(claimant("b", "orders", 2));
+        assert_eq!(claims.contested(), [key("a", "orders"), key("b", "orders")]);
+    }
+
+    #[test]
+    fn a_claim_that_did_not_change_wakes_nobody() {
+        let mut all = Ownership::default();
+        all.set(claimant("shop", "old", 10));
+        all.set(claimant("shop", "young", 20));
+        assert_eq!(all.set(claimant("shop", "young", 20)), Vec::<ObjectKey>::new());
+    }
+}

@@ -1,0 +1,154 @@
+//! Decides whether a stored version is the spec: its resolved schema, its references and its declared contract.
+//! Reads only, and never asks the registry's lookup.
+
+use crate::api::{Adoption, DriftPolicy};
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::history::references::{self, borrowed};
+use crate::reconcile::schema::canonical::form_in;
+use crate::reconcile::schema::contract::{self, Difference, Entry};
+use crate::reconcile::schema::observed::{Applied, Observed};
+use crate::reconcile::schema::target::Target;
+use crate::registry::Stored;
+use crate::registry::contract::Contract;
+use crate::registry::settings::Settings;
+use crate::schema::{CanonicalForm, Version};
+
+/// A stored version, relative to the spec.
+#[derive(Clone, Debug, Default)]
+pub struct Equality {
+    /// Whether format, resolved text and references are equal.
+    pub has_schema: bool,
+    pub contract: ContractMatch,
+}
+
+/// The contract of a stored version, relative to the declared one.
+#[derive(Clone, Debug, Default)]
+pub struct ContractMatch {
+    /// The differences that count.
+    pub difference: Difference,
+    /// Whether the registry cannot store what is missing, as far as that is known.
+    pub is_dropped: bool,
+    /// The entries that are not the spec's, and that its next version keeps.
+    pub undeclared: Vec<Entry>,
+}
+
+impl Equality {
+    /// Whether the version is the spec, as far as the registry can hold it.
+    pub fn holds(&self) -> bool {
+        self.has_schema && self.contract.holds()
+    }
+}
+
+impl ContractMatch {
+    pub fn holds(&self) -> bool {
+        self.difference.is_empty() || self.is_dropped
+    }
+
+    /// Whether nothing differs but that declared rules are absent.
+    pub fn lacks_only_rules(&self) -> bool {
+        let Difference { missing, changed, extra } = &self.difference;
+        !missing.is_empty() && missing.iter().all(Entry::is_rule) && changed.is_empty() && extra.is_empty()
+    }
+}
+
+/// Compares a stored version with the spec.
+pub async fn compare(observed: &Observed, target: &Target, stored: &Stored) -> Result<Equality, RegistryFailure> {
+    let has_schema = match form_in(target, stored).await {
+        Some(form) => is_same_schema(target, &target.form, &form, stored).await?,
+        None => false,
+    };
+    let contract =
+        if has_schema { compare_contract(observed, target, stored.version).await? } else { Default::default() };
+    Ok(Equality { has_schema, contract })
+}
+
+/// Whether `ours` is the schema that `stored` holds. `theirs` is the form of `stored`.
+pub async fn is_same_schema(
+    target: &Target,
+    ours: &CanonicalForm,
+    theirs: &CanonicalForm,
+    stored: &Stored,
+) -> Result<bool, RegistryFailure> {
+    if !ours.may_equal_when_linked(theirs) {
+        return Ok(ours == theirs);
+    }
+    let (ours, theirs) = (linked(target, ours.clone(), stored).await?, linked(target, theirs.clone(), stored).await?);
+    Ok(ours == theirs)
+}
+
+/// A form with its imported names resolved among the references of `stored`. Unreadable references resolve nothing.
+pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Result<CanonicalForm, RegistryFailure> {
+    if !form.has_imported_names() {
+        return Ok(form);
+    }
+    let referenced = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
+    let (referenced, unlinked) = (referenced.unwrap_or_default(), form.clone());
+    Ok(target.session.blocking(move || form.linked_with(&borrowed(&referenced))).await.unwrap_or(unlinked))
+}
+
+/// Compares a version's contract with the declared one. Makes no request if the Schema declares none.
+///
+/// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
+pub async fn compare_contract(
+    observed: &Observed,
+    target: &Target,
+    version: Version,
+) -> Result<ContractMatch, RegistryFailure> {
+    let (declared, connection) = (&target.contract, &target.session.connection);
+    if declared.is_empty() || !connection.client.has_settings() {
+        let difference = Difference::of(declared, &Contract::new(), &Settings::new());
+        return Ok(ContractMatch { difference, is_dropped: true, undeclared: Vec::new() });
+    }
+    let stored = target.stored_contract(version).await?;
+    let settings = connection.track(connection.client.effective_settings(&target.subject).await)?;
+    let is_manifest = observed.last_applied.is_none() && target.session.env.assumes_ownership;
+    let is_new = observed.last_applied.is_none() && !is_manifest;
+    let undeclared = contract::undeclared(declared, &stored, &settings);
+    let undeclared = match &observed.last_applied {
+        Some(applied) if !undeclared.is_empty() => inherited(observed, target, applied, undeclared).await?,
+        // Without a status, the manifest may just have been edited to remove them.
+        None if is_manifest && observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
+        _ => undeclared,
+    };
+    let mut difference = Difference::of(declared, &stored, &settings);
+    difference.extra.retain(|entry| !undeclared.contains(entry));
+    match &observed.last_applied {
+        None => difference.ignore_outdated_settings(&settings),
+        Some(applied) if !observed.is_pending() && applied.version == version => difference.extra.clear(),
+        Some(applied) if !observed.is_pending() && !difference.extra.is_empty() => {
+            difference.ignore_extras_of(&target.stored_contract(applied.version).await?);
+        }
+        Some(_) => {}
+    }
+    let mut found = ContractMatch { difference, is_dropped: false, undeclared };
+    // Only a write would show whether the registry drops rules, and adopting must not write.
+    let must_not_write = is_manifest || (is_new && observed.spec.adoption == Adoption::IfLatest);
+    if must_not_write && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
+        let rule_type = found.difference.missing.iter().find_map(Entry::rule_type).unwrap_or_default();
+        found.is_dropped = !connection.track(connection.client.is_known_to_store_rules(rule_type).await)?;
+    }
+    Ok(found)
+}
+
+/// Those of `undeclared` that this resource has found in the subject, and never declared.
+async fn inherited(
+    observed: &Observed,
+    target: &Target,
+    applied: &Applied,
+    undeclared: Vec<Entry>,
+) -> Result<Vec<Entry>, RegistryFailure> {
+    let record = observed.contract.recorded.as_deref();
+    let is_known = record.is_some() || !observed.is_pending() || removes_nothing(target, applied).await?;
+    if !is_known {
+        return Ok(Vec::new());
+    }
+    Ok(contract::inherited(undeclared, &target.stored_contract(applied.version).await?, record.unwrap_or_default()))
+}
+
+/// Whether the applied spec had the same contract as the current one, or none.
+async fn removes_nothing(target: &Target, applied: &Applied) -> Result<bool, RegistryFailure> {
+    let Some(stored) = target.version(applied.version).await? else { return Ok(false) };
+    let Some(form) = form_in(target, &stored).await else { return Ok(false) };
+    let was = |contract| form.clone().with_contract(contract).has_fingerprint(applied.fingerprint.as_str());
+    Ok(was(target.contract.clone()) || was(Contract::new()))
+}

@@ -1,0 +1,89 @@
+//! Finds the spec and the last applied schema among a subject's versions, without relying on the registry's lookup.
+
+use super::equality;
+use crate::api::DriftPolicy;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::history::{self, MAX_VERSIONS};
+use crate::reconcile::schema::canonical::form_in;
+use crate::reconcile::schema::observed::{Applied, Observed};
+use crate::reconcile::schema::state::{Found, SchemaState};
+use crate::reconcile::schema::target::Target;
+use crate::registry::Stored;
+use crate::schema::{CanonicalForm, Version};
+
+/// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
+pub async fn find_in_history(
+    observed: &Observed,
+    target: &Target,
+    latest: &Stored,
+    state: &mut SchemaState,
+) -> Result<Found, RegistryFailure> {
+    let mut found = Found::default();
+    if latest.version == Version::FIRST {
+        return Ok(found);
+    }
+    let inputs = (target.form.fingerprint(), latest.id, target.versions().await?);
+    if let Some((_, found)) = state.search.as_ref().filter(|(known, _)| *known == inputs) {
+        return Ok(*found);
+    }
+    let connection = &target.session.connection;
+    for &version in inputs.2.iter().rev().take(MAX_VERSIONS).filter(|version| **version < latest.version) {
+        let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
+            continue;
+        };
+        let equality = equality::compare(observed, target, &stored).await?;
+        found.schema = found.schema.or(equality.has_schema.then_some(version));
+        if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
+            found.spec = Some(version);
+            break;
+        }
+    }
+    state.search = Some((inputs, found));
+    Ok(found)
+}
+
+/// Recognises a version that an earlier process registered, but did not record, before the spec was edited again.
+pub async fn recover_interrupted(
+    observed: &Observed,
+    target: &Target,
+    latest: &Stored,
+    form: &CanonicalForm,
+) -> Result<Option<Applied>, RegistryFailure> {
+    let is_newer = observed.last_applied.as_ref().is_none_or(|applied| latest.version > applied.version);
+    let is_earlier_spec = |candidate: &_| is_newer && observed.spec.fingerprint.as_ref() != Ok(candidate);
+    let Some(fingerprint) = observed.provenance.interrupted.clone().filter(is_earlier_spec) else { return Ok(None) };
+    let is_ours = form.clone().with_contract(target.contract.clone()).has_fingerprint(fingerprint.as_str())
+        && equality::compare_contract(observed, target, latest.version).await?.holds();
+    let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
+    Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
+}
+
+/// Corrects `last_applied` for a resource whose status was restored or lost, and whose spec is not the latest version.
+pub async fn recover_applied(
+    observed: &mut Observed,
+    target: &Target,
+    latest: Version,
+    spec_at: Option<Version>,
+) -> Result<(), RegistryFailure> {
+    // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
+    if observed.provenance.is_restored {
+        observed.last_applied.take_if(|applied| spec_at.is_some() || latest > applied.version);
+    }
+    if let (None, DriftPolicy::Ignore, Some(version)) = (&observed.last_applied, observed.spec.drift_policy, spec_at)
+        && let Some(stored) = target.version(version).await?
+    {
+        let fingerprint = target.form.fingerprint();
+        let other = form_in(target, &stored).await.map(|form| form.fingerprint()).filter(|it| *it != fingerprint);
+        observed.last_applied = Some(Applied { fingerprint, version, id: stored.id, stored: other });
+    }
+    // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
+    if observed.last_applied.is_none()
+        && target.session.env.assumes_ownership
+        && let Some(stored) = target.version(latest).await?
+        && let Some(form) = form_in(target, &stored).await
+    {
+        observed.last_applied =
+            Some(Applied { fingerprint: form.fingerprint(), version: latest, id: stored.id, stored: None });
+    }
+    Ok(())
+}

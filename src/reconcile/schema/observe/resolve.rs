@@ -1,0 +1,172 @@
+//! Resolves a Schema's references to versions in the registry. Reads only.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::equality::is_same_schema;
+use crate::api::{Follow, ReferenceStatus};
+use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::history::references::Named;
+use crate::reconcile::schema::canonical::{form_in, references_of, with_references};
+use crate::reconcile::schema::observed::Observed;
+use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
+use crate::reconcile::schema::target::Target;
+use crate::registry::Stored;
+use crate::schema::{CanonicalForm, Subject, Version};
+
+/// One apply may edit a Schema before the Schemas that it references. Their edits get this long to arrive.
+const SETTLE: Duration = Duration::from_secs(3);
+
+/// Why references were not resolved.
+pub enum Unresolved {
+    Input(InputError),
+    Registry(RegistryFailure),
+    Settling(Duration),
+}
+
+impl From<InputError> for Unresolved {
+    fn from(error: InputError) -> Self {
+        Unresolved::Input(error)
+    }
+}
+
+impl From<RegistryFailure> for Unresolved {
+    fn from(error: RegistryFailure) -> Self {
+        Unresolved::Registry(error)
+    }
+}
+
+/// Sets a provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
+pub fn estimate_fingerprint(
+    observed: &mut Observed,
+    subject: &Subject,
+    form: &CanonicalForm,
+    applied: &[ReferenceStatus],
+) {
+    let declared = &observed.inputs.declared;
+    let form = if satisfies(subject, declared, applied) {
+        with_references(form.clone(), subject, applied)
+    } else {
+        form.clone().with_references(subject, declared.iter().map(|it| (it.name.as_str(), it.subject.as_str(), 0)))
+    };
+    observed.spec.fingerprint = Ok(form.fingerprint());
+}
+
+/// Adds the references to the target and the fingerprint. `applied` is `status.references`; `age` is that of the edit.
+pub async fn resolve(
+    observed: &mut Observed,
+    target: &mut Target,
+    applied: &[ReferenceStatus],
+    age: Option<Duration>,
+) -> Result<(), Unresolved> {
+    let is_pending = observed.is_pending();
+    let declared = &mut observed.inputs.declared;
+    if declared.is_empty() {
+        observed.inputs.resolved = Some(Vec::new());
+        return Ok(());
+    }
+    if is_pending
+        && !declared.iter().all(Declared::is_pinned)
+        && let Some(left) = age.and_then(|age| SETTLE.checked_sub(age))
+    {
+        return Err(Unresolved::Settling(left));
+    }
+    for reference in declared.iter_mut().filter(|reference| reference.available == Available::Unknown) {
+        reference.available = Available::Current(fetch(target, reference, None).await?.version.number());
+    }
+    let unchanged = if is_pending { adoptable(target, declared).await? } else { Some(applied.to_vec()) };
+    // Adopt the registered version as it is; `follow: Always` applies from the next reconcile on.
+    let adopted = unchanged.as_ref().filter(|_| is_pending);
+    for (reference, version) in declared.iter().zip(choose(declared, unchanged.as_deref())?) {
+        let version =
+            adopted.into_iter().flatten().find(|it| it.name == reference.name).map_or(version, |it| it.version);
+        let id = match applied.iter().find(|it| !is_pending && it.name == reference.name && it.version == version) {
+            Some(known) => known.id,
+            None => fetch(target, reference, Some(version)).await?.id.0,
+        };
+        let Declared { name, subject, .. } = reference.clone();
+        target.references.push(ReferenceStatus { name, subject, version, id });
+    }
+    let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
+    target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
+    observed.spec.fingerprint = Ok(target.form.fingerprint());
+    observed.inputs.resolved = Some(target.references.clone());
+    if !observed.is_pending() {
+        return Ok(());
+    }
+    let referenced = target.referenced().await?.unwrap_or_default();
+    if follows {
+        reject_cycle(target, &referenced)?;
+    }
+    if adopted.is_none() {
+        reject_mixed_versions(&all_references(target, &referenced))?;
+    }
+    Ok(())
+}
+
+/// The direct and indirect references that have a version number, each with the subject that declares it.
+fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a str, ReferenceStatus)> {
+    let indirect = referenced.iter().map(|it| (it.stored.subject.as_str(), references_of(&it.stored)));
+    let all = indirect.chain([(target.subject.as_str(), target.references.clone())]);
+    all.flat_map(|(user, used)| used.into_iter().filter(|it| it.version > 0).map(move |it| (user, it))).collect()
+}
+
+/// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
+/// would differ from its own version as soon as a referenced subject has a newer one.
+async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>, RegistryFailure> {
+    let connection = &target.session.connection;
+    let Some(latest) = connection.track(connection.client.latest(&target.subject).await)? else { return Ok(None) };
+    let references = references_of(&latest);
+    if !satisfies(&target.subject, declared, &references) {
+        return Ok(None);
+    }
+    let ours = with_references((*target.form).clone(), &target.subject, &references);
+    let is_same = match form_in(target, &latest).await {
+        Some(theirs) => is_same_schema(target, &ours, &theirs, &latest).await?,
+        None => false,
+    };
+    // The registry may ignore the difference.
+    Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
+}
+
+/// Reads a referenced version, or the latest one.
+async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Result<Stored, Unresolved> {
+    let (connection, reference) = (&target.session.connection, declared.name.clone());
+    let missing =
+        || InputError::VersionNotFound { reference: reference.clone(), subject: declared.subject.clone(), version };
+    let subject = Subject::parse(&target.subject.qualify(&declared.subject)).map_err(|_| missing())?;
+    let planned =
+        connection.versions.planned(&subject).filter(|it| version.is_none_or(|number| number == it.version.number()));
+    let result = match version {
+        _ if planned.is_some() => Ok(planned),
+        Some(number) => connection.client.version(&subject, Version::new(number).ok_or_else(missing)?).await,
+        None => connection.client.latest(&subject).await,
+    };
+    let named = |error: RegistryFailure| RegistryFailure {
+        message: format!("reference {reference:?}: {}", error.message),
+        ..error
+    };
+    let stored = connection.track(result).map_err(named)?.ok_or_else(missing)?;
+    let (found, expected) = (stored.schema_type, target.candidate.schema_type);
+    if found != expected {
+        return Err(InputError::OtherType { reference, found, expected }.into());
+    }
+    connection.versions.insert(&subject, &stored);
+    Ok(stored)
+}
+
+/// Subjects that follow each other's `latest` would register versions forever.
+fn reject_cycle(target: &Target, referenced: &[Named]) -> Result<(), Unresolved> {
+    let own = target.subject.without_default_context();
+    let edges = |from: &str| {
+        let versions = referenced.iter().filter(|it| it.stored.subject == from);
+        let direct = if from == own {
+            target.stored_references()
+        } else {
+            versions.flat_map(|it| it.stored.references.clone()).collect()
+        };
+        direct.iter().filter_map(|it| Some(Subject::parse(from).ok()?.qualify(&it.subject))).collect()
+    };
+    find_path(own, edges, |subject| subject == own).map_or(Ok(()), |cycle| Err(InputError::Cycle(cycle).into()))
+}

@@ -1,0 +1,30 @@
+//! Karapace keeps one format for each text, so `{"type": "string"}` is Avro or JSON Schema for the whole registry,
+//! whichever came first. Finds out whether that affects the spec. Reads only.
+
+use serde_json::Value;
+
+use crate::api::SchemaType;
+use crate::reconcile::schema::target::Target;
+use crate::registry::{Implementation, Stored};
+
+/// The types that both formats have.
+const SHARED_TYPES: [&str; 4] = ["array", "boolean", "null", "string"];
+
+/// The other format, if the subject's latest version or any listed version has the spec's text in it.
+pub async fn find(target: &Target, latest: Option<&Stored>) -> Option<SchemaType> {
+    if target.session.server.implementation != Implementation::Karapace {
+        return None;
+    }
+    let is_shared = |ours: &Value| ours["type"].as_str().is_some_and(|name| SHARED_TYPES.contains(&name));
+    let parse = |text: &str| serde_json::from_str::<Value>(text).ok();
+    let ours = parse(&target.candidate.text).filter(|ours| is_shared(ours) && ours.get("$schema").is_none())?;
+    let clashes = |other: &&Stored| {
+        other.schema_type != target.candidate.schema_type && parse(&other.text).as_ref() == Some(&ours)
+    };
+    if let Some(latest) = latest.filter(clashes) {
+        return Some(latest.schema_type);
+    }
+    // The list may be too large, or hide subjects from this account. The read-back then shows the clash.
+    let all = target.session.connection.client.all_versions().await.ok()?;
+    all.iter().find(clashes).map(|other| other.schema_type)
+}

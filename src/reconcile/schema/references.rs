@@ -1,0 +1,214 @@
+//! Decides which version each reference of a `Schema` points to. Pure.
+
+use std::collections::{HashMap, VecDeque};
+
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+
+use crate::api::{Follow, ReferenceStatus, SchemaReference, SchemaSpec};
+use crate::reconcile::common::input_error::InputError;
+use crate::schema::Subject;
+
+/// A reference from the spec, with what is known about its target.
+#[derive(Clone, Debug)]
+pub struct Declared {
+    pub name: String,
+    pub subject: String,
+    pub follow: Follow,
+    pub available: Available,
+}
+
+/// The version that a reference would use if the referring schema were registered now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Available {
+    /// The number in the spec.
+    Pinned(i64),
+    /// The version of a Ready Schema, or the latest version of a subject.
+    Current(i64),
+    /// `latest`, as long as no version has been read from the registry.
+    Unknown,
+    /// The Schema is being reconciled and may get a new version soon.
+    Pending { schema: String },
+    /// The Schema is not Ready and is not making progress.
+    Stuck { schema: String, reason: String },
+}
+
+impl Declared {
+    /// The version for a changed or new referring schema.
+    pub fn current(&self) -> Result<i64, InputError> {
+        let reference = self.name.clone();
+        match self.available.clone() {
+            Available::Pinned(version) | Available::Current(version) => Ok(version),
+            Available::Unknown => {
+                Err(InputError::VersionNotFound { reference, subject: self.subject.clone(), version: None })
+            }
+            Available::Pending { schema } => Err(InputError::NotReady { reference, schema, reason: None }),
+            Available::Stuck { schema, reason } => {
+                Err(InputError::NotReady { reference, schema, reason: Some(reason) })
+            }
+        }
+    }
+
+    pub fn is_pinned(&self) -> bool {
+        matches!(self.available, Available::Pinned(_))
+    }
+
+    /// Whether `follow: Always` is waiting for the target.
+    pub fn is_awaited(&self) -> bool {
+        self.follow == Follow::Always && matches!(self.available, Available::Pending { .. })
+    }
+}
+
+/// The version number in a reference, if it has one.
+pub fn pinned_version(reference: &SchemaReference) -> Option<i64> {
+    match reference.version {
+        Some(IntOrString::Int(number)) => Some(number.into()),
+        _ => None,
+    }
+}
+
+/// Whether a reference can move without any Kubernetes event.
+pub fn tracks_latest(spec: &SchemaSpec) -> bool {
+    spec.references.iter().any(|reference| reference.subject.is_some() && pinned_version(reference).is_none())
+}
+
+/// Whether the references of a registered version of `subject` are what the spec declares.
+pub fn satisfies(subject: &Subject, declared: &[Declared], registered: &[ReferenceStatus]) -> bool {
+    let matches = |declared: &Declared, registered: &ReferenceStatus| {
+        declared.name == registered.name
+            && subject.qualify(&declared.subject) == subject.qualify(&registered.subject)
+            && (!declared.is_pinned() || declared.available == Available::Pinned(registered.version))
+    };
+    declared.len() == registered.len() && declared.iter().all(|one| registered.iter().any(|other| matches(one, other)))
+}
+
+/// The version for each reference. `unchanged` holds the registered references, if the schema itself has not changed.
+pub fn choose(declared: &[Declared], unchanged: Option<&[ReferenceStatus]>) -> Result<Vec<i64>, InputError> {
+    // Followed references move together; otherwise a diamond would get a version that mixes old and new.
+    let may_follow = !declared.iter().any(Declared::is_awaited);
+    let version = |one: &Declared| match unchanged.into_iter().flatten().find(|it| it.name == one.name) {
+        None => one.current(),
+        Some(registered) if one.follow == Follow::Always && may_follow => {
+            Ok(one.current().map_or(registered.version, |current| current.max(registered.version)))
+        }
+        Some(registered) => Ok(registered.version),
+    };
+    declared.iter().map(version).collect()
+}
+
+/// Fails if one name stands for two versions of a subject: registries silently use whichever they reach first.
+/// `used` holds every direct and indirect reference, with the subject that declares it.
+pub fn reject_mixed_versions(used: &[(&str, ReferenceStatus)]) -> Result<(), InputError> {
+    let mut first = HashMap::new();
+    for (user, reference) in used {
+        let this = (reference.version, *user);
+        let other = *first.entry((&reference.name, &reference.subject)).or_insert(this);
+        let ((older, user), (newer, _)) = (this.min(other), this.max(other));
+        if older != newer {
+            return Err(InputError::MixedVersions {
+                subject: reference.subject.clone(),
+                newer,
+                older,
+                user: user.into(),
+            });
+        }
+    }
+    Ok(())
+}
+
+/// The shortest path from `start` to a node that satisfies `is_goal`, with both ends. It has at least one edge.
+pub fn find_path(
+    start: &str,
+    edges: impl Fn(&str) -> Vec<String>,
+    is_goal: impl Fn(&str) -> bool,
+) -> Option<Vec<String>> {
+    let mut parents = HashMap::from([(start.to_owned(), None::<String>)]);
+    let mut queue = VecDeque::from([start.to_owned()]);
+    while let Some(node) = queue.pop_front() {
+        for next in edges(&node) {
+            if is_goal(&next) {
+                let mut path = vec![next];
+                path.extend(std::iter::successors(Some(node), |node| parents.get(node)?.clone()));
+                path.reverse();
+                return Some(path);
+            }
+            parents.entry(next.clone()).or_insert_with(|| {
+                queue.push_back(next);
+                Some(node.clone())
+            });
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use Available::{Current, Pinned, Unknown};
+    use Follow::{Always, OnOwnChange};
+    use rstest::rstest;
+
+    use super::*;
+    use crate::api::Reason;
+
+    fn declared(all: &[(Follow, Available)]) -> Vec<Declared> {
+        let named = all.iter().cloned().zip(["a", "b"]);
+        named
+            .map(|((follow, available), name)| Declared { name: name.into(), subject: name.into(), follow, available })
+            .collect()
+    }
+
+    fn registered(name: &str, subject: &str) -> ReferenceStatus {
+        ReferenceStatus { name: name.into(), subject: subject.into(), version: 2, id: 7 }
+    }
+
+    fn pending() -> Available {
+        Available::Pending { schema: "money".into() }
+    }
+
+    fn stuck() -> Available {
+        Available::Stuck { schema: "money".into(), reason: "Incompatible".into() }
+    }
+
+    /// The registered schema uses version 2 of each reference.
+    #[rstest]
+    #[case::own_change(true, &[(OnOwnChange, Current(3)), (Always, Pinned(1))], Ok(vec![3, 1]))]
+    #[case::own_change_waits(true, &[(OnOwnChange, pending())], Err(Reason::DependencyNotReady))]
+    #[case::missing_subject(true, &[(OnOwnChange, Unknown)], Err(Reason::ReferenceNotFound))]
+    #[case::only_always_moves(false, &[(OnOwnChange, Current(3)), (Always, Current(3))], Ok(vec![2, 3]))]
+    #[case::diamond(false, &[(Always, pending()), (Always, Current(3))], Ok(vec![2, 2]))]
+    #[case::rejection_does_not_cascade(false, &[(Always, stuck()), (Always, Current(3))], Ok(vec![2, 3]))]
+    #[case::never_backwards(false, &[(Always, Current(1))], Ok(vec![2]))]
+    fn versions_are_chosen(
+        #[case] changed: bool,
+        #[case] all: &[(Follow, Available)],
+        #[case] expected: Result<Vec<i64>, Reason>,
+    ) {
+        let before = [registered("a", "a"), registered("b", "b")];
+        assert_eq!(choose(&declared(all), (!changed).then_some(&before)).map_err(|error| error.reason()), expected);
+    }
+
+    #[rstest]
+    #[case::newer_available(Current(3), "a", "a", true)]
+    #[case::qualified(Pinned(2), "a", ":.shop:a", true)]
+    #[case::default_context(Pinned(2), "a", ":.:a", false)]
+    #[case::other_number(Pinned(3), "a", "a", false)]
+    #[case::other_name(Current(2), "b", "a", false)]
+    fn registered_references_are_matched(
+        #[case] available: Available,
+        #[case] name: &str,
+        #[case] to: &str,
+        #[case] expected: bool,
+    ) {
+        let subject = Subject::parse(":.shop:orders").unwrap();
+        assert_eq!(satisfies(&subject, &declared(&[(OnOwnChange, available)]), &[registered(name, to)]), expected);
+    }
+
+    #[rstest]
+    #[case::itself("aa", Some("aa"))]
+    #[case::three("ab bc ca", Some("abca"))]
+    #[case::diamond("ab ac bd cd", None)]
+    #[case::not_a_member("ab bc cb", None)]
+    fn cycles_are_found(#[case] graph: &str, #[case] expected: Option<&str>) {
+        let edges = |from: &str| graph.split(' ').filter_map(|edge| Some(edge.strip_prefix(from)?.into())).collect();
+        assert_eq!(find_path("a", edges, |node| node == "a").map(|path| path.concat()).as_deref(), expected);
+    }
+}

@@ -1,0 +1,189 @@
+//! Builds `status.advice`, without the acknowledged entries. Pure.
+
+use std::collections::HashSet;
+
+use super::messages;
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
+use crate::compat::advice::{Code, pinned_reference};
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::messages::advice_status;
+use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
+use crate::reconcile::schema::decision::{InSync, Plan, Refused};
+use crate::reconcile::schema::observed::{EngineAnswer, Observed};
+use crate::reconcile::settings::inheritance::SETTINGS_LOST;
+use crate::schema::Version;
+
+/// The registry treats the spec as the latest version, although the texts differ.
+pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
+/// The registry and the engine disagree about the change.
+const VERDICTS_DIFFER: &str = "VerdictsDiffer";
+/// `spec.acknowledge` names an unknown code.
+const UNKNOWN_CODE: &str = "UnknownCode";
+/// A newer version of a referenced schema exists.
+const REFERENCE_BEHIND: &str = "ReferenceBehind";
+/// The latest version is not normalized, but should be.
+pub const NOT_NORMALIZED: &str = "NotNormalized";
+/// The registry's config overrides `normalize: false`.
+pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
+/// The level is NONE, and no resource declares that.
+const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
+/// The registry cannot compare this JSON Schema draft.
+pub const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
+/// Advice that is derived again in every reconcile.
+const DERIVED: [&str; 8] = [
+    FINALIZER_NEEDS_ROLE,
+    REGISTRY_IGNORED_CHANGE,
+    REFERENCE_BEHIND,
+    NOT_NORMALIZED,
+    NORMALIZE_IGNORED,
+    UNDECLARED_NONE,
+    UNSUPPORTED_DRAFT,
+    SETTINGS_LOST,
+];
+/// Marks a truncated list.
+const MORE: &str = "MoreAdvice";
+
+const MAX_ADVICE: usize = 12;
+const MAX_REFERENCE_ADVICE: usize = 4;
+const MAX_UNKNOWN: usize = 8;
+
+/// The advice to report. The last argument is the previous status, if it describes the same version.
+pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
+    let mut all: Vec<AdviceStatus> = ignored_change(observed, plan).into_iter().collect();
+    match (&observed.judged, previous) {
+        (Some(evaluation), _) => {
+            all.extend(verdicts_differ(observed, plan));
+            all.extend(evaluation.advice.iter().map(advice_status));
+        }
+        // No new comparison ran, so the previous advice still applies.
+        (None, Some(previous)) => {
+            all.extend(previous.advice.iter().filter(|advice| is_of_change(&advice.code)).cloned())
+        }
+        (None, None) => {}
+    }
+    let is_new = |advice: &AdviceStatus| !observed.acknowledged.iter().any(|known| acknowledges(known, advice));
+    all.retain(is_new);
+    let more = all.len().saturating_sub(MAX_ADVICE);
+    if more > 0 {
+        all.truncate(MAX_ADVICE);
+        all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
+    }
+    all.extend(observed.settings.advice.iter().cloned().chain(undeclared_none(observed)).filter(is_new));
+    all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
+    let mut previous = HashSet::new();
+    all.extend(
+        observed.acknowledged.iter().filter(|known| previous.insert(&known.code)).filter_map(unknown).take(MAX_UNKNOWN),
+    );
+    all
+}
+
+/// Whether the advice came with a change, and stays until the next one.
+fn is_of_change(code: &str) -> bool {
+    code == VERDICTS_DIFFER
+        || code == MORE
+        || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
+}
+
+/// References that are behind, then references that are pinned to a number.
+fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
+    let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
+    let behind = pairs.clone().filter(|(declared, _)| declared.follow == Follow::OnOwnChange).filter_map(|(declared, used)| {
+let ReferenceStatus { name, subject, version, .. } = used;
+let newer = declared.current().ok().filter(|current| current > version)?;
+let message = format!("reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the next change of this schema, or now with follow: Always");
+Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
+});
+    let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
+        Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
+    });
+    behind.chain(pinned)
+}
+
+pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
+    known.code == advice.code && (known.path.is_none() || known.path == advice.path)
+}
+
+/// Reports a misspelt code, which would otherwise silently have no effect.
+fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
+    let is_known =
+        DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
+    let message = || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
+    (!is_known).then(|| plain(UNKNOWN_CODE, message()))
+}
+
+fn ignored_change(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+    let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
+    messages::registry_ignored_change(observed)
+        .filter(|_| ignored)
+        .map(|message| plain(REGISTRY_IGNORED_CHANGE, one_line(&message, 500)))
+}
+
+/// Reports that the registry decided alone, and the engine disagrees.
+fn verdicts_differ(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
+    let evaluation = observed.judged_like_registry()?;
+    match (plan, evaluation.answer) {
+        (Plan::InSync(_), EngineAnswer::Incompatible) => {
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_accepts(observed)))
+        }
+        (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => {
+            Some(plain(VERDICTS_DIFFER, messages::only_registry_rejects(observed)))
+        }
+        _ => None,
+    }
+}
+
+fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
+    let is_undeclared = observed.settings.owner.is_none() && observed.settings.required.is_empty();
+    let message =
+        "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
+    (is_undeclared && observed.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+}
+
+pub fn plain(code: &str, message: String) -> AdviceStatus {
+    AdviceStatus { code: code.to_owned(), message, path: None }
+}
+
+fn counted(more: usize) -> String {
+    if more == 1 { "1 piece of advice".to_owned() } else { format!("{more} pieces of advice") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn acknowledgement(code: &str, path: Option<&str>) -> Acknowledgement {
+        Acknowledgement { code: code.into(), path: path.map(Into::into), reason: "read".into() }
+    }
+
+    fn at(path: Option<&str>) -> AdviceStatus {
+        AdviceStatus { path: path.map(Into::into), ..plain("EnumGrew", "an enum grew".into()) }
+    }
+
+    #[test]
+    fn an_acknowledgement_silences_one_path_or_all() {
+        let everywhere = acknowledgement("EnumGrew", None);
+        assert!(acknowledges(&everywhere, &at(Some("/fields/1"))) && acknowledges(&everywhere, &at(None)));
+        let one = acknowledgement("EnumGrew", Some("/fields/1"));
+        assert!(acknowledges(&one, &at(Some("/fields/1"))));
+        assert!(!acknowledges(&one, &at(Some("/fields/2"))), "another path");
+        assert!(!acknowledges(&acknowledgement("DefaultChanged", None), &at(None)), "another code");
+    }
+
+    #[test]
+    fn the_page_of_advice_has_them_too() {
+        let page = include_str!("../../../../docs/advice.md");
+        for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE] {
+            assert!(page.contains(&format!("| `{code}` |")), "{code}");
+        }
+    }
+
+    #[test]
+    fn a_code_that_there_is_none_of_is_reported() {
+        let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
+        let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
+        assert_eq!(previous.as_deref(), Some(words));
+        for known in Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER]) {
+            assert_eq!(unknown(&acknowledgement(known, None)), None);
+        }
+    }
+}

@@ -1,0 +1,395 @@
+//! Builds the status of a `Schema` from the observation and the plan. Pure.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
+
+use super::{advice, messages};
+use crate::api::{
+    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, OverrideStatus, Reason, Schema,
+    SchemaStatus, ViolationStatus, condition, find_condition,
+};
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::schema::decision::{Blocked, InSync, Plan, Refused, Wait};
+use crate::reconcile::schema::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView, Sameness};
+use crate::reconcile::schema::report::status;
+use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
+use crate::schema::{Fingerprint, SchemaId, Version};
+
+/// How many violations are listed; the summary counts them all.
+const MAX_VIOLATIONS: usize = 10;
+/// The CRD's limit for `status.plan`.
+const MAX_PLAN: usize = 1024;
+
+/// The status to write, or None to keep the current one.
+pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
+    match plan {
+        Plan::Keep => None,
+        Plan::Wait(Wait::RegistryNotFound) if is_in_registry_grace(observed) => None,
+        // Nothing is reported during the grace period.
+        Plan::Wait(Wait::Grace { .. }) => None,
+        Plan::Paused => Some(paused(observed, before)),
+        _ => Some(reported(observed, plan, before)),
+    }
+}
+
+/// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
+fn is_in_registry_grace(observed: &Observed) -> bool {
+    matches!(observed.registry, RegistryView::NotFound { missed_for } if missed_for < MISSING_REGISTRY_GRACE)
+}
+
+/// Keeps the status and its generation, and sets Ready to Paused.
+fn paused(observed: &Observed, before: &SchemaStatus) -> SchemaStatus {
+    let verdict = Verdict { compatible: None, ..verdict(observed, &Plan::Paused) };
+    let mut all = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
+    let kept = |condition: &&Condition| [condition::COMPATIBLE, condition::DRIFTED].contains(&condition.type_.as_str());
+    all.extend(before.conditions.iter().filter(kept).cloned());
+    SchemaStatus { conditions: all, ..before.clone() }
+}
+
+fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaStatus {
+    let last_applied = last_applied(observed, plan);
+    let fingerprint = observed.spec.fingerprint.as_ref().ok();
+    let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
+    let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
+    let (latest_version, id) = if is_confirmed { latest(observed, before) } else { (before.latest_version, before.id) };
+    let reading = observed.reading().filter(|_| is_confirmed);
+    let provenance = &observed.provenance;
+    let last_applied_status = last_applied.as_ref().map(|applied| applied_status(applied, provenance));
+    // Earlier results stay valid while the schema and the versions are unchanged.
+    let candidate = fingerprint.filter(|_| !is_applied).map(|fingerprint| fingerprint.as_str().to_owned());
+    let is_reported = candidate == before.candidate
+        && (fingerprint.is_some() || before.last_applied.is_none())
+        && before.last_applied == last_applied_status
+        && (is_applied || before.latest_version == latest_version);
+    let previous = is_reported.then_some(before);
+    let compatibility = compatibility(observed, plan, before, previous);
+    let verdict = with_level(verdict(observed, plan), observed, plan, compatibility.as_ref());
+    let (broken_dependents, broken_dependent_count) = match &observed.inputs.broken_dependents {
+        Some(all) => (
+            all.iter().take(MAX_VIOLATIONS).cloned().collect(),
+            i64::try_from(all.len()).ok().filter(|count| *count > 0),
+        ),
+        None => previous
+            .map(|previous| (previous.broken_dependents.clone(), previous.broken_dependent_count))
+            .unwrap_or_default(),
+    };
+    SchemaStatus {
+        observed_generation: Some(observed.generation),
+        references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
+        broken_dependents,
+        broken_dependent_count,
+        // A restored status stays marked until it has been checked against the registry.
+        observed_uid: if provenance.is_restored && reading.is_none() {
+            Some("restored".to_owned())
+        } else {
+            provenance.uid.clone()
+        },
+        registry_epoch: if reading.is_some_and(|it| it.applied_is_there) {
+            provenance.epoch.clone()
+        } else {
+            before.registry_epoch.clone()
+        },
+        inherited_settings: match reading.filter(|it| it.management == Management::Full) {
+            Some(_) => observed.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            None => before.inherited_settings.clone(),
+        },
+        declared_entries: if is_applied { &observed.contract.declared } else { &before.declared_entries }.clone(),
+        config_map_version: observed.inputs.config_map_version.clone(),
+        subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
+        latest_version,
+        id,
+        last_override: override_record(observed, last_applied.as_ref()),
+        last_applied: last_applied_status,
+        candidate,
+        compatibility,
+        plan: match plan {
+            Plan::PlannedLevel(level) => Some(format!("would set the level to {level}")),
+            Plan::Planned(step) => Some(one_line(&messages::planned(observed, *step), MAX_PLAN)),
+            _ => None,
+        },
+        reverts: recent_reverts(observed),
+        advice: advice::advice(observed, plan, previous),
+        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
+    }
+}
+
+/// The latest version if it is the spec, and otherwise the previous record.
+fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
+    let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
+    let latest = observed
+        .reading()
+        .and_then(|it| it.latest.as_ref())
+        .filter(|it| is_confirmed && it.sameness != Sameness::Other);
+    match (latest, &observed.spec.fingerprint) {
+        (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
+        _ => observed.last_applied.clone(),
+    }
+}
+
+/// The latest version and id, from this read or else from the previous status.
+fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
+    match observed.reading() {
+        Some(reading) => {
+            let latest = reading.latest.as_ref();
+            (latest.map(|latest| latest.version.number()), latest.map(|latest| latest.id.0))
+        }
+        None => (before.latest_version, before.id),
+    }
+}
+
+/// Adds the version once it is registered, and drops an override that was withdrawn before that.
+fn override_record(observed: &Observed, applied: Option<&Applied>) -> Option<OverrideStatus> {
+    let mut record = observed.settings.override_record.clone()?;
+    let is_requested = |applied: &&Applied| {
+        let is_spec = observed.spec.fingerprint.as_ref() == Ok(&applied.fingerprint);
+        applied.fingerprint.as_str() == record.request.fingerprint
+            || (is_spec && observed.is_override_of_spec(&record.request))
+    };
+    record.version = record.version.or(applied.filter(is_requested).map(|applied| applied.version.number()));
+    Some(record).filter(|it| {
+        it.version.is_some()
+            || it.restore_level.is_some()
+            || observed.settings.requested_override.as_ref() == Some(&it.request)
+    })
+}
+
+fn recent_reverts(observed: &Observed) -> Vec<Time> {
+    observed.reverts.clone()
+}
+
+fn compatibility(
+    observed: &Observed,
+    plan: &Plan,
+    before: &SchemaStatus,
+    previous: Option<&SchemaStatus>,
+) -> Option<CompatibilityStatus> {
+    let level = match observed.reading() {
+        Some(reading) if !reading.level_is_known => {
+            CompatibilityStatus { level_source: Some("Unknown".to_owned()), ..CompatibilityStatus::default() }
+        }
+        Some(reading) => CompatibilityStatus {
+            level: Some(reading.level.level),
+            level_source: Some(reading.level.source.to_string()),
+            ..CompatibilityStatus::default()
+        },
+        None => {
+            let before = before.compatibility.as_ref()?;
+            CompatibilityStatus {
+                level: before.level,
+                level_source: before.level_source.clone(),
+                ..CompatibilityStatus::default()
+            }
+        }
+    };
+    let level = with_evaluation(observed, plan, previous, level);
+    let declared = observed.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
+    let level = match declared {
+        Some(declared) => {
+            let source =
+                if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
+            CompatibilityStatus { level: Some(declared), level_source: Some(source.to_owned()), ..level }
+        }
+        None => level,
+    };
+    Some(match plan {
+        Plan::InSync(_) => CompatibilityStatus { compatible: Some(!breaks_its_level(observed, &level)), ..level },
+        Plan::Refused(Refused::Incompatible { refusal: rejection, compared }) => CompatibilityStatus {
+            compatible: Some(false),
+            compared_versions: Some(messages::versions(compared)),
+            summary: Some(messages::incompatible(observed, rejection, compared)),
+            violations: violations(&messages::explained(observed, rejection), compared),
+            ..level
+        },
+        Plan::Refused(Refused::ByEngine) => CompatibilityStatus {
+            compatible: Some(false),
+            compared_versions: Some(messages::versions(messages::compared(observed)))
+                .filter(|versions| !versions.is_empty()),
+            summary: Some(messages::by_engine(observed)),
+            violations: violations(&messages::by_engine_violations(observed), &[]),
+            ..level
+        },
+        _ => level,
+    })
+}
+
+/// Adds the verdicts by level and the upgrade order, from this reconcile or the previous status.
+fn with_evaluation(
+    observed: &Observed,
+    plan: &Plan,
+    previous: Option<&SchemaStatus>,
+    level: CompatibilityStatus,
+) -> CompatibilityStatus {
+    let previous = previous.and_then(|previous| previous.compatibility.as_ref());
+    match &observed.judged {
+        Some(evaluation) => CompatibilityStatus {
+            levels: evaluation.levels.map(|levels| with_answer(levels, observed, plan)),
+            upgrade_order: evaluation.order.map(|order| order.as_str().to_owned()),
+            ..level
+        },
+        None => CompatibilityStatus {
+            levels: previous.and_then(|previous| previous.levels),
+            upgrade_order: previous.and_then(|previous| previous.upgrade_order.clone()),
+            ..level
+        },
+    }
+}
+
+/// Fills unknown verdicts from the registry's answer at the effective level.
+fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
+    let is_of_candidate = observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate);
+    let answer = match plan {
+        Plan::InSync(_) if is_of_candidate => LevelVerdict::Compatible,
+        Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
+        _ => return levels,
+    };
+    observed.known_level().map_or(levels, |level| levels.or(level, answer))
+}
+
+/// Whether the registered version violates a level that was set later. Never true if the registry decides alone.
+fn breaks_its_level(observed: &Observed, previous: &CompatibilityStatus) -> bool {
+    let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);
+    let verdict = previous.levels.zip(previous.level).map(|(levels, level)| levels.of(level));
+    can_decide && verdict == Some(LevelVerdict::Incompatible)
+}
+
+/// Sets Compatible to False for an in-sync schema that violates the current level.
+fn with_level(verdict: Verdict, observed: &Observed, plan: &Plan, previous: Option<&CompatibilityStatus>) -> Verdict {
+    let breaks = matches!(plan, Plan::InSync(_)) && previous.is_some_and(|previous| previous.compatible == Some(false));
+    if !breaks {
+        return verdict;
+    }
+    Verdict { compatible: Some((Truth::False, Reason::Incompatible, messages::breaks_its_level(observed))), ..verdict }
+}
+
+fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
+    // Not every registry names the version of a violation.
+    let only = compared.first().filter(|_| compared.len() == 1);
+    let listed = all.iter().take(MAX_VIOLATIONS);
+    listed
+        .map(|violation| ViolationStatus {
+            hint: violation.hint.as_deref().map(|hint| one_line(hint, 300)),
+            message: one_line(&violation.message, 300),
+            path: violation.path.as_deref().map(|path| one_line(path, 200)),
+            rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
+            version: violation.version.or(only.copied()).map(Version::number),
+        })
+        .collect()
+}
+
+fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
+    let kept = provenance.former.kept.as_ref().filter(|(current, _)| *current == applied.fingerprint);
+    let stored = applied.stored.as_ref().or(kept.map(|(current, _)| current));
+    LastApplied {
+        fingerprint: kept.map_or(&applied.fingerprint, |(_, former)| former).as_str().to_owned(),
+        version: applied.version.number(),
+        id: applied.id.0,
+        stored: stored.map(|stored| stored.as_str().to_owned()),
+    }
+}
+
+/// Whether a status already records the observed last applied version.
+pub fn has_applied(status: &SchemaStatus, observed: &Observed) -> bool {
+    status.last_applied == observed.last_applied.as_ref().map(|applied| applied_status(applied, &observed.provenance))
+}
+
+/// Parses `status.lastApplied`.
+pub fn applied_from(status: &SchemaStatus) -> Option<Applied> {
+    let applied = status.last_applied.as_ref()?;
+    Some(Applied {
+        fingerprint: Fingerprint::from_status(&applied.fingerprint),
+        version: Version::new(applied.version)?,
+        id: SchemaId(applied.id),
+        stored: applied.stored.as_deref().map(Fingerprint::from_status),
+    })
+}
+
+/// Whether Ready is True.
+pub fn is_ready(status: &SchemaStatus) -> bool {
+    find_condition(&status.conditions, condition::READY).is_some_and(|ready| ready.status == "True")
+}
+
+/// Reasons that must not stay in status once the registry is unavailable.
+const TRANSIENT: [Reason; 13] = [
+    Reason::AccessDenied,
+    Reason::RegistryIdentityChanged,
+    Reason::InvalidCredentials,
+    Reason::ConfigMapNotFound,
+    Reason::ReferenceNotFound,
+    Reason::ReferenceCycle,
+    Reason::Paused,
+    Reason::RegistryNotFound,
+    Reason::RegistryUnavailable,
+    Reason::RegistryUnauthorized,
+    Reason::RegistryError,
+    Reason::InvalidUrl,
+    Reason::InvalidSubject,
+];
+
+/// Whether the status is transient, and so must be replaced even during an outage.
+pub fn is_unsettled(status: &SchemaStatus) -> bool {
+    let ready = find_condition(&status.conditions, condition::READY);
+    ready.is_some_and(|ready| TRANSIENT.iter().any(|reason| ready.reason == reason.as_str()))
+        || find_condition(&status.conditions, condition::RECONCILING).is_some()
+}
+
+/// Maps a plan to the content of the conditions.
+pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
+    let (ready, progress, reason) = match plan {
+        Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
+        Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
+        Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
+        Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
+            (Truth::False, Progress::Reconciling, Reason::Progressing)
+        }
+        Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
+        Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
+        Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
+        Plan::Blocked(blocked) => (Truth::False, Progress::Stalled, blocked.reason()),
+    };
+    let compatible = match plan {
+        Plan::InSync(_) => Truth::True,
+        Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine) => Truth::False,
+        _ => Truth::Unknown,
+    };
+    Verdict {
+        ready,
+        progress,
+        reason,
+        message: messages::message(observed, plan),
+        compatible: Some((compatible, reason, messages::compatible(observed, plan))),
+        drifted: matches!(plan, Plan::Blocked(Blocked::Drifted { .. })),
+    }
+}
+
+fn wait_reason(wait: &Wait) -> Reason {
+    match wait {
+        Wait::RegistryNotFound => Reason::RegistryNotFound,
+        Wait::RegistryAway(failure) => failure.reason,
+        Wait::Input(error) => error.reason(),
+        Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
+        Wait::Replication => Reason::AwaitingReplication,
+        Wait::Config => Reason::WaitingForConfig,
+        Wait::Grace { .. } => Reason::Progressing,
+        Wait::RegistryFailed { .. } => Reason::RegistryError,
+    }
+}
+
+fn refused_reason(refused: &Refused) -> Reason {
+    match refused {
+        Refused::Incompatible { .. } => Reason::Incompatible,
+        Refused::ByEngine => Reason::RefusedByEngine,
+        Refused::Subject(_) => Reason::InvalidSubject,
+        Refused::Text(_)
+        | Refused::Undefined(_)
+        | Refused::TypeClash(_)
+        | Refused::Invalid(_)
+        | Refused::NotTaken(_) => Reason::InvalidSchema,
+    }
+}
+
+/// Whether the Schema is Ready at its current generation.
+pub fn is_converged(schema: &Schema) -> bool {
+    schema
+        .status
+        .as_ref()
+        .is_some_and(|status| status.observed_generation == schema.metadata.generation && status::is_ready(status))
+}
