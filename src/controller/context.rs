@@ -7,11 +7,11 @@ use super::cache::cluster::Cluster;
 use super::queue::triggers::Queue;
 use super::registry_state::RegistryState;
 use super::report::events::Events;
-use crate::api::{Reason, condition, find_condition};
+use crate::api::{ManagedKind, Reason, condition, find_condition};
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::common::state::StateStore;
 use crate::reconcile::env::Env;
-use crate::reconcile::index::ownership::Ownership;
+use crate::reconcile::index::Index;
 use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::subject_config::state::ConfigState;
@@ -65,7 +65,22 @@ pub struct States {
     pub unreadable: Mutex<HashMap<(String, ObjectKey), Stamp>>,
 }
 
+/// In the order in which to enqueue them: Schemas wait for levels.
+pub const KINDS: [ManagedKind; 2] = [ManagedKind::SubjectConfig, ManagedKind::Schema];
+
 impl Context {
+    pub fn queue(&self, kind: ManagedKind) -> &Queue {
+        match kind {
+            ManagedKind::Schema => &self.queues.schemas,
+            ManagedKind::SubjectConfig => &self.queues.configs,
+        }
+    }
+
+    /// Enqueues the resources of each kind that `select` finds in the index.
+    fn enqueue_indexed(&self, select: impl Fn(&mut Index, ManagedKind) -> Vec<ObjectKey>) {
+        KINDS.into_iter().for_each(|kind| self.queue(kind).enqueue_all(select(&mut self.env.index(), kind)));
+    }
+
     pub fn is_leader(&self) -> bool {
         self.gate.as_ref().is_none_or(WriteGate::is_open)
     }
@@ -88,20 +103,14 @@ impl Context {
 
     /// Enqueues every resource that uses a registry resource.
     pub fn enqueue_dependents(&self, registry: &ObjectKey) {
-        let of = |claims: &Mutex<Ownership>| -> Vec<ObjectKey> {
-            lock(claims).of_registry(registry).map(|claimant| claimant.object.clone()).collect()
-        };
-        // Levels first: Schemas wait for them.
-        self.queues.configs.enqueue_all(of(&self.env.config_claims));
-        self.queues.schemas.enqueue_all(of(&self.env.schema_claims));
+        self.enqueue_indexed(|index, kind| index.users(kind, registry));
     }
 
     /// Enqueues every resource that names one of these subjects. It ignores the registry, because the registry resource
     /// that would tell may be gone.
     pub fn enqueue_claimants(&self, subjects: impl IntoIterator<Item = String>) {
         for subject in subjects {
-            self.queues.configs.enqueue_all(lock(&self.env.config_claims).of_subject(&subject));
-            self.queues.schemas.enqueue_all(lock(&self.env.schema_claims).of_subject(&subject));
+            self.enqueue_indexed(|index, kind| index.claims(kind).of_subject(&subject));
         }
     }
 
@@ -124,7 +133,6 @@ impl Context {
 
     /// Enqueues every resource whose subject name is claimed more than once, after a change that can move ownership.
     pub fn enqueue_contested(&self) {
-        self.queues.configs.enqueue_all(lock(&self.env.config_claims).contested());
-        self.queues.schemas.enqueue_all(lock(&self.env.schema_claims).contested());
+        self.enqueue_indexed(|index, kind| index.claims(kind).contested());
     }
 }

@@ -18,7 +18,8 @@ use super::lease::Elector;
 use super::monitor;
 use super::queue::dispatch::{controllers, inputs, sources, synced};
 use super::report::events::Events;
-use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{SchemaRegistry, SubjectConfig};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::env::{Env, RunMode};
 use crate::registry::gate::WriteGate;
@@ -135,7 +136,7 @@ fn start(
     let (registries, registry_ends) =
         inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes, &forbidden)).collect());
     let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes, &forbidden));
-    let (schemas, schema_ends) = inputs::<Schema>(sources(&client, scopes, &forbidden));
+    let (schemas, schema_ends) = inputs::<CachedSchema>(sources(&client, scopes, &forbidden));
     let events = Events::new(client.clone());
     let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
     let cluster = Arc::new(Cluster {

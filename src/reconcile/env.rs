@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
@@ -13,11 +13,11 @@ use super::connection::pool::Connections;
 use super::connection::registry_id::{Address, RegistryId, Reported};
 use super::connection::subject_lock::SubjectLocks;
 use super::failure::RegistryFailure;
-use super::index::dependencies::Dependencies;
-use super::index::ownership::Ownership;
+use super::index::Index;
 use super::installation::Installation;
 use super::resources::{Guarded, Resources};
-use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{ManagedKind, RegistryRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::sync::lock;
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
 const PARSERS: usize = 8;
@@ -39,9 +39,7 @@ pub struct Env {
     /// Whether a Schema without `lastApplied` counts as having registered the latest version.
     pub assumes_ownership: bool,
     pub connections: Connections,
-    pub schema_claims: Mutex<Ownership>,
-    pub config_claims: Mutex<Ownership>,
-    pub dependencies: Mutex<Dependencies>,
+    pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
     /// Permits for parsing and comparing on blocking threads.
     pub parsers: Semaphore,
@@ -55,12 +53,15 @@ impl Env {
             connections,
             installation: Installation::default(),
             assumes_ownership: false,
-            schema_claims: Mutex::default(),
-            config_claims: Mutex::default(),
-            dependencies: Mutex::default(),
+            index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             parsers: Semaphore::new(PARSERS),
         }
+    }
+
+    /// Locks the index. The lock is not reentrant.
+    pub fn index(&self) -> std::sync::MutexGuard<'_, Index> {
+        lock(&self.index)
     }
 
     pub fn now(&self) -> Time {
@@ -69,12 +70,20 @@ impl Env {
 
     /// Applies a function to a Schema, if it exists and decodes.
     pub fn with_schema<T>(&self, key: &ObjectKey, read: impl FnOnce(&Schema) -> T) -> Option<T> {
-        self.resources.schema(key)?.0.as_ref().ok().map(read)
+        self.resources.schema(key)?.0.as_ref().ok().map(|cached| read(cached))
     }
 
     /// Applies a function to a SubjectConfig, if it exists and decodes.
     pub fn with_config<T>(&self, key: &ObjectKey, read: impl FnOnce(&SubjectConfig) -> T) -> Option<T> {
         self.resources.config(key)?.0.as_ref().ok().map(read)
+    }
+
+    /// The cached metadata of a Schema or SubjectConfig.
+    pub fn metadata(&self, kind: ManagedKind, key: &ObjectKey) -> Option<ObjectMeta> {
+        match kind {
+            ManagedKind::Schema => Some(self.resources.schema(key)?.meta().clone()),
+            ManagedKind::SubjectConfig => Some(self.resources.config(key)?.meta().clone()),
+        }
     }
 
     /// Applies a function to a registry resource, if it exists and decodes.
@@ -108,31 +117,6 @@ impl Env {
         }
         let registry = self.registry(&object.namespace().unwrap_or_default(), reference)?;
         is_paused(&*registry).then(|| registry_name(&key_of(&*registry)))
-    }
-
-    /// Whether the object and its connection are unchanged since the reconcile began. If not, another reconcile is
-    /// queued.
-    pub fn is_current<K>(
-        &self,
-        current: Option<Arc<Guarded<K>>>,
-        object: &K,
-        reference: &RegistryRef,
-        connection: &Arc<Connection>,
-    ) -> bool
-    where
-        K: Resource<DynamicType = ()> + Clone + 'static,
-    {
-        if self.mode == RunMode::OneShot {
-            return true;
-        }
-        let Some(now) = current else { return false };
-        let (meta, then) = (now.meta(), object.meta());
-        let is_same = meta.uid == then.uid && meta.generation == then.generation && meta.deletion_timestamp.is_none();
-        let registry = self.registry(&object.namespace().unwrap_or_default(), reference);
-        let present = registry.and_then(|registry| self.connect(registry.0.as_ref().ok()?).ok());
-        is_same
-            && present.is_some_and(|present| Arc::ptr_eq(&present, connection))
-            && self.paused_by(&*now, reference).is_none()
     }
 
     /// The registry behind a registry resource, if that exists.

@@ -1,5 +1,6 @@
 //! Reconcile decisions over plain data. May use `api`, `schema` and `registry`, but no Kubernetes client.
 
+pub mod cached;
 pub mod common;
 pub mod connection;
 pub mod dry_run;

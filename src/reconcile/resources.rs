@@ -7,9 +7,10 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::DeserializeGuard;
 
+use super::cached::CachedSchema;
 use super::common::input_error::InputError;
 use super::common::object::ObjectKey;
-use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 
 /// The entries of `data` and `binaryData`.
@@ -33,9 +34,8 @@ pub trait Resources: Send + Sync {
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
-    /// Its `spec.schema` may be compressed, so read only the other fields.
-    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>>;
-    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>>;
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>>;
+    fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>>;
     /// Reads the text that `spec.schemaFrom` names.
     fn schema_text<'a>(
         &'a self,

@@ -8,7 +8,8 @@ use kube::Client;
 use super::config_maps::ConfigMaps;
 use super::forbidden::Forbidden;
 use super::stores::Stores;
-use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText};
@@ -23,7 +24,7 @@ pub struct Cluster {
     pub namespaces: std::sync::Mutex<std::collections::HashMap<String, Arc<NamespaceInfo>>>,
     pub namespaces_synced: tokio::sync::watch::Sender<bool>,
     pub configs: Stores<SubjectConfig>,
-    pub schemas: Stores<Schema>,
+    pub schemas: Stores<CachedSchema>,
     pub config_maps: ConfigMaps,
 }
 
@@ -48,11 +49,11 @@ impl Resources for Cluster {
         self.configs.get(key)
     }
 
-    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>> {
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>> {
         self.schemas.get(key)
     }
 
-    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>> {
+    fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>> {
         self.schemas.all()
     }
 

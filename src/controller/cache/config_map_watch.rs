@@ -11,7 +11,6 @@ use super::stores::{Scope, WATCH_SECONDS, WatchBackoff};
 use crate::controller::context::Context;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::index::dependencies::Dependency;
-use crate::sync::lock;
 
 /// Small pages, because the last-applied annotation in the metadata can hold a copy of the data.
 const PAGE_SIZE: u32 = 50;
@@ -26,7 +25,7 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
             .backoff(WatchBackoff::default())
             .boxed()
     }));
-    let users = |key| lock(&context.env.dependencies).users(&Dependency::ConfigMap(key));
+    let users = |key| context.env.index().dependencies.users(&Dependency::ConfigMap(key));
     while let Some(event) = events.next().await {
         match event {
             Ok(Event::Apply(object) | Event::InitApply(object)) => {

@@ -6,5 +6,4 @@ pub mod config_map_watch;
 pub mod config_maps;
 pub mod forbidden;
 pub mod namespaces;
-pub mod packed;
 pub mod stores;

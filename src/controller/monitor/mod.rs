@@ -6,7 +6,7 @@
 pub mod holds;
 pub mod secrets;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,18 +16,16 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use self::secrets::CredentialLoader;
 use super::context::Context;
-use crate::api::{LevelStatus, Schema, SchemaRegistrySpec, SubjectConfig};
+use crate::api::{LevelStatus, ManagedKind, Schema, SchemaRegistrySpec, SubjectConfig};
 use crate::reconcile::common::object::{ObjectKey, is_paused};
 use crate::reconcile::connection::Connection;
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::Ownership;
 use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::references::tracks_latest;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
 use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
 use crate::registry::Priority;
 use crate::schema::{Subject, Version};
-use crate::sync::lock;
 
 /// A converged subject gets a full reconcile once in this many ticks.
 const FULL_RECONCILE_TICKS: u64 = 6;
@@ -195,12 +193,9 @@ async fn probe_again(connection: &Connection, context: &Context) -> Result<(), R
         context.enqueue_dependents(&connection.registry);
     }
     if before.is_some_and(|before| (before.implementation, &before.version) != (now.implementation, &now.version)) {
-        let refused = context.cluster.schemas.keys_where(|schema| !schema_is_converged(schema));
-        let claims = lock(&context.env.schema_claims)
-            .of_registry(&connection.registry)
-            .map(|c| c.object.clone())
-            .collect::<HashSet<_>>();
-        context.queues.schemas.enqueue_all(refused.into_iter().filter(|schema| claims.contains(schema)));
+        let mut schemas = context.env.index().users(ManagedKind::Schema, &connection.registry);
+        schemas.retain(|key| context.env.with_schema(key, schema_is_converged) == Some(false));
+        context.queues.schemas.enqueue_all(schemas);
     }
     Ok(())
 }
@@ -236,20 +231,13 @@ impl Sweep {
             return;
         }
         let lanes = self.connection.drift_lanes();
-        let configs = self.claims(&self.context.env.config_claims);
+        let configs = self.context.env.index().users(ManagedKind::SubjectConfig, &self.connection.registry);
         stream::iter(configs).for_each_concurrent(lanes, |config| self.check_config(config)).await;
-        let schemas = self.claims(&self.context.env.schema_claims);
+        let schemas = self.context.env.index().users(ManagedKind::Schema, &self.connection.registry);
         let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(lanes);
         let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
         // Replacing the map drops deleted Schemas.
         self.versions = observed.into_iter().collect();
-    }
-
-    fn claims(&self, claims: &std::sync::Mutex<Ownership>) -> Vec<ObjectKey> {
-        let mut all: Vec<_> =
-            lock(claims).of_registry(&self.connection.registry).map(|claimant| claimant.object.clone()).collect();
-        all.sort();
-        all
     }
 
     /// Reads the global settings, and enqueues the registry's resources if they changed.

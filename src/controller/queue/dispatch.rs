@@ -94,14 +94,13 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
             *lock(&of_errors.rejected_at) = Some(std::time::Instant::now());
         }
     });
-    let stream =
-        watch_kind(events.modify(|it| it.0.iter_mut().for_each(K::compact)).boxed(), input.writer, move |event| {
-            K::on_event(&shared, event);
-            let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
-            if was_synced {
-                K::on_relist(&shared);
-            }
-        });
+    let stream = watch_kind(events.boxed(), input.writer, move |event| {
+        K::on_event(&shared, event);
+        let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
+        if was_synced {
+            K::on_relist(&shared);
+        }
+    });
     // Status writes must not trigger a reconcile.
     let relevant = predicates::generation.combine(predicates::annotations);
     let stream = stream.predicate_filter(relevant, PredicateConfig::default());

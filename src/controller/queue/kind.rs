@@ -11,9 +11,10 @@ use serde::de::DeserializeOwned;
 
 use super::lanes::Lane;
 use super::watches;
-use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::controller::context::Context;
 use crate::controller::{schema, schema_registry, subject_config};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 use crate::reconcile::schema::report::status::is_converged;
@@ -23,9 +24,6 @@ use crate::reconcile::subject_config::readiness;
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
-    /// Shrinks the object before it is cached.
-    fn compact(&mut self) {}
-
     /// None if its reconciles are not limited.
     fn lane(&self, context: &Context) -> Option<Lane>;
 
@@ -90,11 +88,7 @@ impl Kind for SubjectConfig {
     }
 }
 
-impl Kind for Schema {
-    fn compact(&mut self) {
-        crate::controller::cache::packed::pack(self);
-    }
-
+impl Kind for CachedSchema {
     fn lane(&self, context: &Context) -> Option<Lane> {
         lane(context, key_of(self).registry(&self.spec.registry_ref), is_converged(self))
     }
@@ -112,7 +106,7 @@ impl Kind for Schema {
     }
 
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
-        schema::reconcile(&crate::controller::cache::packed::unpack(self), context).await
+        schema::reconcile(&self.unpack(), context).await
     }
 }
 

@@ -1,51 +1,37 @@
 //! Handles watch events: updates the ownership and dependency indexes, and enqueues affected objects.
 
-use std::sync::Mutex;
-
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
-use crate::api::{ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
-use crate::controller::context::Context;
+use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
+use crate::controller::context::{Context, KINDS};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::object::{ObjectKey, is_paused, key_of};
 use crate::reconcile::index::dependencies::Dependency;
-use crate::reconcile::index::ownership::Ownership;
+use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
 use crate::sync::lock;
 
-pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
+pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => {
-            let key = key_of(object);
-            let rivals = match &object.0 {
-                Ok(schema) => {
-                    let claim = context.env.schema_claimant(schema);
-                    lock(&context.env.schema_claims).set(claim)
-                }
-                Err(_) => lock(&context.env.schema_claims).remove(&key),
-            };
-            context.queues.schemas.enqueue_all(rivals);
-            match &object.0 {
-                Ok(schema) => {
-                    update_dependencies(context, schema);
-                    // Status changes do not trigger a reconcile, but one from a backup must be checked immediately.
-                    if schema
-                        .status
-                        .as_ref()
-                        .is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != schema.uid())
-                    {
-                        context.queues.schemas.enqueue(key.clone());
-                    }
-                }
-                Err(_) => remove_dependencies(context, &key),
+            let (key, schema) = (key_of(object), object.0.as_ref().ok());
+            set_claim(context, ManagedKind::Schema, &key, schema.map(|it| context.env.schema_claimant(it)));
+            match schema {
+                Some(schema) => update_dependencies(context, schema),
+                None => remove_dependencies(context, &key),
             }
-            enqueue_waiting_config(context, &key, object.0.as_ref().is_ok_and(has_version));
+            let status = schema.and_then(|it| it.status.as_ref());
+            // Status changes do not trigger a reconcile, but one from a backup must be checked immediately.
+            if status.is_some_and(|it| !it.conditions.is_empty() && it.observed_uid != object.uid()) {
+                context.queues.schemas.enqueue(key.clone());
+            }
+            enqueue_waiting_config(context, &key, status.is_some_and(|it| it.latest_version.is_some()));
         }
         Event::Delete(object) => {
             let key = key_of(object);
-            let rivals = lock(&context.env.schema_claims).remove(&key);
-            context.queues.schemas.enqueue_all(rivals);
+            set_claim(context, ManagedKind::Schema, &key, None);
             context.states.schemas.forget(&key);
             remove_dependencies(context, &key);
             forget_unreadable::<Schema>(context, |known| *known != key);
@@ -53,32 +39,36 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<Schema>>) {
         Event::Init => {}
         Event::InitDone => {
             let exists = |key: &ObjectKey| context.cluster.schemas.get(key).is_some();
-            let rivals = lock(&context.env.schema_claims).retain(exists);
+            context.queues.schemas.enqueue_all(context.env.index().schemas.retain(exists));
             context.states.schemas.retain(exists);
-            refresh_claims(context, |_| true);
-            let indexed = lock(&context.env.dependencies).keys();
+            let indexed = context.env.index().dependencies.keys();
             indexed.iter().filter(|key| !exists(key)).for_each(|key| remove_dependencies(context, key));
-            // The end of another namespace's list may have removed those of this one, which were not cached yet.
-            for schema in context.cluster.schemas.all().iter().flat_map(|it| &it.0) {
-                lock(&context.env.dependencies).set(schema);
-            }
+            rebuild_index(context, |_| true);
             forget_unreadable::<Schema>(context, exists);
-            context.queues.schemas.enqueue_all(rivals);
         }
     }
 }
 
+/// Sets or removes a resource's claim, and enqueues its rivals.
+fn set_claim(context: &Context, kind: ManagedKind, key: &ObjectKey, claim: Option<Claimant>) {
+    let mut index = context.env.index();
+    context.queue(kind).enqueue_all(match claim {
+        Some(claim) => index.claims(kind).set(claim),
+        None => index.claims(kind).remove(key),
+    });
+}
+
 fn update_dependencies(context: &Context, schema: &Schema) {
-    let used = lock(&context.env.dependencies).set(schema);
+    let used = context.env.index().dependencies.set(schema);
     if context.is_listed() {
-        context.queues.schemas.enqueue_all(lock(&context.env.dependencies).dependents(schema));
+        context.queues.schemas.enqueue_all(context.env.index().dependencies.dependents(schema));
         enqueue_referenced(context, used, schema.status.as_ref().map_or(&[], |status| &status.references));
     }
 }
 
 fn remove_dependencies(context: &Context, key: &ObjectKey) {
-    let used = lock(&context.env.dependencies).remove(key);
-    context.queues.schemas.enqueue_all(lock(&context.env.dependencies).users(&Dependency::Schema(key.clone())));
+    let used = context.env.index().dependencies.remove(key);
+    context.queues.schemas.enqueue_all(context.env.index().dependencies.users(&Dependency::Schema(key.clone())));
     enqueue_referenced(context, used, &[]);
 }
 
@@ -86,7 +76,7 @@ fn remove_dependencies(context: &Context, key: &ObjectKey) {
 fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[ReferenceStatus]) {
     let keys = used.into_iter().flat_map(|dependency| match dependency {
         Dependency::Schema(key) => vec![key],
-        Dependency::Subject(subject) => lock(&context.env.schema_claims).of_subject(&subject),
+        Dependency::Subject(subject) => context.env.index().schemas.of_subject(&subject),
         Dependency::ConfigMap(_) => Vec::new(),
     });
     let is_affected = |status: &SchemaStatus| {
@@ -102,14 +92,12 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
     match event {
         Event::Apply(object) | Event::InitApply(object) => {
             let key = key_of(object);
-            let rivals = match &object.0 {
-                Ok(config) => {
-                    let claim = context.env.config_claimant(config);
-                    lock(&context.env.config_claims).set(claim)
-                }
-                Err(_) => lock(&context.env.config_claims).remove(&key),
-            };
-            context.queues.configs.enqueue_all(rivals);
+            set_claim(
+                context,
+                ManagedKind::SubjectConfig,
+                &key,
+                object.0.as_ref().ok().map(|it| context.env.config_claimant(it)),
+            );
             let settled = object.0.as_ref().is_ok_and(|config| !is_unsettled(config, &context.env));
             if settled {
                 context.queues.schemas.enqueue_all(context.env.schema_of(&key));
@@ -117,8 +105,8 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
         }
         Event::Delete(object) => {
             let key = key_of(object);
-            let subject = lock(&context.env.config_claims).claimant(&key).map(|claim| claim.subject.clone());
-            lock(&context.env.config_claims).remove(&key);
+            let subject = context.env.index().configs.claimant(&key).map(|claim| claim.subject.clone());
+            context.env.index().configs.remove(&key);
             context.enqueue_claimants(subject);
             context.states.configs.forget(&key);
             forget_unreadable::<SubjectConfig>(context, |known| *known != key);
@@ -126,11 +114,10 @@ pub fn on_config(context: &Context, event: &Event<Guarded<SubjectConfig>>) {
         Event::Init => {}
         Event::InitDone => {
             let exists = |key: &ObjectKey| context.cluster.configs.get(key).is_some();
-            let rivals = lock(&context.env.config_claims).retain(exists);
+            context.queues.configs.enqueue_all(context.env.index().configs.retain(exists));
             context.states.configs.retain(exists);
-            refresh_claims(context, |_| true);
+            rebuild_index(context, |_| true);
             forget_unreadable::<SubjectConfig>(context, exists);
-            context.queues.configs.enqueue_all(rivals);
         }
     }
 }
@@ -162,7 +149,7 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let (key, stamp) = (key_of(registry), ((registry.uid(), registry.meta().generation), is_paused(registry)));
     let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
     if before.as_ref().is_none_or(|it| it.0.0 != registry.uid()) {
-        refresh_claims(context, |it| *it == key);
+        rebuild_index(context, |it| *it == key);
     }
     // Reconciles wait for the initial lists anyway.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
@@ -184,37 +171,29 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
     context.metrics.forget_registry(&registry.namespace, &registry.name);
     forget_unreadable::<SchemaRegistry>(context, |known| known != registry);
     // Its resources no longer own their subjects, which affects those of other registry resources too.
-    let subjects = |claims: &Mutex<Ownership>| {
-        lock(claims).of_registry(registry).map(|claim| claim.subject.clone()).collect::<Vec<_>>()
+    let subjects = |kind| -> Vec<_> {
+        context.env.index().claims(kind).of_registry(registry).map(|it| it.subject.clone()).collect()
     };
-    context.enqueue_claimants([&context.env.config_claims, &context.env.schema_claims].map(subjects).concat());
+    context.enqueue_claimants(KINDS.map(subjects).concat());
     if registry.is_cluster_scoped() {
         context.enqueue_governed();
     }
 }
 
-/// Rebuilds the claims on some registries. They depend on `spec.context`, which may arrive after the resources.
-fn refresh_claims(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
+/// Indexes the resources of some registries again. Claims depend on `spec.context`, which may arrive after them, and the
+/// end of one namespace's list removes the entries of another that is not cached yet.
+fn rebuild_index(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
     let (cluster, env) = (&context.cluster, &context.env);
-    for schema in cluster
-        .schemas
-        .all()
-        .iter()
-        .flat_map(|it| &it.0)
-        .filter(|it| is_affected(&key_of(*it).registry(&it.spec.registry_ref)))
-    {
-        let claim = env.schema_claimant(schema);
-        context.queues.schemas.enqueue_all(lock(&env.schema_claims).set(claim));
+    for schema in cluster.schemas.all().iter().flat_map(|it| &it.0) {
+        if is_affected(&key_of(schema).registry(&schema.spec.registry_ref)) {
+            set_claim(context, ManagedKind::Schema, &key_of(schema), Some(env.schema_claimant(schema)));
+            env.index().dependencies.set(schema);
+        }
     }
-    for config in cluster
-        .configs
-        .all()
-        .iter()
-        .flat_map(|it| &it.0)
-        .filter(|it| is_affected(&key_of(*it).registry(&it.spec.registry_ref)))
-    {
-        let claim = env.config_claimant(config);
-        context.queues.configs.enqueue_all(lock(&env.config_claims).set(claim));
+    for config in cluster.configs.all().iter().flat_map(|it| &it.0) {
+        if is_affected(&key_of(config).registry(&config.spec.registry_ref)) {
+            set_claim(context, ManagedKind::SubjectConfig, &key_of(config), Some(env.config_claimant(config)));
+        }
     }
 }
 
@@ -222,10 +201,6 @@ fn refresh_claims(context: &Context, is_affected: impl Fn(&ObjectKey) -> bool) {
 fn forget_unreadable<K: Resource<DynamicType = ()>>(context: &Context, keep: impl Fn(&ObjectKey) -> bool) {
     let kind = K::kind(&());
     lock(&context.states.unreadable).retain(|(known, key), _| *known != kind || keep(key));
-}
-
-fn has_version(schema: &Schema) -> bool {
-    schema.status.as_ref().is_some_and(|status| status.latest_version.is_some())
 }
 
 /// Enqueues a SubjectConfig that needs the subject's first version, to set or to audit its level.

@@ -9,6 +9,7 @@ use kube::Resource;
 use kube::core::DeserializeGuard;
 
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText, schema_text};
@@ -35,7 +36,7 @@ type Objects<K> = Mutex<HashMap<ObjectKey, Arc<Guarded<K>>>>;
 pub struct MemoryStore {
     pub registries: Objects<SchemaRegistry>,
     pub configs: Objects<SubjectConfig>,
-    pub schemas: Objects<Schema>,
+    pub schemas: Objects<CachedSchema>,
     pub config_maps: HashMap<ObjectKey, ConfigMap>,
 }
 
@@ -61,11 +62,11 @@ impl Resources for MemoryStore {
         lock(&self.configs).get(key).cloned()
     }
 
-    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<Schema>>> {
+    fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>> {
         lock(&self.schemas).get(key).cloned()
     }
 
-    fn schemas(&self) -> Vec<Arc<Guarded<Schema>>> {
+    fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>> {
         lock(&self.schemas).values().cloned().collect()
     }
 

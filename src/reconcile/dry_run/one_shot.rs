@@ -1,13 +1,15 @@
 //! Plans manifests against a registry once, without an API server and without writing.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 
 use super::manifests::{MemoryStore, store};
-use crate::api::{LastApplied, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition};
+use crate::api::{
+    LastApplied, ManagedKind, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition,
+};
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::common::state::ObjectState;
@@ -17,12 +19,11 @@ use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::{Claimant, Ownership};
+use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::schema::decision::Plan;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::{schema, subject_config};
-use crate::sync::lock;
 
 pub use super::manifests::Manifests;
 
@@ -41,9 +42,9 @@ pub struct Planned {
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
 #[derive(Debug, thiserror::Error)]
-#[error("{kind}s \"{}/{}\" and \"{}/{}\" have the same name or subject; remove one of them", first.namespace, first.name, second.namespace, second.name)]
+#[error("{kind:?}s \"{}/{}\" and \"{}/{}\" have the same name or subject; remove one of them", first.namespace, first.name, second.namespace, second.name)]
 pub struct Duplicate {
-    kind: &'static str,
+    kind: ManagedKind,
     first: ObjectKey,
     second: ObjectKey,
 }
@@ -89,16 +90,16 @@ pub(crate) async fn plan_with(
     for config in &mut configs {
         (config.metadata.generation, config.status) = (Some(1), None);
         let claimant = env.config_claimant(config);
-        claim("SubjectConfig", &env.config_claims, claimant, &env)?;
+        claim(ManagedKind::SubjectConfig, claimant, &env)?;
         store(&objects.configs, config.clone());
     }
     for schema in &mut schemas {
         let SchemaStatus { last_applied, references, .. } = schema.status.take().unwrap_or_default();
         schema.status = Some(SchemaStatus { last_applied, references, ..SchemaStatus::default() });
         schema.metadata.generation = Some(1);
-        let claimant = env.schema_claimant(schema);
-        claim("Schema", &env.schema_claims, claimant, &env)?;
-        store(&objects.schemas, schema.clone());
+        let cached = schema.clone().into();
+        claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
+        store(&objects.schemas, cached);
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     stream::iter(&mut configs)
@@ -132,7 +133,7 @@ async fn plan_schemas(
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
-            store(&objects.schemas, as_applied(schema.clone(), &outcome));
+            store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
             let is_unverified = matches!(outcome.plan, Plan::Planned(_)) && outcome.observed.is_unverified();
             compared.extend(outcome.compared.map(|it| (key_of(schema), (it, is_unverified))));
             let inputs = &outcome.observed.inputs;
@@ -163,8 +164,9 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
     schema
 }
 
-fn claim(kind: &'static str, claims: &Mutex<Ownership>, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
-    let mut claims = lock(claims);
+fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
+    let mut index = env.index();
+    let claims = index.claims(kind);
     let own = env.registry_id_at(&claimant.registry);
     let is_same =
         |other: &&Claimant| env.registry_id_at(&other.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));

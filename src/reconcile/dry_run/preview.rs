@@ -10,7 +10,6 @@ use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::schema::drive;
 use crate::reconcile::schema::report::status;
 use crate::schema::Subject;
-use crate::sync::lock;
 
 /// The status that the Schema would get under `management: Observe`.
 pub async fn preview(
@@ -23,12 +22,12 @@ pub async fn preview(
     let env = Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot));
     for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
         for key in live.claimants(kind, subject.without_default_context(), &live.registry_id(registry)) {
-            let claim = lock(live.claims(kind)).claimant(&key).cloned();
-            claim.into_iter().for_each(|it| drop(lock(env.claims(kind)).set(it)));
+            let claim = live.index().claims(kind).claimant(&key).cloned();
+            claim.into_iter().for_each(|it| drop(env.index().claims(kind).set(it)));
         }
     }
-    let own = env.schema_claimant(schema);
-    lock(&env.schema_claims).set(own);
+    let own = env.schema_claimant(&schema.clone().into());
+    env.index().schemas.set(own);
     let outcome = drive::drive(schema, &env, &mut ObjectState::default()).await;
     Ok(status::status(&outcome.observed, &outcome.plan, &outcome.before).unwrap_or_default())
 }

@@ -1,18 +1,25 @@
 //! Applies access rules to resources, including those that reach a shared registry through their own SchemaRegistry.
 
+use std::sync::Arc;
+
+use kube::core::PartialObjectMetaExt;
+
 use super::access::{self, Denied, Request};
 use crate::api::{
     AnyDeletionPolicy, ConfigDeletionPolicy, DeletionPolicy, ManagedKind, Reason, RegistryRef, Schema, SchemaRegistry,
     SubjectConfig,
 };
 use crate::reconcile::common::naming::context_of;
-use crate::reconcile::common::object::{ObjectKey, key_of, registry_name};
+use crate::reconcile::common::object::{ObjectKey, is_paused, key_of, registry_name};
+use crate::reconcile::connection::Connection;
 use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::failure::RegistryFailure;
 use crate::schema::Subject;
 
 /// A resource that manages a subject.
 pub trait Managed: kube::Resource<DynamicType = ()> {
+    const KIND: ManagedKind;
+
     fn registry_ref(&self) -> &RegistryRef;
 
     /// The permissions that it needs, besides its own subject.
@@ -20,6 +27,8 @@ pub trait Managed: kube::Resource<DynamicType = ()> {
 }
 
 impl Managed for Schema {
+    const KIND: ManagedKind = ManagedKind::Schema;
+
     fn registry_ref(&self) -> &RegistryRef {
         &self.spec.registry_ref
     }
@@ -39,6 +48,8 @@ impl Managed for Schema {
 }
 
 impl Managed for SubjectConfig {
+    const KIND: ManagedKind = ManagedKind::SubjectConfig;
+
     fn registry_ref(&self) -> &RegistryRef {
         &self.spec.registry_ref
     }
@@ -80,6 +91,20 @@ pub fn denial(by: &ObjectKey, kind: ManagedKind, denied: Denied) -> String {
 }
 
 impl Env {
+    /// Whether a resource and its connection are unchanged since its reconcile began. If not, another one is queued.
+    pub fn is_current<K: Managed>(&self, object: &K, connection: &Arc<Connection>) -> bool {
+        if self.mode == RunMode::OneShot {
+            return true;
+        }
+        let (key, then) = (key_of(object), object.meta());
+        let Some(now) = self.metadata(K::KIND, &key) else { return false };
+        let registry = self.registry(&key.namespace, object.registry_ref()).filter(|it| !is_paused(&**it));
+        let present = registry.and_then(|registry| self.connect(registry.0.as_ref().ok()?).ok());
+        (&now.uid, now.generation, &now.deletion_timestamp) == (&then.uid, then.generation, &None)
+            && !is_paused(&now.into_response_partial::<K>())
+            && present.is_some_and(|present| Arc::ptr_eq(&present, connection))
+    }
+
     /// Checks everything that a resource declares against the rules of `registry`.
     pub fn authorize(
         &self,

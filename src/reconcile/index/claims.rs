@@ -1,36 +1,29 @@
 //! Builds the claims of resources, and finds the owner of a subject among those that have access to it.
 
-use std::sync::Mutex;
-
 use super::access::Request;
-use super::ownership::{Claim, Claimant, FOREIGN_OWNER, Ownership, claimant, name_for};
+use super::ownership::{Claim, Claimant, FOREIGN_OWNER, claimant, name_for};
 use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SubjectConfig, condition, find_condition};
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::naming::{config_subject, context_of, schema_subject};
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::env::Env;
-use crate::sync::lock;
 
 impl Env {
-    pub fn claims(&self, kind: ManagedKind) -> &Mutex<Ownership> {
-        match kind {
-            ManagedKind::Schema => &self.schema_claims,
-            ManagedKind::SubjectConfig => &self.config_claims,
-        }
-    }
-
     /// The context of the registry that a resource uses.
     pub fn context(&self, object: &ObjectKey, reference: &RegistryRef) -> Option<String> {
         context_of(&self.resources.registry(&object.registry(reference))?.0.as_ref().ok()?.spec).map(str::to_owned)
     }
 
     /// A Schema keeps the subject that it has registered. A name from a ConfigMap is unknown until it is reconciled.
-    pub fn schema_claimant(&self, schema: &Schema) -> Claimant {
+    pub fn schema_claimant(&self, cached: &CachedSchema) -> Claimant {
+        let schema: &Schema = cached;
         let (key, reference) = (key_of(schema), &schema.spec.registry_ref);
         let reported = schema.status.as_ref().and_then(|it| it.subject.clone());
         let registered =
             reported.clone().filter(|_| schema.status.as_ref().is_some_and(|it| it.last_applied.is_some()));
-        let declared = || schema_subject(schema, &schema.spec.schema, self.context(&key, reference).as_deref()).ok();
+        let text = || schema.spec.subject_naming.as_ref().map(|_| cached.text()).unwrap_or_default();
+        let declared = || schema_subject(schema, &text(), self.context(&key, reference).as_deref()).ok();
         claimant(schema, reference, &registered.or_else(declared).or(reported).unwrap_or_else(|| unnamed(&key)))
     }
 
@@ -45,9 +38,10 @@ impl Env {
 
     /// The resources that claim a subject of a registry and have access to it, oldest first.
     pub fn claimants(&self, kind: ManagedKind, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
-        let claims = lock(self.claims(kind));
+        let mut index = self.index();
+        let claims = index.claims(kind);
         let mut all: Vec<_> = claims.of_subject(subject).iter().filter_map(|it| claims.claimant(it).cloned()).collect();
-        drop(claims);
+        drop(index);
         // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
         let request = Request { kind, subjects: vec![subject.to_owned()], ..Request::default() };
         all.retain(|claim| {
@@ -63,12 +57,12 @@ impl Env {
 
     /// The claimants of kind `wanted` for the subject of one resource.
     fn rivals(&self, kind: ManagedKind, key: &ObjectKey, wanted: ManagedKind) -> Option<Vec<ObjectKey>> {
-        let claim = lock(self.claims(kind)).claimant(key).cloned()?;
+        let claim = self.index().claims(kind).claimant(key).cloned()?;
         Some(self.claimants(wanted, &claim.subject, &self.registry_id_at(&claim.registry)?))
     }
 
     /// A resource without access is not in conflict; it is denied later.
-    fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
+    pub fn claim(&self, kind: ManagedKind, key: &ObjectKey) -> Claim {
         match self.rivals(kind, key, kind).as_deref() {
             Some([owner, others @ ..]) if others.contains(key) => Claim::Conflict { owner: name_for(owner, key) },
             // The owner may be in the namespace that cannot be listed.
@@ -87,14 +81,6 @@ impl Env {
         find_condition(&conditions.flatten().unwrap_or_default(), condition::READY).is_some_and(|ready| {
             ready.reason == Reason::SubjectConflict.as_str() && ready.message.contains(FOREIGN_OWNER)
         })
-    }
-
-    pub fn schema_claim(&self, key: &ObjectKey) -> Claim {
-        self.claim(ManagedKind::Schema, key)
-    }
-
-    pub fn config_claim(&self, key: &ObjectKey) -> Claim {
-        self.claim(ManagedKind::SubjectConfig, key)
     }
 
     /// The SubjectConfig that owns the subject of a Schema.

@@ -5,3 +5,32 @@ pub mod authorize;
 pub mod claims;
 pub mod dependencies;
 pub mod ownership;
+
+use self::dependencies::Dependencies;
+use self::ownership::Ownership;
+use crate::api::ManagedKind;
+use crate::reconcile::common::object::ObjectKey;
+
+/// Everything that is derived from the watched resources. `Env` holds it behind one lock.
+#[derive(Default)]
+pub struct Index {
+    pub schemas: Ownership,
+    pub configs: Ownership,
+    pub dependencies: Dependencies,
+}
+
+impl Index {
+    pub fn claims(&mut self, kind: ManagedKind) -> &mut Ownership {
+        match kind {
+            ManagedKind::Schema => &mut self.schemas,
+            ManagedKind::SubjectConfig => &mut self.configs,
+        }
+    }
+
+    /// The resources of one kind that use a registry resource, in order.
+    pub fn users(&mut self, kind: ManagedKind, registry: &ObjectKey) -> Vec<ObjectKey> {
+        let mut all: Vec<_> = self.claims(kind).of_registry(registry).map(|claim| claim.object.clone()).collect();
+        all.sort();
+        all
+    }
+}

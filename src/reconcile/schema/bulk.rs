@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use super::canonical::{references_of, with_references};
 use super::report::status::is_converged;
-use crate::api::{Follow, RECONCILE_ANNOTATION, Schema};
+use crate::api::{Follow, ManagedKind, RECONCILE_ANNOTATION, Schema};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::{Connection, Listing};
@@ -16,7 +16,6 @@ use crate::reconcile::index::ownership::Claim;
 use crate::reconcile::subject_config::readiness;
 use crate::registry::{Implementation, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
-use crate::sync::lock;
 
 /// Fewer Schemas are reconciled in full within seconds anyway.
 const MIN_SCHEMAS: usize = 200;
@@ -50,14 +49,14 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
         }
         None => reported.level == schema.spec.compatibility.or(server.global.level),
     };
-    let is_owner =
-        env.schema_claim(&key) == Claim::Owner && env.authorize(&connection.resource, schema, &subject).is_ok();
+    let is_owner = env.claim(ManagedKind::Schema, &key) == Claim::Owner
+        && env.authorize(&connection.resource, schema, &subject).is_ok();
     (has_version && status.latest_version == Some(*version) && has_level && is_owner).then_some(())
 }
 
 /// Reads the latest version of every subject. After an error, the subjects that are not listed get a full reconcile.
 async fn list(connection: &Connection, env: &Env) -> (Instant, Listing) {
-    let count = lock(&env.schema_claims).of_registry(&connection.registry).count();
+    let count = env.index().schemas.of_registry(&connection.registry).count();
     let (mut all, mut offset, mut limit) = (Listing::new(), 0, PAGE);
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
     while count >= MIN_SCHEMAS && offset < count * 10 {

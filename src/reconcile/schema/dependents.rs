@@ -12,7 +12,6 @@ use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::{self, Texts, references};
 use crate::reconcile::index::dependencies::subject_of;
 use crate::schema::Version;
-use crate::sync::lock;
 
 /// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
 pub async fn broken(
@@ -22,7 +21,7 @@ pub async fn broken(
     cache: &mut Cache,
 ) -> Result<Vec<BrokenDependent>, RegistryFailure> {
     let env = &target.session.env;
-    let dependents = lock(&env.dependencies).dependents(schema);
+    let dependents = env.index().dependencies.dependents(schema);
     let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
     for key in dependents {
         let query_for =

@@ -10,7 +10,6 @@ use super::report::status;
 use super::state::SchemaState;
 use super::{apply, dependents, evaluate, overrides, plan, target, timeouts};
 use crate::api::{Reason, Schema, SchemaStatus};
-use crate::reconcile::common::object::key_of;
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::common::written::newest;
 use crate::reconcile::env::{Env, RunMode};
@@ -48,7 +47,7 @@ async fn evaluate_in_sync(
 
 /// False if the Schema was edited, deleted, paused or denied during this reconcile.
 fn is_current(schema: &Schema, env: &Arc<Env>, target: &target::Target) -> bool {
-    env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &target.session.connection)
+    env.is_current(schema, &target.session.connection)
         && env.authorize(&target.session.connection.resource, schema, &target.subject).is_ok()
 }
 

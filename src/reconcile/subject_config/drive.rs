@@ -6,7 +6,6 @@ use super::plan::{self, Observed, Plan};
 use super::state::{ConfigState, Set};
 use super::{apply, audit_history, observe};
 use crate::api::{Reason, SubjectConfig, SubjectConfigStatus};
-use crate::reconcile::common::object::key_of;
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::common::written::newest;
 use crate::reconcile::env::Env;
@@ -34,8 +33,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     if let (Plan::Set(level), Some(session), Ok(subject), Some(found)) =
         (&plan, &session, observed.subject.clone(), observed.level().copied())
     {
-        let reference = &config.spec.registry_ref;
-        if env.is_current(env.resources.config(&key_of(config)), config, reference, &session.connection) {
+        if env.is_current(config, &session.connection) {
             // Otherwise only the copies of inherited settings change.
             let changes_level = found.own != Some(*level);
             let is_put_back = observed.is_put_back() && changes_level;

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::plan::{Observed, RegistryView};
 use super::readiness::is_in_sync;
 use super::state::ConfigState;
-use crate::api::{Level, Mode, Reason, SubjectConfig, SubjectConfigStatus};
+use crate::api::{Level, ManagedKind, Mode, Reason, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::common::naming::config_subject;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::common::state::{ObjectState, within_the_hour};
@@ -34,7 +34,7 @@ pub async fn observe(
         generation: config.metadata.generation.unwrap_or_default(),
         now: env.now(),
         paused_by: env.paused_by(config, &config.spec.registry_ref),
-        claim: env.config_claim(&key_of(config)),
+        claim: env.claim(ManagedKind::SubjectConfig, &key_of(config)),
         subject: Subject::parse(name.as_ref().ok().or(config.spec.subject.as_ref()).map_or("", String::as_str)),
         wanted: config.spec.compatibility.filter(|_| !is_alias),
         settings: crate::reconcile::subject_config::other_settings::declared(config),
@@ -59,16 +59,11 @@ pub async fn observe(
         Ok(session) => {
             let guard = session.lock(&subject).await;
             // The resource may have changed while waiting for the permit.
-            if !env.is_current(
-                env.resources.config(&key_of(config)),
-                config,
-                &config.spec.registry_ref,
-                &session.connection,
-            ) {
+            if !env.is_current(config, &session.connection) {
                 return (observed, None);
             }
             // The first probe can reveal the registry's identity, and so change ownership.
-            observed.claim = env.config_claim(&key_of(config));
+            observed.claim = env.claim(ManagedKind::SubjectConfig, &key_of(config));
             if observed.claim != Claim::Owner {
                 return (observed, None);
             }

@@ -13,7 +13,6 @@ use crate::reconcile::schema::target::Target;
 use crate::reconcile::settings::inheritance::Inheritance;
 use crate::reconcile::subject_config::readiness::declared_level;
 use crate::registry::{LevelSource, SetLevel};
-use crate::sync::lock;
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
 pub async fn observe(
@@ -55,7 +54,7 @@ pub async fn observe(
     }
     // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
     let owner = owner.filter(|owner| owner.namespace != key.namespace);
-    let mut rivals = lock(&env.config_claims).of_subject(target.subject.without_default_context());
+    let mut rivals = env.index().configs.of_subject(target.subject.without_default_context());
     rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
     let declared = |config: &SubjectConfig| {
         let id = env.registry_id_at(&key.registry(&config.spec.registry_ref))?;

@@ -30,8 +30,8 @@ use super::state::{ReadForm, SchemaState};
 use super::target::Target;
 use super::{contract, evaluate, timeouts};
 use crate::api::{
-    DeletionPolicy, DriftPolicy, Level, Management, RecordRole, Schema, SchemaSpec, SchemaStatus, SchemaType,
-    SubjectConfig, VerdictChoice, condition, find_condition,
+    DeletionPolicy, DriftPolicy, Level, ManagedKind, Management, RecordRole, Schema, SchemaSpec, SchemaStatus,
+    SchemaType, SubjectConfig, VerdictChoice, condition, find_condition,
 };
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
@@ -45,7 +45,6 @@ use crate::reconcile::index::ownership::{Claim, claimant};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::registry::{Candidate, LevelInForce, LevelSource, Priority};
 use crate::schema::{Fingerprint, Subject, Version, comment_hides_definitions};
-use crate::sync::lock;
 
 /// A rejection is not reported for this long after a change of spec or level.
 const GRACE: Duration = Duration::from_secs(5);
@@ -85,7 +84,7 @@ pub async fn observe(
         generation,
         now: env.now(),
         paused_by: env.paused_by(schema, &schema.spec.registry_ref),
-        claim: env.schema_claim(&key),
+        claim: env.claim(ManagedKind::Schema, &key),
         spec: spec(&schema.spec, &name, &form),
         last_applied: state.own.unreported.clone().or_else(|| applied_from(before)),
         unsettled_before: provenance.is_restored
@@ -161,11 +160,11 @@ pub async fn observe(
     state.own.rejection.take_if(|_| state.is_requested);
     let guard = session.lock(&subject).await;
     // The resource may have changed while waiting for the permit and the lock.
-    if !env.is_current(env.resources.schema(&key_of(schema)), schema, &schema.spec.registry_ref, &session.connection) {
+    if !env.is_current(schema, &session.connection) {
         return Observation { observed, target: None };
     }
     // Ownership may have changed too: the first probe can reveal the registry's identity.
-    observed.claim = env.schema_claim(&key);
+    observed.claim = env.claim(ManagedKind::Schema, &key);
     if observed.claim != Claim::Owner {
         return Observation { observed, target: None };
     }
@@ -249,7 +248,7 @@ fn subject_name(schema: &Schema, before: &SchemaStatus, text: &str, env: &Env) -
         (Ok(to), Some(from)) if to != from => (from.clone(), Some(NamingError::Moved { from, to })),
         (Ok(name), _) => {
             // The watch cannot read a record name from a ConfigMap.
-            let mut claims = lock(&env.schema_claims);
+            let claims = &mut env.index().schemas;
             if schema.spec.schema_from.is_some()
                 && claims.claimant(&key).is_some_and(|it| it.uid == schema.uid().unwrap_or_default())
             {

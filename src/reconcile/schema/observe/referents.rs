@@ -7,7 +7,6 @@ use crate::reconcile::env::Env;
 use crate::reconcile::index::dependencies::{config_map_of, subject_of};
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
 use crate::schema::Subject;
-use crate::sync::lock;
 
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.
 pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Declared>, InputError> {
@@ -47,7 +46,7 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
         return Some(target.name.clone());
     }
     let subject = subject_of(from)?.qualify(reference.subject.as_ref()?);
-    let (claimants, namespace) = (lock(&env.schema_claims).of_subject(&subject), key_of(from).namespace);
+    let (claimants, namespace) = (env.index().schemas.of_subject(&subject), key_of(from).namespace);
     let owns = |key: &ObjectKey| {
         key.namespace == namespace && env.with_schema(key, |it| share_registry(from, it, env)) == Some(true)
     };
