@@ -1,4 +1,4 @@
-//! Emulates Karapace 6.2.0 without authentication.
+//! Emulates Karapace 6.2.0. Of its ACLs, only hidden subjects are played.
 
 use serde_json::{Map, Value, json};
 
@@ -28,6 +28,9 @@ pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
 }
 
 fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
+    if let Some(subject) = request.subject().filter(|subject| store.hidden.contains(*subject)) {
+        return Err(subject_not_found(subject));
+    }
     let (method, path) = request.parts();
     match (method, path.as_slice()) {
         ("GET", []) => Ok(Answer::text(200, "application/json", "{}")),
@@ -58,7 +61,7 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["mode", subject]) => Err(subject_not_found(subject)),
         ("GET", ["schemas"]) => Ok(all_versions(store, request)),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "AVRO", "PROTOBUF"]))),
-        ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, id, what),
+        ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what),
         (_, ["mode"] | ["mode", _] | ["subjects"] | ["subjects", _]) => Err(no_method()),
         _ => Err(Answer::text(404, "application/json", "\"Not Found\"")),
     }
@@ -93,6 +96,7 @@ fn subjects(store: &Store, request: &Request) -> Answer {
     if deleted {
         names.extend(store.configs.keys().filter(|name| *name != GLOBAL && !store.exists(name)).cloned());
     }
+    names.retain(|name| !store.hidden.contains(name));
     Answer::ok(json!(names))
 }
 
@@ -162,7 +166,7 @@ fn schema(entry: &Entry) -> Value {
     body
 }
 
-fn by_id(store: &Store, id: &str, what: &[&str]) -> Answered {
+fn by_id(store: &Store, request: &Request, id: &str, what: &[&str]) -> Answered {
     let Ok(number) = id.parse::<i64>() else {
         return Err(Answer::error(404, 404, "HTTP 404 Not Found"));
     };
@@ -174,7 +178,9 @@ fn by_id(store: &Store, id: &str, what: &[&str]) -> Answered {
             entry.map(|entry| Answer::ok(schema(entry))).ok_or_else(|| Answer::error(404, 40403, "Schema not found"))
         }
         ["versions"] => {
-            let holders = store.everything().filter(|(_, entry)| entry.id == number && !entry.deleted);
+            let holders = store.everything().filter(|(subject, entry)| {
+                entry.id == number && (request.flag("deleted") || !entry.deleted) && !store.hidden.contains(*subject)
+            });
             let holders = holders.map(|(subject, entry)| json!({"subject": subject, "version": entry.version}));
             Ok(Answer::ok(Value::Array(holders.collect())))
         }

@@ -178,6 +178,11 @@ impl Fake {
         self.inner().replaying = partial.map(|store| Store { is_loading: true, ..store });
     }
 
+    /// Plays a Karapace account that may not read these subjects. They still count as referrers.
+    pub fn hide(&self, subjects: &[&str]) {
+        self.inner().store.hidden = subjects.iter().map(|subject| (*subject).to_owned()).collect();
+    }
+
     /// Stores a version exactly as a real registry was recorded to return it.
     pub fn store_verbatim(&self, subject: &str, schema_type: &str, text: &str) {
         let store = &mut self.inner().store;

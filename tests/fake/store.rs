@@ -1,12 +1,15 @@
 //! The fake registry's data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value};
 use sha2::{Digest, Sha256};
 
 /// The key of the global level and mode. Not a valid subject name.
 pub const GLOBAL: &str = "";
+
+/// The scope above the global one and above every context.
+pub const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";
 
 /// A version of a subject.
 #[derive(Clone, Debug)]
@@ -43,6 +46,8 @@ pub struct Store {
     pub clock: i64,
     /// Whether Karapace is replaying its topic.
     pub is_loading: bool,
+    /// The subjects that Karapace's ACLs hide from the client.
+    pub hidden: BTreeSet<String>,
 }
 
 impl Store {
@@ -54,6 +59,7 @@ impl Store {
             kept: Vec::new(),
             next_id: 1,
             is_loading: false,
+            hidden: BTreeSet::new(),
             clock: 1_764_500_000_000,
         }
     }
@@ -167,5 +173,5 @@ pub fn qualified(user: &str, name: &str) -> String {
 
 /// The scopes that a subject's settings come from, nearest first.
 pub fn scopes(subject: &str) -> [&str; 3] {
-    [subject, context(subject), ":.__GLOBAL:"]
+    [subject, context(subject), GLOBAL_CONTEXT]
 }

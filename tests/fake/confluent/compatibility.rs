@@ -33,22 +33,44 @@ pub fn targets(store: &Store, subject: &str, metadata: Option<&Value>) -> Vec<En
         .collect()
 }
 
-/// The messages for the first incompatible version.
+/// The messages for reserved fields, which count at every level, and for the first incompatible version.
 pub fn incompatibilities(store: &Store, judge: &Judge, subject: &str, sent: &Sent, targets: &[Entry]) -> Vec<String> {
     let level = level_of(store, subject);
-    if level == "NONE" {
-        return Vec::new();
+    let validate = store.setting(subject, "validateFields") == true;
+    let mut messages = if validate { reserved_field_errors(sent, store.latest(subject)) } else { Vec::new() };
+    if level != "NONE" {
+        let mut each = targets.iter().map(|old| against(judge, sent, old, level.trim_end_matches("_TRANSITIVE")));
+        messages.extend(each.find(|messages| !messages.is_empty()).unwrap_or_default());
     }
-    let settings = store.config(subject);
-    let validate = settings.is_some_and(|settings| settings.get("validateFields") == Some(&json!(true)));
-    for old in targets {
-        let mut messages = against(judge, sent, old, level.trim_end_matches("_TRANSITIVE"));
-        if !messages.is_empty() {
-            messages.push(format!("{{validateFields: '{validate}', compatibility: '{level}'}}"));
-            return messages;
-        }
+    if !messages.is_empty() {
+        messages.push(format!("{{validateFields: '{validate}', compatibility: '{level}'}}"));
     }
-    Vec::new()
+    messages
+}
+
+fn reserved_fields(metadata: Option<&Value>) -> Vec<&str> {
+    let list = metadata.and_then(|metadata| metadata["properties"]["confluent:reserved"].as_str());
+    list.unwrap_or_default().split(',').map(str::trim).filter(|name| !name.is_empty()).collect()
+}
+
+/// Finds conflicts in Avro and JSON Schema only.
+fn reserved_field_errors(sent: &Sent, latest: Option<&Entry>) -> Vec<String> {
+    let reserved = reserved_fields(sent.metadata.as_ref());
+    let before = reserved_fields(latest.and_then(|latest| latest.metadata.as_ref()));
+    let removed = before.iter().filter(|name| !reserved.contains(name)).map(|name| {
+        format!(
+            "The new schema has reserved field {name} removed from its metadata which is present in the old \
+             schema's metadata."
+        )
+    });
+    let schema: Value = serde_json::from_str(&sent.raw).unwrap_or_default();
+    let has_field = |name: &str| {
+        let mut fields = schema["fields"].as_array().into_iter().flatten();
+        fields.any(|field| field["name"] == name) || schema["properties"].get(name).is_some()
+    };
+    let conflicts = (reserved.iter().filter(|name| has_field(name)))
+        .map(|name| format!("The new schema has field that conflicts with the reserved field {name}."));
+    removed.chain(conflicts).collect()
 }
 
 fn against(judge: &Judge, sent: &Sent, old: &Entry, level: &str) -> Vec<String> {

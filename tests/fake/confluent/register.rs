@@ -21,6 +21,10 @@ pub fn register(store: &mut Store, judge: &Judge, request: &Request, subject: &s
     let (mut sent, body) = sent(store, request, subject)?;
     let id = body["id"].as_i64().filter(|id| *id >= 0);
     let version = body["version"].as_i64().filter(|version| *version != 0);
+    // Metadata from the config disables the lookups that precede the check of the mode.
+    if ["defaultMetadata", "overrideMetadata"].iter().any(|setting| !store.setting(subject, setting).is_null()) {
+        may_register(store, subject, id)?;
+    }
     if id.is_none()
         && version.is_none()
         && let Some(entry) = sent.by_content(store.live(subject).rev())

@@ -4,11 +4,12 @@ use serde_json::{Map, Value, json};
 
 use super::{Answered, not_permitted, subject_not_found, unknown, writable};
 use crate::fake::http::{Answer, Request};
-use crate::fake::store::{GLOBAL, Store, scopes};
+use crate::fake::store::{GLOBAL, GLOBAL_CONTEXT, Store, scopes};
 
 const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 const MODES: [&str; 5] = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"];
+const DEFAULT_MODE: &str = "READWRITE";
 /// The keys that `PUT /config` stores; others are silently dropped.
 const SETTINGS: [&str; 9] = [
     "compatibilityPolicy",
@@ -22,11 +23,16 @@ const SETTINGS: [&str; 9] = [
     "compatibilityGroup",
 ];
 
+/// Whether a scope without a value of its own reads as the server's default, even if it inherits another one.
+fn has_default(scope: &str) -> bool {
+    [GLOBAL, GLOBAL_CONTEXT].contains(&scope)
+}
+
 pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     match request.method.as_str() {
         "GET" => {
             let own = store.configs.get(subject);
-            let inherit = request.flag("defaultToGlobal") || subject == GLOBAL;
+            let inherit = request.flag("defaultToGlobal") || has_default(subject);
             match own.or_else(|| store.config(subject).filter(|_| request.flag("defaultToGlobal"))) {
                 Some(config) => Ok(Answer::ok(read_config(config))),
                 None if inherit => Ok(Answer::ok(read_config(&Map::new()))),
@@ -39,12 +45,11 @@ pub fn config(store: &mut Store, request: &Request, subject: &str) -> Answered {
         }
         "PUT" => put_config(store, request, subject),
         "DELETE" => {
-            writable(store, subject)?;
-            match store.configs.remove(subject) {
-                Some(config) => Ok(Answer::ok(read_config(&config))),
-                None if subject == GLOBAL => Ok(Answer::ok(read_config(&Map::new()))),
-                None => Err(subject_not_found(subject)),
+            if !has_default(subject) && !store.configs.contains_key(subject) {
+                return Err(subject_not_found(subject));
             }
+            writable(store, subject)?;
+            Ok(Answer::ok(read_config(&store.configs.remove(subject).unwrap_or_default())))
         }
         _ => Err(unknown(405, "HTTP 405 Method Not Allowed")),
     }
@@ -93,24 +98,24 @@ fn read_config(config: &Map<String, Value>) -> Value {
 
 pub fn mode_of(store: &Store, subject: &str) -> String {
     let mode = scopes(subject).into_iter().find_map(|scope| store.modes.get(scope));
-    mode.cloned().unwrap_or_else(|| "READWRITE".to_owned())
+    mode.cloned().unwrap_or_else(|| DEFAULT_MODE.to_owned())
 }
 
 pub fn mode(store: &mut Store, request: &Request, subject: &str) -> Answered {
     match request.method.as_str() {
-        "GET" if subject == GLOBAL || request.flag("defaultToGlobal") || store.modes.contains_key(subject) => {
+        "GET" if request.flag("defaultToGlobal") || store.modes.contains_key(subject) => {
             Ok(Answer::ok(json!({"mode": mode_of(store, subject)})))
         }
+        "GET" if has_default(subject) => Ok(Answer::ok(json!({"mode": DEFAULT_MODE}))),
         "GET" => {
             Err(Answer::error(404, 40409, format!("Subject '{subject}' does not have subject-level mode configured")))
         }
         "PUT" => put_mode(store, request, subject),
         "DELETE" => {
-            if subject != GLOBAL && !store.modes.contains_key(subject) {
+            if !has_default(subject) && !store.modes.contains_key(subject) {
                 return Err(subject_not_found(subject));
             }
-            let mode = mode_of(store, subject);
-            store.modes.remove(subject);
+            let mode = store.modes.remove(subject).unwrap_or_else(|| DEFAULT_MODE.to_owned());
             Ok(Answer::ok(json!({"mode": mode})))
         }
         _ => Err(unknown(405, "HTTP 405 Method Not Allowed")),
