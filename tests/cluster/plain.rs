@@ -113,6 +113,25 @@ impl Plain {
         self.send(Method::PUT, &format!("/config/{}", encoded(subject)), Some(body)).await.ok();
     }
 
+    /// The config that is in force for a subject or a context, whichever scope it comes from.
+    pub async fn effective_config(&self, subject: &str) -> Value {
+        self.get(&format!("/config/{}?defaultToGlobal=true", encoded(subject))).await
+    }
+
+    /// The mode set on a subject or a context itself, if any.
+    pub async fn mode(&self, subject: &str) -> Option<String> {
+        let answer = self.send(Method::GET, &format!("/mode/{}", encoded(subject)), None).await;
+        answer.body["mode"].as_str().map(ToOwned::to_owned)
+    }
+
+    pub async fn set_mode(&self, subject: &str, mode: &str) {
+        self.put(&format!("/mode/{}", encoded(subject)), json!({"mode": mode})).await;
+    }
+
+    pub async fn set_config(&self, subject: &str, settings: Value) {
+        self.put(&format!("/config/{}", encoded(subject)), settings).await;
+    }
+
     /// Reads are retried once, because they can fail spuriously under load.
     pub async fn send(&self, method: Method, path: &str, body: Option<Value>) -> Answer {
         let first = self.send_once(&method, path, body.as_ref()).await;

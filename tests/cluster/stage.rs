@@ -20,6 +20,9 @@ use super::truth::Truth;
 use super::world::{TIMEOUT, World, registry_url, shared};
 use crate::harness::until;
 
+/// The shortest interval between drift checks.
+const DRIFT_CHECK: Duration = Duration::from_secs(5);
+
 pub struct Stage<'world> {
     pub world: &'world World,
     pub namespace: String,
@@ -55,6 +58,17 @@ impl Stage<'static> {
     /// Like [`new`](Self::new), or reports the test as skipped if the registry lacks the feature.
     pub async fn with(namespace: &str, feature: Feature) -> Option<Self> {
         if feature.skips().await { None } else { Some(Stage::new(namespace).await) }
+    }
+
+    /// Like [`with`](Self::with), connected by [`connect_in_context`](Self::connect_in_context).
+    pub async fn in_context(namespace: &str) -> Option<Self> {
+        if Feature::Contexts.skips().await {
+            return None;
+        }
+        let stage = Stage::bare(shared().await, namespace, &registry_url().await).await;
+        stage.connect_in_context(json!({})).await;
+        stage.until_registry_is("default", "True", "Connected").await;
+        Some(stage)
     }
 }
 
@@ -128,6 +142,27 @@ impl<'world> Stage<'world> {
         self.until_registry_is("default", "True", "Connected").await;
     }
 
+    /// Lets two drift checks pass, to show that something does not happen. Needs the shortest interval.
+    pub async fn pass_drift_checks(&self) {
+        let reads = async || self.world.calls(&self.namespace, "GET", "/").await;
+        for _ in 0..2 {
+            let before = reads().await;
+            tokio::time::sleep(DRIFT_CHECK).await;
+            until("a drift check", TIMEOUT, async || (reads().await > before).then_some(()).ok_or("no read")).await;
+        }
+    }
+
+    /// The scope of the context that is named after the namespace. It is also the prefix of that context's subjects.
+    pub fn context(&self) -> String {
+        format!(":.{}:", self.namespace)
+    }
+
+    /// Like [`connect`](Self::connect), in [`context`](Self::context) and with the shortest drift check interval.
+    pub async fn connect_in_context(&self, fields: Value) {
+        let own = json!({"context": self.namespace, "driftCheckSeconds": DRIFT_CHECK.as_secs()});
+        self.apply(&with_spec(with_spec(self.default_registry(), own), fields)).await;
+    }
+
     /// An AVRO Schema, of the registry `default`.
     pub fn schema(&self, name: &str, text: &str) -> Value {
         self.resource("Schema", name, json!({"subject": self.subject(name), "schema": text}))
@@ -177,6 +212,17 @@ impl<'world> Stage<'world> {
     /// Waits until the Ready message of an object contains `part`.
     pub async fn until_message(&self, kind: &'static str, name: &str, part: &str) -> Arc<Snapshot> {
         self.until(kind, name, part, TIMEOUT, |it| it.message().contains(part)).await
+    }
+
+    /// Waits until an object is Ready or Stalled, so that a wrong outcome fails a test without a timeout.
+    pub async fn until_decided(&self, kind: &'static str, name: &str) -> Arc<Snapshot> {
+        self.until(kind, name, "Ready or Stalled", TIMEOUT, |it| it.is("Ready") || it.is("Stalled")).await
+    }
+
+    /// Applies a SubjectConfig for the subject of the Schema of that name, with these fields.
+    pub async fn apply_config(&self, name: &str, fields: Value) {
+        let config = self.resource("SubjectConfig", name, json!({"subject": self.subject(name)}));
+        self.apply(&with_spec(config, fields)).await;
     }
 
     /// Waits until a Schema is Ready at this version.
@@ -245,7 +291,26 @@ impl<'world> Stage<'world> {
 
     /// Deletes an object, and waits until that is recorded.
     pub async fn delete(&self, kind: &str, name: &str) {
+        self.start_deleting(kind, name).await;
+        self.until_gone(kind, name).await;
+    }
+
+    /// Deletes an object. Returns its status if it reports DeletionBlocked, or none once it is gone.
+    pub async fn try_delete(&self, kind: &str, name: &str) -> Option<Arc<Snapshot>> {
+        self.start_deleting(kind, name).await;
+        until(&format!("{kind} {name} to be gone or blocked"), TIMEOUT, async || match self.record.newest(kind, name) {
+            Some(left) if left.reason() != "DeletionBlocked" => Err(NotYet(Some(left))),
+            outcome => Ok(outcome),
+        })
+        .await
+    }
+
+    /// Deletes an object without waiting for its finalizer.
+    pub async fn start_deleting(&self, kind: &str, name: &str) {
         self.api(kind).delete(name, &DeleteParams::default()).await.unwrap_or_else(|error| panic!("{name}: {error}"));
+    }
+
+    pub async fn until_gone(&self, kind: &str, name: &str) {
         until(&format!("{kind} {name} to be gone"), TIMEOUT, async || {
             self.record.newest(kind, name).map_or(Ok(()), |left| Err(NotYet(Some(left))))
         })
