@@ -11,6 +11,7 @@ mod enforced_levels;
 mod equality;
 mod examples;
 mod global;
+mod inheritance;
 mod lifecycle;
 mod modes;
 mod naming;
