@@ -17,6 +17,7 @@ mod modes;
 mod naming;
 pub mod overrides;
 mod ownership;
+mod pinned_levels;
 pub mod references;
 mod rollback;
 mod settings;

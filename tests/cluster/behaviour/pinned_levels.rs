@@ -1,0 +1,60 @@
+//! A level that an earlier SubjectConfig copied from the parent scope is kept, and reported once it differs.
+
+use serde_json::json;
+
+use crate::features::Feature;
+use crate::snapshot::Snapshot;
+use crate::stage::Stage;
+use crate::world::TIMEOUT;
+
+/// Leaves the subject `orders` with a copy of its parent's level, and no resource that knows it to be a copy.
+async fn leave_a_copy(stage: &Stage<'_>) {
+    stage.apply_config("orders", json!({"normalize": true})).await;
+    assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
+    stage.delete("SubjectConfig", "orders").await;
+}
+
+async fn assert_pinned_at_none(stage: &Stage<'_>, subject: &str) {
+    let is_advised = |it: &Snapshot| it.is("Ready") && it.advice("LevelPinned").is_some();
+    let config = stage.until("SubjectConfig", "orders", "advised", TIMEOUT, is_advised).await;
+    assert!(config.advice("LevelPinned").is_some_and(|advice| advice.contains("NONE")), "{config}");
+    assert_eq!(config.text("/status/compatibility/level"), "NONE");
+    assert_eq!(stage.registry.level(subject).await.as_deref(), Some("NONE"));
+}
+
+#[tokio::test]
+async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
+    let Some(stage) = Stage::in_context("pinned-context").await else { return };
+    stage.registry.set_level(&stage.context(), "NONE").await;
+    leave_a_copy(&stage).await;
+    stage.registry.set_level(&stage.context(), "FULL_TRANSITIVE").await;
+    let writes = stage.writes().await;
+
+    stage.apply_config("orders", json!({"normalize": true})).await;
+
+    assert_pinned_at_none(&stage, &(stage.context() + &stage.subject("orders"))).await;
+    assert_eq!(stage.writes().await, writes);
+
+    // Declaring the level is one way to end the advice.
+    stage.apply_config("orders", json!({"normalize": true, "compatibility": "NONE"})).await;
+    assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+#[ignore = "changes the whole registry"]
+async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
+    let Some(stage) = Stage::with("pinned-global", Feature::Settings).await else { return };
+    stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
+    stage.watch_for_drift().await;
+    leave_a_copy(&stage).await;
+    let writes = stage.writes().await;
+    stage.apply_config("orders", json!({"normalize": true})).await;
+    assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
+
+    stage.registry.put("/config", json!({"compatibility": "FULL_TRANSITIVE"})).await;
+
+    assert_pinned_at_none(&stage, &stage.subject("orders")).await;
+    assert_eq!(stage.writes().await, writes);
+    stage.end_without_vetting().await;
+}
