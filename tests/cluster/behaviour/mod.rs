@@ -18,6 +18,7 @@ mod naming;
 pub mod overrides;
 mod ownership;
 mod pinned_levels;
+mod read_only_settings;
 pub mod references;
 mod rollback;
 mod settings;
