@@ -47,6 +47,7 @@ mod qualify;
 mod quiet;
 mod random;
 mod recreated;
+mod referrers;
 mod replicas;
 mod rights;
 mod scale;

@@ -99,3 +99,25 @@ async fn a_claim_from_another_namespace_counts_after_the_registry_resource_is_de
     staying.until_version("orders", 1).await;
     tokio::join!(leaving.end(), staying.end());
 }
+
+/// Karapace still lists the referrer's id, which then resolves only with `deleted=true`.
+#[tokio::test]
+async fn a_soft_deleted_referrer_of_an_older_version_does_not_block() {
+    let stage = Stage::new("delete-former-referrer").await;
+    let (subject, user) = (stage.subject("orders"), stage.subject("list"));
+    let apply = async |text: &str, version| {
+        let own = text.replace("\"id\"", "\"former\"");
+        stage.apply_schema("orders", &own, json!({"deletionPolicy": "SoftDelete"})).await;
+        stage.until_version("orders", version).await;
+    };
+    apply(V1, 1).await;
+    let references = json!([{"name": "Order", "subject": subject, "version": 1}]);
+    stage.registry.register_referring(&user, "AVRO", LIST, references).await.ok();
+    apply(WITH_COUPON, 2).await;
+    stage.registry.delete(&user).await;
+
+    stage.delete("Schema", "orders").await;
+
+    assert!(stage.registry.versions(&subject).await.is_empty());
+    stage.end_without_vetting().await;
+}
