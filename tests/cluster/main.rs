@@ -34,6 +34,7 @@ mod crash;
 mod credentials;
 mod deleted_namespaces;
 mod diagnostics;
+mod disconnected;
 mod explained;
 mod going;
 mod governed;
