@@ -53,6 +53,7 @@ mod replicas;
 mod rights;
 mod scale;
 mod settings;
+mod stale_deletion;
 mod tenants;
 mod trust;
 mod upgrade;
