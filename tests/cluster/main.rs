@@ -50,6 +50,7 @@ mod random;
 mod recreated;
 mod referrers;
 mod replicas;
+mod reported_levels;
 mod rights;
 mod scale;
 mod settings;

@@ -20,6 +20,7 @@ mod ownership;
 mod pinned_levels;
 mod read_only_settings;
 pub mod references;
+mod reported_levels;
 mod rollback;
 mod settings;
 mod verdicts;
