@@ -44,6 +44,7 @@ mod interrupted;
 mod levels;
 mod outage;
 mod override_crash;
+mod predicted_access;
 mod qualify;
 mod quiet;
 mod random;

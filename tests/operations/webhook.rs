@@ -5,8 +5,8 @@ use serde_json::json;
 
 use crate::fake::Fault;
 use crate::harness::workspace::{manifest, record};
-use crate::harness::{Operator, Pki, Scratch, free_port, until};
-use crate::site::{Site, TIMEOUT};
+use crate::harness::{Operator, Pki, Scratch, chart, free_port, until};
+use crate::site::{ROOT, Site, TIMEOUT};
 
 struct Hooked {
     site: Site,
@@ -29,7 +29,15 @@ fn install_certificate(files: &Scratch, pki: &Pki, version: &str) {
 
 impl Hooked {
     async fn new(name: &'static str, flags: &[&str]) -> Hooked {
-        let site = Site::new(name, &["--set=webhook.enabled=true,webhook.failurePolicy=Fail,webhook.secretName=a,webhook.caBundle=b,networkPolicy.enabled=true"]).await;
+        Hooked::start(Hooked::install(name).await, flags).await
+    }
+
+    async fn install(name: &'static str) -> Site {
+        Site::new(name, &["--set=webhook.enabled=true,webhook.failurePolicy=Fail,webhook.secretName=a,webhook.caBundle=b,networkPolicy.enabled=true"]).await
+    }
+
+    async fn start(site: Site, flags: &[&str]) -> Hooked {
+        let name = site.name;
         let (files, pki, address) = (Scratch::new(name), Pki::new(), format!("127.0.0.1:{}", free_port()));
         install_certificate(&files, &pki, "1");
         let operator = site
@@ -105,4 +113,37 @@ async fn it_can_deny_violations_caps_bodies_and_reloads_its_certificate() {
     let renewed = Pki::new();
     install_certificate(&it.files, &renewed, "2");
     assert_eq!((post(&it.pki, 1).await, post(&renewed, 1).await), (None, Some(400)));
+}
+
+#[tokio::test]
+async fn it_reports_an_override_that_the_operator_denies() {
+    let (name, platform) = ("webhook-override", "webhook-platform");
+    let site = Hooked::install(name).await;
+    site.kubectl(&format!("create namespace {platform}"), "").await.ok();
+    let (path, both) = (format!("{ROOT}/charts/schema-registrar"), format!("{name},{platform}"));
+    let values = format!("--set=watchNamespaces={{{both}}}");
+    site.api.helm(&["upgrade", chart::NAME, &path, "-n", name, "--reuse-values", &values]).await.ok();
+    let it = Hooked::start(site, &[&format!("--watch-namespace={both}")]).await;
+    let in_platform = async |line: &str, stdin: &str| it.site.kubectl(&format!("{line} -n {platform}"), stdin).await;
+    for (kind, name, spec) in [
+        ("SchemaRegistry", "default", json!({"urls": [it.site.fake.url()]})),
+        ("SubjectConfig", "a", json!({"compatibility": "FULL"})),
+    ] {
+        let resource = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec});
+        in_platform("apply -f-", &resource.to_string()).await.ok();
+    }
+    in_platform("wait --for=condition=Ready rsubject/a --timeout=60s", "").await.ok();
+    it.site.apply("a", "id:int n:int").await;
+    let rejected = it.site.until("a", "Incompatible").await;
+    let mut messages = rejected["status"]["conditions"].as_array().unwrap().iter().map(|it| it["message"].as_str());
+    let (_, block) = messages.find_map(|message| message?.split_once("add to spec: ")).expect("an offer");
+    let overriding = manifest("a", block, &record("R", "id:int n:int"));
+
+    let predicted = it.site.kubectl("apply --dry-run=server -f-", &overriding).await.stderr;
+
+    // A denied edit never reaches the operator.
+    if it.site.kubectl("apply -f-", &overriding).await.code == 0 {
+        it.site.until("a", "AccessDenied").await;
+    }
+    assert!(predicted.contains("another namespace") || predicted.contains("cannot predict"), "{predicted}");
 }
