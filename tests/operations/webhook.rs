@@ -147,3 +147,23 @@ async fn it_reports_an_override_that_the_operator_denies() {
     }
     assert!(predicted.contains("another namespace") || predicted.contains("cannot predict"), "{predicted}");
 }
+
+#[tokio::test]
+async fn a_rejected_schema_can_be_edited_where_the_verdict_does_not_depend_on_it() {
+    let it = Hooked::new("webhook-retain", &["--webhook-deny-incompatible"]).await;
+    let apply = async |field: &str, fields: &str| {
+        it.site.kubectl("apply -f-", &manifest("a", field, &record("R", fields))).await
+    };
+    // The webhook admits the break while it cannot check it.
+    it.site.fake.stop();
+    apply("deletionPolicy: HardDelete", "id:string").await.ok();
+    it.site.fake.restart().await;
+    it.site.until("a", "Incompatible").await;
+    it.dry_run("deletionPolicy: Retain", "id:boolean", 1, "Incompatible").await;
+    it.dry_run("compatibility: FULL", "id:string", 1, "compatible").await;
+
+    for field in ["deletionPolicy: Retain", "driftPolicy: Ignore"] {
+        let ran = apply(field, "id:string").await;
+        assert_eq!(ran.code, 0, "{field}: {}", ran.stderr);
+    }
+}
