@@ -33,6 +33,7 @@ mod connections;
 mod crash;
 mod credentials;
 mod deleted_namespaces;
+mod deletion_messages;
 mod diagnostics;
 mod disconnected;
 mod explained;

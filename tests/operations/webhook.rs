@@ -3,7 +3,7 @@
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
 
-use crate::fake::Fault;
+use crate::fake::{Difference, Fake, Fault, Flavour};
 use crate::harness::workspace::{manifest, record};
 use crate::harness::{Operator, Pki, Scratch, chart, free_port, until};
 use crate::site::{ROOT, Site, TIMEOUT};
@@ -166,4 +166,29 @@ async fn a_rejected_schema_can_be_edited_where_the_verdict_does_not_depend_on_it
         let ran = apply(field, "id:string").await;
         assert_eq!(ran.code, 0, "{field}: {}", ran.stderr);
     }
+}
+
+/// Apicurio's check gives no reason, and for Protobuf the operator's findings are only an estimate.
+#[tokio::test]
+async fn a_rejection_without_a_reason_is_not_quoted() {
+    let mut site = Hooked::install("webhook-reason").await;
+    site.fake = Fake::start(Flavour::Apicurio).await;
+    site.fake.behind("PUT", "/config", json!({"compatibility": "BACKWARD"}));
+    site.connect(json!({})).await;
+    let it = Hooked::start(site, &[]).await;
+    let apply = async |flags: &str, kind: &str| {
+        let text = format!(r#"syntax = "proto3"; message M {{ {kind} id = 1; }}"#);
+        it.site.kubectl(&format!("apply {flags}"), &manifest("m", "schemaType: PROTOBUF", &text)).await
+    };
+    apply("-f-", "int32").await.ok();
+    it.site.until("m", "InSync").await;
+    it.site.fake.judge(|_| vec![Difference::Words("the type changed".to_owned())]);
+
+    let warning = until("a verdict", TIMEOUT, async || {
+        let ran = apply("--dry-run=server -f-", "string").await;
+        if ran.stderr.contains("Incompatible") { Ok(ran.stderr) } else { Err(ran.stderr) }
+    })
+    .await;
+
+    assert!(warning.contains("int32") && !warning.replace(' ', "").contains("reports:;"), "{warning}");
 }

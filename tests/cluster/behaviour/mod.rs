@@ -21,6 +21,7 @@ mod pinned_levels;
 pub mod predictions;
 mod read_only_settings;
 pub mod references;
+mod remedies;
 mod reported_levels;
 mod rollback;
 mod settings;
