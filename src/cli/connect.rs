@@ -85,7 +85,7 @@ impl RegistryFlags {
                 self.timeout
             ))
         };
-        Ok(Remote { session: opened.map_err(late)??, secrets })
+        Ok(Remote { session: opened.map_err(late)??.0, secrets })
     }
 
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.

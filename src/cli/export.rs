@@ -16,8 +16,8 @@ use super::output::{self, bounded};
 use crate::api::{Reason, SubjectConfigSpec};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::settings::converge as settings;
-use crate::registry::admin::{LEVEL, MODE, Scope, Section};
+use crate::reconcile::settings::found;
+use crate::registry::admin::{Scope, Section};
 use crate::registry::settings::Settings;
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{CanonicalForm, Subject, Version};
@@ -83,7 +83,7 @@ async fn read_all(session: &Session, patterns: &[String]) -> Result<(Vec<Exporte
     let truncated = || {
         CliError::Usage("the registry truncates its subject list; on Apicurio, expose /apis/registry or raise apicurio.ccompat.max-subjects".into())
     };
-    let mut names = session.connection.track(session.connection.client.subjects().await)?.ok_or_else(truncated)?;
+    let mut names = session.connection.subjects().await?.ok_or_else(truncated)?;
     let total = names.len();
     names.retain(|name| patterns.iter().any(|it| WildMatch::new(it).matches(name)));
     if names.is_empty() && total > 0 {
@@ -105,19 +105,16 @@ async fn read_all(session: &Session, patterns: &[String]) -> Result<(Vec<Exporte
 async fn read(session: &Session, name: &str) -> Result<Option<Exported>, RegistryFailure> {
     let subject =
         Subject::parse(name).map_err(|error| RegistryFailure::permanent(Reason::InvalidSubject, error.to_string()))?;
-    let (connection, client) = (&session.connection, &session.connection.client);
-    let Some(latest) = connection.track(client.latest(&subject).await)? else { return Ok(None) };
-    let mut settings = Settings::new();
-    if let Some(level) = connection.track(client.level(&subject, &session.server.global).await)?.own {
-        settings = connection.track(client.scopes(&subject).await)?.and_then(|it| it.own).unwrap_or_default();
-        settings.insert(LEVEL.into(), json!(level));
-    }
-    if settings::is_supported(session, MODE) {
-        settings.extend(connection.track(client.read_settings(Section::Mode, Scope::Subject(&subject), false).await)?);
+    let (connection, scope) = (&session.connection, Scope::Subject(&subject));
+    let Some(latest) = connection.latest(&subject).await? else { return Ok(None) };
+    let found = found::read(connection, scope).await?;
+    let mut settings = found.own.unwrap_or_default();
+    if found.has_modes {
+        settings.extend(connection.read_settings(Section::Mode, scope, false).await?);
     }
     // Drops the settings that a SubjectConfig has no field for.
     let known =
-        serde_json::from_value::<SubjectConfigSpec>(json!(settings)).map_or(settings, |it| settings::declared(&it));
+        serde_json::from_value::<SubjectConfigSpec>(json!(settings)).map_or(settings, |it| found::declared(&it));
     Ok(Some(Exported { subject, latest, settings: known }))
 }
 

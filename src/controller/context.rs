@@ -8,8 +8,9 @@ use super::queue::triggers::Queue;
 use super::registry_state::RegistryState;
 use super::report::events::Events;
 use crate::api::{ManagedKind, Reason, condition, find_condition};
-use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::common::object::{ObjectKey, is_paused, key_of};
 use crate::reconcile::common::state::StateStore;
+use crate::reconcile::connection::Connection;
 use crate::reconcile::env::Env;
 use crate::reconcile::index::Index;
 use crate::reconcile::installation::Installation;
@@ -83,6 +84,10 @@ impl Context {
 
     pub fn is_leader(&self) -> bool {
         self.gate.as_ref().is_none_or(WriteGate::is_open)
+    }
+
+    pub fn is_registry_paused(&self, connection: &Connection) -> bool {
+        self.cluster.registries.get(&connection.registry).is_some_and(|registry| is_paused(&*registry))
     }
 
     /// Whether the API server rejects our credentials. A failing watch retries more often than this expires.

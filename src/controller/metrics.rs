@@ -17,7 +17,7 @@ pub fn registries(context: &Context) -> Vec<RegistryFigures> {
         namespace: connection.registry.namespace.clone(),
         name: connection.registry.name.clone(),
         is_up: connection.failure().is_none(),
-        calls: connection.client.labelled_counts(),
+        calls: connection.counts(),
     };
     // A standby's connections may be outdated, and must not hide the leader's errors.
     context.env.connections.all().iter().filter(|_| context.is_leader()).map(figures).collect()
@@ -49,7 +49,7 @@ pub fn operator(context: &Context) -> OperatorFigures {
         .connections
         .all()
         .iter()
-        .map(|it| (it.registry.namespace.clone(), it.registry.name.clone(), it.client.latency().clone()))
+        .map(|it| (it.registry.namespace.clone(), it.registry.name.clone(), it.latency()))
         .collect();
     OperatorFigures {
         is_leader: context.is_leader(),

@@ -2,10 +2,10 @@
 
 use crate::api::SchemaRegistryStatus;
 use crate::reconcile::common::written::Written;
-use crate::reconcile::settings::converge::Unconfirmed;
+use crate::reconcile::settings::tracker::Tracker;
 
 #[derive(Debug, Default)]
 pub struct RegistryState {
-    pub(crate) unconfirmed: Unconfirmed,
+    pub(crate) settings: Tracker,
     pub(crate) written: Option<Written<SchemaRegistryStatus>>,
 }

@@ -87,7 +87,7 @@ pub(crate) async fn run_with(
         biased;
         () = lead(&context, &readiness, elector.as_mut()) => false,
         _ = join_all(controllers) => true,
-        () = hand_over(stop.clone()), if options.lease.is_some() => true,
+        () = hand_over(stop.clone(), &context), if options.lease.is_some() => true,
         () = config_map_watch::watch(&context, &settings.scopes) => true,
         () = crate::controller::cache::namespaces::watch(&context), if !options.installation.is_namespaced => true,
         };
@@ -115,9 +115,11 @@ async fn lead(context: &Arc<Context>, readiness: &Readiness, elector: Option<&mu
     std::future::pending().await
 }
 
-async fn hand_over(mut stop: watch::Receiver<bool>) {
+async fn hand_over(mut stop: watch::Receiver<bool>, context: &Context) {
     let _ = stop.wait_for(|stop| *stop).await;
     tokio::time::sleep(HANDOVER).await;
+    // An override restores its level first.
+    drop(context.env.lowered.write().await);
 }
 
 fn start(
@@ -154,7 +156,7 @@ fn start(
         let context = context.clone();
         let connections = Connections::new(options.allow_link_local, move |connection, spec| match context.upgrade() {
             Some(context) => {
-                context.gate.iter().for_each(|gate| connection.client.require(gate.clone()));
+                context.gate.iter().for_each(|gate| connection.require(gate.clone()));
                 monitor::run(connection, spec, context).boxed()
             }
             None => std::future::ready(()).boxed(),

@@ -9,6 +9,7 @@ use tokio::sync::Semaphore;
 
 use super::common::object::{ObjectKey, is_paused, key_of, registry_name};
 use super::connection::Connection;
+use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
 use super::connection::registry_id::{Address, RegistryId, Reported};
 use super::connection::subject_lock::SubjectLocks;
@@ -41,6 +42,9 @@ pub struct Env {
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
+    pub late_writes: LateWrites,
+    /// Held for reading while an override has lowered a level. Shutdown waits for it.
+    pub lowered: tokio::sync::RwLock<()>,
     /// Permits for parsing and comparing on blocking threads.
     pub parsers: Semaphore,
 }
@@ -55,6 +59,8 @@ impl Env {
             assumes_ownership: false,
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
+            late_writes: LateWrites::default(),
+            lowered: Default::default(),
             parsers: Semaphore::new(PARSERS),
         }
     }

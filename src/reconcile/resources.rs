@@ -31,6 +31,9 @@ pub struct NamespaceInfo {
 /// A read-only, live view of the resources. A reconcile reads them again after it has waited.
 pub trait Resources: Send + Sync {
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>>;
+    /// Both kinds of registry resource.
+    fn registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
+
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>>;
     fn namespace(&self, name: &str) -> Option<Arc<NamespaceInfo>>;
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;

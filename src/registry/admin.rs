@@ -1,26 +1,23 @@
 //! Requests that change settings or delete a subject, and the reads that they depend on.
 
-use std::collections::BTreeSet;
-
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::base_url::segment;
 use super::calls::Endpoint;
 use super::client::Client;
+use super::config::SetLevel;
 use super::error::RegistryError;
 use super::reply::Reply;
 use super::settings::Settings;
 use super::subjects::successful;
 use super::transport::versions_path;
-use crate::schema::{Subject, Version};
+use crate::api::Level;
+use crate::schema::Subject;
 
 /// The key of the level in [`Settings`].
 pub const LEVEL: &str = "compatibility";
 /// The key of the mode in [`Settings`].
 pub const MODE: &str = "mode";
-/// The search for referrers stops after this many.
-const MAX_REFERRERS: usize = 5;
 
 /// The owner of a group of settings.
 #[derive(Clone, Copy, Debug)]
@@ -28,6 +25,16 @@ pub enum Scope<'a> {
     Global,
     Context(&'a str),
     Subject(&'a Subject),
+}
+
+impl std::fmt::Display for Scope<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Scope::Global => f.write_str("the global scope"),
+            Scope::Context(context) => write!(f, "context {context:?}"),
+            Scope::Subject(subject) => write!(f, "subject {:?}", subject.as_str()),
+        }
+    }
 }
 
 /// The two routes that store settings.
@@ -45,7 +52,18 @@ pub enum Written {
     Absent,
     /// Another schema references the subject.
     Referenced,
+    ReadOnly(String),
     Rejected(String),
+    /// The write failed, and may or may not have been applied.
+    Failed(String),
+}
+
+pub fn level_of(settings: &Settings) -> Option<Level> {
+    settings.get(LEVEL)?.as_str()?.parse().ok()
+}
+
+pub fn mode_of(settings: &Settings) -> Option<crate::api::Mode> {
+    settings.get(MODE)?.as_str()?.parse().ok()
 }
 
 impl Client {
@@ -66,7 +84,9 @@ impl Client {
             Scope::Context(context) => format!(":.{context}:"),
             Scope::Subject(subject) => subject.to_string(),
         };
-        self.request(Endpoint(method, template), &format!("{root}/{}", segment(&name)), query, body).await
+        let reply =
+            self.request(Endpoint(method, template), &format!("{root}/{}", segment(&name)), query, body).await?;
+        if let Scope::Subject(subject) = scope { reply.about(subject) } else { Ok(reply) }
     }
 
     /// A scope's own settings or, with `inherit`, its effective ones. Empty if there are none.
@@ -103,6 +123,15 @@ impl Client {
         scope: Scope<'_>,
         settings: &Settings,
     ) -> Result<Written, RegistryError> {
+        if let (Scope::Subject(subject), Some(level)) = (scope, level_of(settings)) {
+            let others = settings.clone().into_iter().filter(|(name, _)| name != LEVEL).collect();
+            return Ok(match self.set_config(subject, level, &others).await? {
+                SetLevel::Stored => Written::Done,
+                SetLevel::SubjectMissing => Written::Absent,
+                SetLevel::ReadOnly { message } => Written::ReadOnly(message),
+                SetLevel::Refused { message } => Written::Rejected(message),
+            });
+        }
         // Without force, IMPORT permanently deletes the scope's soft-deleted versions.
         let query = if settings.get(MODE).is_some_and(|mode| mode == "IMPORT") { "force=true" } else { "" };
         written(&self.settings_request("PUT", section, scope, query, Some(json!(settings))).await?)
@@ -140,41 +169,6 @@ impl Client {
         Ok(all.into_iter().max())
     }
 
-    /// The first few other subjects with a live version that references this one.
-    pub(crate) async fn referrers(&self, subject: &Subject) -> Result<BTreeSet<String>, RegistryError> {
-        #[derive(Deserialize)]
-        struct Use {
-            subject: String,
-            version: i64,
-        }
-        let context =
-            subject.context().map(|it| format!("subject={}", segment(&format!(":.{it}:")))).unwrap_or_default();
-        let mut found = BTreeSet::new();
-        for version in self.versions(subject).await? {
-            let path = versions_path(subject, Some(&format!("{version}/referencedby")));
-            for id in self.list::<i64>("/subjects/{subject}/versions/{version}/referencedby", &path, "").await? {
-                for it in self
-                    .list::<Use>("/schemas/ids/{id}/versions", &format!("/schemas/ids/{id}/versions"), &context)
-                    .await?
-                {
-                    let (Ok(user), Some(version)) = (Subject::parse(&it.subject), Version::new(it.version)) else {
-                        continue;
-                    };
-                    // Some registries also list soft-deleted referrers.
-                    if it.subject != subject.without_default_context()
-                        && self.version(&user, version).await?.is_some_and(|it| !it.references.is_empty())
-                    {
-                        found.insert(it.subject);
-                    }
-                    if found.len() == MAX_REFERRERS {
-                        return Ok(found);
-                    }
-                }
-            }
-        }
-        Ok(found)
-    }
-
     /// Gets a JSON list. Empty if the subject or the route does not exist.
     pub(super) async fn list<T: serde::de::DeserializeOwned>(
         &self,
@@ -196,8 +190,9 @@ fn written(reply: &Reply) -> Result<Written, RegistryError> {
         (200..300, _) => Ok(Written::Done),
         (_, Some(40401 | 40404 | 40408 | 40409)) => Ok(Written::Absent),
         (_, Some(42206)) => Ok(Written::Referenced),
+        (_, Some(42205)) if reply.message().contains("read-only") => Ok(Written::ReadOnly(reply.short_message())),
         (400 | 404 | 405 | 409 | 422, _) => Ok(Written::Rejected(reply.summary())),
-        _ if reply.is_candidate_failure() => Ok(Written::Rejected(reply.summary())),
+        _ if reply.is_candidate_failure() => Ok(Written::Failed(reply.summary())),
         _ => Err(reply.write_error()),
     }
 }

@@ -59,7 +59,7 @@ pub struct Candidate {
 pub(crate) struct Submission<'a> {
     pub candidate: &'a Candidate,
     pub references: &'a [ReferenceStatus],
-    /// `metadata` and `ruleSet`, for a register request only.
+    /// `metadata` and `ruleSet`, for a register or check request.
     pub contract: Option<&'a serde_json::Map<String, serde_json::Value>>,
 }
 

@@ -82,7 +82,7 @@ pub enum RegistryError {
         why: Unknown,
     },
     /// A response that no registry gives to this request.
-    #[error("{host} returned {problem} for {route}; check the registry's URL and any proxy in front of it")]
+    #[error("{host} returned {problem} for {}; check the registry's URL and any proxy in front of it", request(*route))]
     UnexpectedReply {
         /// The host and port.
         host: String,
@@ -112,7 +112,7 @@ pub enum RegistryError {
         why: String,
     },
     /// The response exceeds the size limit.
-    #[error("{host} returned more than {limit} bytes for {route}")]
+    #[error("{host} returned more than {limit} bytes for {}", request(*route))]
     ReplyTooLarge {
         /// The host and port.
         host: String,
@@ -263,6 +263,15 @@ fn with_colon(message: &str) -> String {
     match message.trim_end_matches('.') {
         "" => String::new(),
         message => format!(": {message}"),
+    }
+}
+
+/// Two routes also stand for the requests that have none of their own, such as a DELETE.
+fn request(route: Route) -> String {
+    match route {
+        Route::SetLevel => "a write".to_owned(),
+        Route::Versions => "a read".to_owned(),
+        route => route.to_string(),
     }
 }
 

@@ -21,6 +21,7 @@ mod listing;
 pub(crate) mod network;
 pub(crate) mod oauth;
 mod probe;
+pub(crate) mod referrers;
 mod register;
 mod rejection;
 mod reply;

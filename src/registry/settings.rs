@@ -15,14 +15,14 @@ use super::subjects::{another, successful};
 use crate::api::Level;
 use crate::schema::Subject;
 
-/// Settings other than the level, by the registry's names.
+/// Settings by the registry's names.
 pub type Settings = BTreeMap<String, Value>;
 
 /// Apicurio keeps separate subjects for each value of this header.
 pub const GROUP_HEADER: &str = "X-Registry-GroupId";
 
 /// Confluent takes all of these from the narrowest scope that has any config; it does not merge scopes.
-const INHERITABLE: [&str; 10] = [
+pub const INHERITABLE: [&str; 10] = [
     "compatibilityGroup",
     "compatibilityPolicy",
     "defaultMetadata",
@@ -34,14 +34,6 @@ const INHERITABLE: [&str; 10] = [
     "validateNewSchemas",
     "validateRules",
 ];
-
-/// The settings of a subject, and of the scope above it.
-#[derive(Clone, Debug, Default)]
-pub struct Scopes {
-    /// None if the subject has no config.
-    pub own: Option<Settings>,
-    pub parent: Settings,
-}
 
 impl Client {
     /// The level that applies to a subject. `global` is a recent result of [`Client::global`].
@@ -130,28 +122,15 @@ impl Client {
         reply.filter(|reply| reply.status != 403).as_ref().map_or(Ok(Settings::new()), settings_in)
     }
 
-    /// None if the registry has no such settings, or the account may not read the parent scope.
-    pub(crate) async fn scopes(&self, subject: &Subject) -> Result<Option<Scopes>, RegistryError> {
-        if !self.has_settings() {
-            return Ok(None);
-        }
-        let Some(own) = self.config_of(subject, "").await? else {
-            return Ok(Some(Scopes { own: None, parent: self.effective_settings(subject).await? }));
-        };
-        let parent = match subject.context() {
-            Some(context) => {
-                self.get(Route::GetLevel, &format!("/config/{}", segment(&format!(":.{context}:"))), EFFECTIVE).await?
-            }
-            None => self.get(Route::GetGlobalLevel, "/config", EFFECTIVE).await?,
-        };
-        if parent.status == 403 || parent.is_not_found() {
-            return Ok(None);
-        }
-        Ok(Some(Scopes { own: Some(settings_in(&own)?), parent: settings_in(&parent)? }))
-    }
-
     pub(crate) fn has_settings(&self) -> bool {
-        matches!(self.implementation(), Implementation::Confluent | Implementation::Unknown)
+        self.implementation().has_settings()
+    }
+}
+
+impl Implementation {
+    /// Whether a config holds more than a level, and contexts have one.
+    pub(crate) fn has_settings(self) -> bool {
+        matches!(self, Implementation::Confluent | Implementation::Unknown)
     }
 }
 

@@ -228,8 +228,8 @@ impl Client {
         }
         let Endpoint(method, template) = call.endpoint();
         if call.route.is_write() {
-            let subject =
-                url.path_segments().and_then(|mut all| all.nth_back(usize::from(call.route == Route::Register)));
+            let position = template.rsplit('/').position(|segment| segment == "{subject}");
+            let subject = position.and_then(|position| url.path_segments()?.nth_back(position));
             tracing::info!(
                 host = host_and_port(url),
                 route = %format_args!("{method} {template}"),

@@ -8,12 +8,12 @@ pub use crate::reconcile::subject_config::state::ConfigState as ConfigMemory;
 
 /// The planner.
 pub mod plan {
-    pub use crate::reconcile::subject_config::plan::Answer;
-    pub use crate::reconcile::subject_config::plan::Blocked;
-    pub use crate::reconcile::subject_config::plan::Observed;
-    pub use crate::reconcile::subject_config::plan::PUT_BACKS_AN_HOUR;
-    pub use crate::reconcile::subject_config::plan::Plan;
-    pub use crate::reconcile::subject_config::plan::RegistryView as RegistrySeen;
-    pub use crate::reconcile::subject_config::plan::Wait;
-    pub use crate::reconcile::subject_config::plan::plan;
+    pub use super::super::config_plan::Answer;
+    pub use super::super::config_plan::Blocked;
+    pub use super::super::config_plan::Observed;
+    pub use super::super::config_plan::PUT_BACKS_AN_HOUR;
+    pub use super::super::config_plan::Plan;
+    pub use super::super::config_plan::RegistryView as RegistrySeen;
+    pub use super::super::config_plan::Wait;
+    pub use super::super::config_plan::plan;
 }

@@ -3,6 +3,7 @@
 
 pub mod compat;
 pub mod config_controller;
+pub mod config_plan;
 pub mod controller;
 pub mod findings;
 pub mod hint;

@@ -54,3 +54,16 @@ pub mod status {
     pub use crate::reconcile::schema::report::status::status;
     pub use crate::reconcile::schema::report::status::verdict;
 }
+
+impl SchemaMemory {
+    /// If the latest version is an unconfirmed write of an earlier spec, records it as last applied.
+    #[doc(hidden)]
+    pub fn take_in_earlier_write(
+        &mut self,
+        observed: &mut observed::Observed,
+        latest: &crate::registry::Stored,
+        form: Option<&crate::schema::CanonicalForm>,
+    ) {
+        observed.last_applied = self.confirm_earlier_write(latest, form).or(observed.last_applied.take());
+    }
+}

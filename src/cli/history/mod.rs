@@ -71,11 +71,11 @@ type Found = (History, usize, &'static Profile);
 async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> {
     let subject = Subject::parse(&arguments.target).map_err(|error| CliError::Usage(error.to_string()))?;
     let session = arguments.connection.connect().await?.session;
-    let all = session.connection.track(session.connection.client.versions(&subject).await)?;
+    let all = session.connection.versions(&subject).await?;
     let history = history::read_listed(
         &session,
         &subject,
-        None,
+        Default::default(),
         &all[all.len().saturating_sub(arguments.last.into())..],
         &mut Default::default(),
     )

@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, HashMap};
 
 use k8s_openapi::api::core::v1::ConfigMap;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::details::{Details, of_reason};
 use super::preflight::Checked;
 use crate::api::{
-    DriftPolicy, Reason, Schema, SchemaRegistry, SchemaRegistrySpec, SchemaStatus, SubjectConfig, ViolationStatus,
-    condition, find_condition,
+    DriftPolicy, ManagedKind, Schema, SchemaRegistry, SchemaRegistrySpec, SubjectConfig, ViolationStatus,
 };
 use crate::cli::connect::{RegistryFlags, Remote};
 use crate::cli::counterexample::Searches;
@@ -17,23 +16,15 @@ use crate::cli::error::CliError;
 use crate::cli::input::catalog::{Catalog, Object};
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
-use crate::reconcile::common::naming::context_of;
+use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::Address;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned};
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::schema::observed::Explained;
-use crate::reconcile::settings::converge as settings;
-use crate::registry::admin::Scope;
+use crate::reconcile::settings::global;
+use crate::reconcile::settings::tracker::Tracker;
 use crate::schema::Version;
-
-/// Reasons that say nothing about the resource itself.
-const INCONCLUSIVE: [Reason; 5] = [
-    Reason::RegistryUnavailable,
-    Reason::RegistryUnauthorized,
-    Reason::RegistryError,
-    Reason::AwaitingReadback,
-    Reason::WaitingForConfig,
-];
 
 /// Returns the notes for the report.
 pub async fn review(
@@ -60,35 +51,26 @@ pub async fn review(
         take_statuses(&mut input, base, &remote).await?;
     }
     let has_status = input.schemas.iter().all(|it| it.status.is_some());
-    let Planned { schemas, configs, compared } = plan(input, &remote, base.is_none()).await?;
-    let mut schemas: HashMap<_, _> =
-        schemas.into_iter().map(|it| (key_of(&it), it.status.unwrap_or_default())).collect();
-    let mut configs: HashMap<_, _> =
-        configs.into_iter().map(|it| (key_of(&it), it.status.unwrap_or_default())).collect();
+    let Planned { predictions, .. } = plan(input, &remote, base.is_none()).await?;
     let (mut searches, mut notes) = (Searches::default(), Vec::new());
     for (resource, entry) in checked.iter_mut().filter(|it| it.1.action == Action::Valid) {
-        let comparison = compared.get(&resource.key).filter(|_| resource.schema().is_some());
-        let work = comparison.map(|it| &*it.0);
-        let mut details = Details { catalog, resource, work, entry, searches: &mut searches };
-        match &resource.object {
-            Object::Schema(schema) => {
-                report_schema(schemas.remove(&resource.key).unwrap_or_default(), &mut details);
-                if let (Some((work, true)), None) = (comparison, &schema.spec.breaking_change) {
-                    report_estimate(work, &mut details);
-                }
-            }
-            Object::Config(_) => {
-                let status = configs.remove(&resource.key).unwrap_or_default();
-                report_ready(&status.conditions, &mut details);
-                entry.summary = status.plan.unwrap_or_default();
-            }
+        let prediction = match &resource.object {
+            Object::Schema(_) => predictions.get(&(ManagedKind::Schema, resource.key.clone())).cloned(),
+            Object::Config(_) => predictions.get(&(ManagedKind::SubjectConfig, resource.key.clone())).cloned(),
             Object::Registry(it) if used.iter().all(|used| used.is_same_tenant(&Address::unprobed(&it.spec))) => {
-                report_global(&it.spec, entry, &remote).await?
+                predict_global(&it.spec, entry, &remote).await?
             }
-            _ => {}
+            _ => None,
+        };
+        if let Some(prediction) = prediction {
+            let work = prediction.compared.clone();
+            report(
+                prediction,
+                &mut Details { catalog, resource, work: work.as_deref(), entry, searches: &mut searches },
+            );
         }
     }
-    if base.is_none() && !has_status && !compared.is_empty() {
+    if base.is_none() && !has_status && predictions.values().any(|it| it.compared.is_some()) {
         notes.push("assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects".into());
     }
     Ok(notes)
@@ -138,6 +120,8 @@ fn metadata(key: &ObjectKey) -> ObjectMeta {
 async fn take_statuses(input: &mut Manifests, base: &Catalog, remote: &Remote) -> Result<(), CliError> {
     let mut before = manifests(base, &crate::cli::review::preflight::check(base), remote);
     before.configs.clear();
+    let specs: HashMap<_, _> = before.schemas.iter().map(|it| (key_of(it), &it.spec)).collect();
+    input.unedited = input.schemas.iter().filter(|it| specs.get(&key_of(*it)) == Some(&&it.spec)).map(key_of).collect();
     // This policy finds the text among older versions too.
     before.schemas.iter_mut().for_each(|it| it.spec.drift_policy = DriftPolicy::Ignore);
     let mut statuses: HashMap<_, _> =
@@ -148,30 +132,17 @@ async fn take_statuses(input: &mut Manifests, base: &Catalog, remote: &Remote) -
     Ok(())
 }
 
-fn report_ready(conditions: &[Condition], details: &mut Details<'_>) {
-    let ready = find_condition(conditions, condition::READY);
-    let (reason, message) = ready
-        .map_or((Reason::RegistryUnavailable.as_str(), "the registry could not be read"), |it| {
-            (&it.reason, &it.message)
-        });
-    let is_any = |all: &[Reason]| all.iter().any(|it| it.as_str() == reason);
-    if ready.is_some_and(|it| it.status == "True") {
-        details.entry.action = Action::Unchanged;
-    } else if is_any(&[Reason::Planned, Reason::SubjectMissing, Reason::AwaitingReplication]) {
-        (details.entry.action, details.entry.summary) = (Action::Update, message.to_owned());
-    } else {
-        details.entry.reject(reason, message, of_reason(details.catalog, details.resource, reason));
-        details.entry.action = if is_any(&INCONCLUSIVE) { Action::Unknown } else { Action::Rejected };
-    }
-}
-
-fn report_schema(status: SchemaStatus, details: &mut Details<'_>) {
-    let violations = status.compatibility.map(|it| it.violations).unwrap_or_default();
-    if violations.is_empty() {
-        report_ready(&status.conditions, details);
-    } else {
-        details.entry.summary =
-            find_condition(&status.conditions, condition::COMPATIBLE).map(|it| it.message.clone()).unwrap_or_default();
+fn report(prediction: Prediction, details: &mut Details<'_>) {
+    let Verdict { reason, message, .. } = &prediction.verdict;
+    let action = match prediction.expected {
+        Expected::Unchanged => Action::Unchanged,
+        Expected::Create => Action::Create,
+        Expected::Update => Action::Update,
+        Expected::Incompatible | Expected::Invalid | Expected::Blocked => Action::Rejected,
+        Expected::Unknown => Action::Unknown,
+    };
+    if !prediction.violations.is_empty() {
+        details.entry.summary = prediction.compatibility().to_owned();
         let explained = |it: ViolationStatus| Explained {
             rule: it.rule,
             path: it.path,
@@ -179,16 +150,20 @@ fn report_schema(status: SchemaStatus, details: &mut Details<'_>) {
             message: it.message,
             hint: it.hint,
         };
-        details.add_violations(violations.into_iter().map(explained).collect());
+        details.add_violations(prediction.violations.into_iter().map(explained).collect());
+    } else if matches!(action, Action::Rejected | Action::Unknown) {
+        details.entry.reject(reason, message, of_reason(details.catalog, details.resource, reason.as_str()));
+    } else if action != Action::Unchanged {
+        details.entry.summary = prediction.plan.unwrap_or_else(|| message.clone());
     }
-    if let Some(plan) = status.plan {
-        (details.entry.action, details.entry.summary) =
-            (if status.latest_version.is_none() { Action::Create } else { Action::Update }, plan);
-    }
-    // Advice on a version that is already registered is not about this change.
-    if status.candidate.is_some() {
+    details.entry.action = action;
+    if let Some(advice) = prediction.advice {
         details.add_changes();
-        details.add_advice(status.advice);
+        details.add_advice(advice);
+    }
+    let is_overridden = details.resource.schema().is_some_and(|it| it.spec.breaking_change.is_some());
+    if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
+        report_estimate(&work, details);
     }
 }
 
@@ -204,15 +179,22 @@ fn report_estimate(work: &crate::reconcile::schema::evaluate::Work, details: &mu
     }
 }
 
-async fn report_global(spec: &SchemaRegistrySpec, entry: &mut Entry, remote: &Remote) -> Result<(), CliError> {
-    let mut desired = settings::declared(&spec.global);
-    desired.retain(|name, _| settings::is_supported(&remote.session, name));
-    let actual =
-        settings::read(&remote.session, context_of(spec).map_or(Scope::Global, Scope::Context), &desired).await?;
-    entry.changes =
-        settings::changes(&desired, &actual).iter().map(|(name, value)| format!("~ {name}: {value}")).collect();
-    if !entry.changes.is_empty() {
-        (entry.action, entry.summary) = (Action::Update, "would apply spec.global".into());
+async fn predict_global(
+    spec: &SchemaRegistrySpec,
+    entry: &mut Entry,
+    remote: &Remote,
+) -> Result<Option<Prediction>, CliError> {
+    if spec.global.is_none() {
+        return Ok(None);
     }
-    Ok(())
+    let obstacle = match global::task(&remote.session, spec) {
+        Ok(task) => {
+            let assessment = task.assess(&mut Tracker::default()).await?;
+            entry.changes =
+                assessment.changes.requested.iter().map(|(name, value)| format!("~ {name}: {value}")).collect();
+            task.obstacle(&assessment)
+        }
+        Err(failure) => Some(failure),
+    };
+    Ok(obstacle.map(|failure| Prediction::of(Verdict::of(&failure), Some("would apply spec.global".into()))))
 }

@@ -18,6 +18,7 @@ use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::history::History;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Evaluation;
+use crate::reconcile::schema::overrides::FOREIGN_LEVEL;
 use crate::reconcile::schema::report::advice::acknowledges;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, comment_hides_definitions, is_plainly_another_type};
@@ -173,6 +174,15 @@ impl Case<'_> {
             (_, Some(name)) => undecided(format!("only the registry has the text of reference {name:?}")),
             (Answer::Compatible, _) => (Action::Update, format!("{level} compatible")),
             (Answer::Incompatible, _) => match self.is_overridden(versions) {
+                Some(true)
+                    if super::preflight::overrides_foreign_level(catalog, resource, &self.snapshot.stored.subject) =>
+                {
+                    return details.entry.reject(
+                        Reason::AccessDenied,
+                        FOREIGN_LEVEL,
+                        resource.document.locate("/spec/override"),
+                    );
+                }
                 Some(true) => (Action::Update, format!("not {level} compatible, but permitted by spec.override")),
                 Some(false) => {
                     (Action::Rejected, format!("not {level} compatible{}", self.offer(versions).unwrap_or_default()))

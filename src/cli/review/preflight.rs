@@ -8,7 +8,7 @@ use crate::cli::input::validate::Validator;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::index::access::{self, Labels};
+use crate::reconcile::index::access::{self, Denied, Labels};
 use crate::reconcile::index::authorize::{Managed as _, denial};
 use crate::schema::Subject;
 
@@ -80,9 +80,25 @@ fn problem(catalog: &Catalog, resource: &Rc<Resource>) -> Option<(Reason, String
     Some((Reason::AccessDenied, denied(catalog, resource, &subject)?, "/spec"))
 }
 
-/// Needs the registry resource and the Namespace among the input.
+/// The operator denies an override of another namespace's SubjectConfig, unless a ClusterSchemaRegistry governs the registry.
+pub fn overrides_foreign_level(catalog: &Catalog, resource: &Resource, subject: &str) -> bool {
+    let is_foreign = |it: &Rc<Resource>| it.key.namespace != resource.key.namespace;
+    let mut configs = catalog
+        .of_subject("SubjectConfig", subject)
+        .filter(|it| catalog.share_registry(resource, it) == Some(true))
+        .peekable();
+    resource.registry().is_some_and(|registry| !registry.is_cluster_scoped())
+        && !catalog.resources.iter().any(|it| it.kind == "ClusterSchemaRegistry")
+        && configs.peek().is_some()
+        && configs.all(is_foreign)
+}
+
+/// Needs the registry resource and, if that has rules, the Namespace among the input.
 fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<String> {
-    let (spec, name) = (&catalog.registry(resource)?.spec, &resource.key.namespace);
+    let (spec, name, registry) = (&catalog.registry(resource)?.spec, &resource.key.namespace, resource.registry()?);
+    if registry.is_cluster_scoped() && spec.access.as_ref().is_none_or(Vec::is_empty) {
+        return Some(denial(&registry, Default::default(), Denied::Namespace));
+    }
     let namespace = catalog.named("Namespace", ObjectKey { namespace: String::new(), name: name.clone() }).next()?;
     let mut labels: Labels =
         serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).unwrap_or_default();
@@ -91,7 +107,7 @@ fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<S
         resource.schema().map(|it| it.request(subject)).or_else(|| Some(resource.config()?.request(subject)))?;
     request.subjects.push(subject.to_string());
     let denied = access::check(spec.access.as_ref()?, context_of(spec), &labels, &request).err()?;
-    Some(denial(&resource.registry()?, request.kind, denied))
+    Some(denial(&registry, request.kind, denied))
 }
 
 /// The error for an edit that the API server or the operator rejects because it would move the resource.

@@ -37,6 +37,10 @@ impl Resources for Cluster {
         self.registries.get(key)
     }
 
+    fn registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        self.registries.all()
+    }
+
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
         self.cluster_registries.all()
     }

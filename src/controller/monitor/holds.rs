@@ -18,14 +18,14 @@ pub async fn monitor(connection: &Connection, context: &Context) {
         let is_active =
             !connection.is_open() && context.cluster.registries.get(registry).is_some_and(|it| !is_paused(&*it));
         let Some(hold) = connection.hold().filter(|_| is_active) else { continue };
-        if connection.client.is_loading().await != Ok(false) {
+        if connection.is_loading().await != Ok(false) {
             continue;
         }
         let Ok(evidence) = data_loss::gather(connection, &context.env).await else { continue };
         let next = hold.next(evidence, &data_loss::epoch(&context.env, registry), Instant::now());
         if next.as_ref() != Some(&hold) {
             // The cached global level may have been read while the registry was incomplete.
-            if let Ok(global) = connection.client.global().await {
+            if let Ok(global) = connection.global().await {
                 connection.set_global(global);
             }
             connection.set_hold(next);

@@ -29,14 +29,8 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         return Action::await_change();
     }
     let why = one_line(&without_values(&invalid.error), 500);
-    let verdict = Verdict {
-        ready: Truth::False,
-        progress: Progress::Stalled,
-        reason: Reason::InvalidResource,
-        message: format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release"),
-        compatible: None,
-        drifted: false,
-    };
+    let message = format!("cannot decode this {kind}: {why}; correct it, and install the CRDs of this release");
+    let verdict = Verdict::new(Truth::False, Progress::Stalled, Reason::InvalidResource, message);
     let all = conditions(&verdict, &[], generation, &context.env.now());
     let client = context.cluster.client.clone();
     let written = match key.is_cluster_scoped() {

@@ -20,6 +20,7 @@ use crate::controller::context::Context;
 use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions};
 use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::failure::RegistryFailure;
 
 const FINALIZER: &str = "schemaregistrar.dev/cleanup";
@@ -29,11 +30,17 @@ pub const RETRY: Duration = Duration::from_secs(1);
 pub trait Finalized:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Sync
 {
+    type State: Send;
+
     /// The subject and the conditions in status.
     fn reported(&self) -> Option<(&str, &[Condition])>;
 
     /// Carries out the policy. Returns the event message, unless the policy is Retain.
-    fn clean_up(&self, context: &Context) -> impl Future<Output = Result<Option<String>, Obstacle>> + Send;
+    fn clean_up(
+        &self,
+        context: &Context,
+        state: &mut ObjectState<Self::State>,
+    ) -> impl Future<Output = Result<Option<String>, Obstacle>> + Send;
 }
 
 fn api<K: Finalized>(object: &K, context: &Context) -> Api<K> {
@@ -62,8 +69,9 @@ pub async fn set<K: Finalized>(object: &K, is_wanted: bool, context: &Context) -
     false
 }
 
-/// Reconciles a resource that is being deleted. `since` is the time of this process's first attempt.
-pub async fn finalize<K: Finalized>(cached: &K, since: Instant, context: &Context) -> Action {
+/// Reconciles a resource that is being deleted.
+pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut ObjectState<K::State>) -> Action {
+    let since = *state.deleting_since.get_or_insert_with(Instant::now);
     if !is_present(cached) {
         return Action::await_change();
     }
@@ -81,7 +89,15 @@ pub async fn finalize<K: Finalized>(cached: &K, since: Instant, context: &Contex
             .into())
     };
     let (subject, before) = object.reported().unwrap_or((&key.name, &[]));
-    let event = match timeout(limit, object.clean_up(context)).await.unwrap_or_else(timed_out) {
+    let result = match timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out) {
+        // It would hit a resource that is recreated meanwhile.
+        Ok(Some(_)) if context.env.late_writes.is_expected(subject) && !is_terminating() => {
+            let message = "a request failed and may still arrive; waiting up to 30 s for that".to_owned();
+            Err(RegistryFailure::transient(Reason::AwaitingReadback, message).into())
+        }
+        result => result,
+    };
+    let event = match result {
         Ok(done) => done.map(|note| Transition::normal("CleanedUp", note)),
         Err(obstacle) if obstacle.is_final(since.elapsed(), is_terminating()) => Some(Transition {
             warning: true,
@@ -90,7 +106,8 @@ pub async fn finalize<K: Finalized>(cached: &K, since: Instant, context: &Contex
         }),
         Err(obstacle) => {
             report_blocked(&object, subject, before, &obstacle, context).await;
-            return Action::requeue((since.elapsed() / 8).clamp(RETRY, RETRY * 15));
+            let is_confirming = context.env.late_writes.is_expected(subject);
+            return Action::requeue(if is_confirming { RETRY } else { (since.elapsed() / 8).clamp(RETRY, RETRY * 15) });
         }
     };
     if let Some(mut event) = event {
@@ -118,16 +135,16 @@ async fn report_blocked<K: Finalized>(
     obstacle: &Obstacle,
     context: &Context,
 ) {
-    let verdict = Verdict {
-        ready: Truth::False,
-        progress: if matches!(obstacle, Obstacle::Blocked(_)) { Progress::Stalled } else { Progress::Reconciling },
-        reason: Reason::DeletionBlocked,
-        message: format!(
+    let progress = if matches!(obstacle, Obstacle::Blocked(_)) { Progress::Stalled } else { Progress::Reconciling };
+    let message = match obstacle {
+        Obstacle::Restoring(why) => {
+            format!("cannot release subject {subject:?} yet, whatever the deletion policy: {why}")
+        }
+        _ => format!(
             "cannot carry out the deletion policy for subject {subject:?}: {obstacle}; set deletionPolicy: Retain to skip it"
         ),
-        compatible: None,
-        drifted: false,
     };
+    let verdict = Verdict::new(Truth::False, progress, Reason::DeletionBlocked, message);
     let generation = object.meta().generation.unwrap_or_default();
     let next = conditions(&verdict, before, generation, &context.env.now());
     if next != before

@@ -2,4 +2,5 @@
 
 pub mod events;
 pub mod finalizer;
+pub mod outcome;
 pub mod status_write;

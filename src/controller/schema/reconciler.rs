@@ -6,18 +6,19 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::controller::Action;
 
 use super::report;
-use crate::api::{DeletionPolicy, Schema};
+use crate::api::{DeletionPolicy, Reason, Schema};
 use crate::controller::context::Context;
 use crate::controller::report::finalizer::{self, Finalized};
-use crate::reconcile::common::deletion::{self, Obstacle};
+use crate::controller::report::outcome;
+use crate::reconcile::common::deletion::Obstacle;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::common::written::newest;
 use crate::reconcile::schema::decision::{Plan, Wait};
-use crate::reconcile::schema::drive::{Outcome, drive};
+use crate::reconcile::schema::drive::drive;
 use crate::reconcile::schema::observed::ConfigView;
 use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::schema::{apply, overrides};
+use crate::reconcile::schema::{deletion, overrides};
 
 /// Reconciles one Schema and reports the outcome.
 pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
@@ -29,7 +30,7 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
     }
     let mut state = context.states.schemas.take(&key, &schema.metadata);
     let action = if schema.metadata.deletion_timestamp.is_some() {
-        finalizer::finalize(schema, *state.deleting_since.get_or_insert_with(tokio::time::Instant::now), context).await
+        finalizer::finalize(schema, context, &mut state).await
     } else if finalizer::set(schema, needs_finalizer(schema, &state.own), context).await {
         converge(schema, context, &mut state).await
     } else {
@@ -40,18 +41,22 @@ pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
 }
 
 async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
-    let Outcome { before, observed, plan, effect, .. } = drive(schema, &context.env, state).await;
+    let mut outcome = drive(schema, &context.env, state).await;
     // The SubjectConfig has to restore a level that was changed externally, and to audit a new version.
-    let is_overruled = observed.config == ConfigView::Overruled && plan == Plan::Wait(Wait::Config);
-    if is_overruled || effect != apply::Effect::None {
+    let is_overruled = outcome.observed.config == ConfigView::Overruled && outcome.plan == Plan::Wait(Wait::Config);
+    if is_overruled || outcome.registered.is_some() {
         context.queues.configs.enqueue_all(context.env.config_of(&key_of(schema)));
     }
-    let action = report::report(schema, &before, &observed, &plan, effect, context, state).await;
-    // The next reconcile removes the finalizer of a finished override.
-    if overrides::in_progress(&before).is_some() && !needs_finalizer(schema, &state.own) {
-        Action::requeue(finalizer::RETRY)
-    } else {
-        action
+    let action = report::report(schema, &mut outcome, context, state).await;
+    match &outcome.observed.settings.restoring {
+        // A late write is undone within a second, even while the Schema is paused.
+        Some(failure) if failure.reason == Reason::AwaitingReadback => Action::requeue(finalizer::RETRY),
+        Some(_) if outcome.plan == Plan::Paused => outcome::with_backoff(&mut state.waits),
+        // The next reconcile removes the finalizer of a finished override.
+        _ if overrides::in_progress(&outcome.before).is_some() && !needs_finalizer(schema, &state.own) => {
+            Action::requeue(finalizer::RETRY)
+        }
+        _ => action,
     }
 }
 
@@ -62,27 +67,26 @@ fn needs_finalizer(schema: &Schema, state: &SchemaState) -> bool {
 }
 
 impl Finalized for Schema {
+    type State = SchemaState;
+
     fn reported(&self) -> Option<(&str, &[Condition])> {
         self.status.as_ref().and_then(|it| Some((it.subject.as_deref()?, it.conditions.as_slice())))
     }
 
-    async fn clean_up(&self, context: &Context) -> Result<Option<String>, Obstacle> {
-        if let Some(status) = &self.status
-            && let Some(level) = overrides::in_progress(status).and_then(|it| it.restore_level)
-        {
-            let describe = |why| {
-                format!(
-                    "spec.override may have left the level at NONE, and restoring {level} failed, which Retain does not skip: {why}"
-                )
-            };
-            let failed =
-                |why| crate::reconcile::failure::RegistryFailure::transient(crate::api::Reason::NotHeld, describe(why));
-            overrides::recover(self, status, &context.env).await.map_err(failed)?;
+    async fn clean_up(
+        &self,
+        context: &Context,
+        state: &mut ObjectState<SchemaState>,
+    ) -> Result<Option<String>, Obstacle> {
+        if let Some(status) = &self.status {
+            overrides::recover(self, status, &context.env, &mut state.own)
+                .await
+                .map_err(|it| Obstacle::Restoring(it.message))?;
         }
         if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
             return Ok(None);
         }
-        let done = deletion::delete_subject(self, &context.env).await?;
+        let done = deletion::drive(self, &context.env, state).await?;
         // Deleting a subject can delete its config too.
         context.queues.configs.enqueue_all(context.env.config_of(&key_of(self)));
         Ok(Some(done))

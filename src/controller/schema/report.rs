@@ -6,16 +6,16 @@ use std::time::Duration;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
-use crate::api::{Reason, Schema, SchemaStatus, condition, find_condition};
+use crate::api::{Reason, Schema, SchemaStatus};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
-use crate::controller::report::status_write::{self, Importance, StatusError};
-use crate::reconcile::common::conditions::{Progress, Truth};
+use crate::controller::report::outcome;
+use crate::controller::report::status_write::{self, Importance};
+use crate::reconcile::common::conditions::Progress;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::retry::backoff;
-use crate::reconcile::schema::apply::Effect;
 use crate::reconcile::schema::decision::{Blocked, Change, Plan, Refused, Wait};
+use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistryView};
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
@@ -33,74 +33,65 @@ const INPUT_EVERY: Duration = Duration::from_secs(10);
 
 pub async fn report(
     schema: &Schema,
-    before: &SchemaStatus,
-    observed: &Observed,
-    plan: &Plan,
-    effect: Effect,
+    outcome: &mut Outcome,
     context: &Arc<Context>,
     state: &mut ObjectState<SchemaState>,
 ) -> Action {
-    if let Some(next) = status::status(observed, plan, before)
-        && next != *before
-    {
-        let transition = transition(before, &next, observed, plan, effect);
-        let audit = overridden(before, &next);
-        match write(schema, next, effect, observed.provenance.is_restored, context, state).await {
-            Ok(true) => {}
-            // The object has changed, so another reconcile follows.
-            Ok(false) => return next_action(observed, plan, state),
-            Err(error) => {
-                tracing::warn!(%error, "failed to write the status; retrying");
-                return requeue_with_backoff(state);
-            }
-        }
-        if transition.is_some() && matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine)) {
-            // Only the engine's rule names, which are a bounded set.
-            let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
-            context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
-        }
-        if let Some(refused_by) = disagreement(observed, effect) {
-            let namespace = schema.namespace().unwrap_or_default();
-            context.metrics.disagreed(&namespace, &observed.registry_name, refused_by);
-        }
-        if let Some(note) = loosened(observed, plan, effect, &mut state.own) {
-            let warning = Transition { warning: true, reason: "LevelLoosened", note };
-            context.events.publish(&warning, &schema.object_ref(&())).await;
-        }
-        for transition in transition.into_iter().chain(audit) {
-            context.events.publish(&transition, &schema.object_ref(&())).await;
-        }
+    let check = outcome.check.take();
+    let Outcome { before, observed, plan, registered, .. } = &*outcome;
+    let Some(next) = status::status(observed, plan, before).filter(|next| next != before) else {
+        return next_action(observed, plan, state);
+    };
+    let (transition, audit) = (transition(outcome, &next), overridden(before, &next));
+    let result = write(schema, next, outcome, context, state).await;
+    drop(check);
+    match result {
+        Ok(true) => {}
+        // The object has changed, so another reconcile follows.
+        Ok(false) => return next_action(observed, plan, state),
+        Err(retry) => return retry,
+    }
+    if transition.is_some() && matches!(plan, Plan::Refused(Refused::Incompatible { .. } | Refused::ByEngine)) {
+        // Only the engine's rule names, which are a bounded set.
+        let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
+        context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
+    }
+    if let Some(refused_by) = disagreement(observed, registered.is_some()) {
+        context.metrics.disagreed(&schema.namespace().unwrap_or_default(), &observed.registry_name, refused_by);
+    }
+    let loosened =
+        loosened(outcome, &mut state.own).map(|note| Transition { warning: true, reason: "LevelLoosened", note });
+    for transition in [loosened, transition, audit].into_iter().flatten() {
+        context.events.publish(&transition, &schema.object_ref(&())).await;
     }
     next_action(observed, plan, state)
 }
 
-/// Returns false if the object changed or was deleted meanwhile.
 async fn write(
     schema: &Schema,
     status: SchemaStatus,
-    effect: Effect,
-    is_restored: bool,
-    context: &Arc<Context>,
+    outcome: &Outcome,
+    context: &Context,
     state: &mut ObjectState<SchemaState>,
-) -> Result<bool, StatusError> {
+) -> Result<bool, Action> {
     let api: Api<Schema> = Api::namespaced(context.cluster.client.clone(), &schema.namespace().unwrap_or_default());
-    if is_restored {
-        status_write::clear(&api, &schema.metadata).await?;
+    if outcome.observed.provenance.is_restored
+        && let Err(error) = status_write::clear(&api, &schema.metadata).await
+    {
+        tracing::warn!(%error, "failed to clear a restored status; retrying");
+        return Err(outcome::with_backoff(&mut state.waits));
     }
-    let nothing_new = effect == Effect::None && state.own.unreported.is_none();
-    let importance = if nothing_new { Importance::Current } else { Importance::ReportsWrite };
-    let reported = applied_from(&status);
-    let written = status_write::write(&api, &schema.metadata, state.own.written.as_ref(), status, importance).await?;
-    let Some(written) = written else { return Ok(false) };
-    context.metrics.status_written("Schema");
-    state.own.reverts.clear();
-    state
-        .own
-        .unreported
-        .take_if(|applied| reported.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
-    // It is kept for every Schema, and a clone has no spare capacity.
-    state.own.written = Some(crate::reconcile::common::written::Written { status: written.status.clone(), ..written });
-    Ok(true)
+    let (ObjectState { own, waits, .. }, reported) = (state, applied_from(&status));
+    let has_write = outcome.registered.is_some() || own.unreported.is_some() || !own.reverts.is_empty();
+    let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
+    let is_written =
+        outcome::write(&api, (&schema.metadata, status), importance, (&mut own.written, waits), context).await?;
+    if is_written {
+        own.reverts.clear();
+        own.unreported
+            .take_if(|applied| reported.is_some_and(|it| (it.version, it.id) == (applied.version, applied.id)));
+    }
+    Ok(is_written)
 }
 
 /// The audit event for an override that has just registered its version.
@@ -112,99 +103,59 @@ fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> 
 }
 
 /// The warning for a change that was rejected before and has been registered under another level.
-fn loosened(observed: &Observed, plan: &Plan, effect: Effect, state: &mut SchemaState) -> Option<String> {
+fn loosened(Outcome { observed, plan, registered, .. }: &Outcome, state: &mut SchemaState) -> Option<String> {
     let (candidate, before) = state.rejected_under.take_if(|_| matches!(plan, Plan::InSync(_)))?;
-    let is_same = effect != Effect::None && observed.spec.fingerprint.as_ref() == Ok(&candidate);
+    let is_same = registered.is_some() && observed.spec.fingerprint.as_ref() == Ok(&candidate);
     (is_same && !observed.known_level()?.implies(before)).then(|| messages::loosened(observed, before))
 }
 
-fn requeue_with_backoff(state: &mut ObjectState<SchemaState>) -> Action {
-    state.waits += 1;
-    Action::requeue(backoff(state.waits - 1, fastrand::f64()))
-}
-
 fn next_action(observed: &Observed, plan: &Plan, state: &mut ObjectState<SchemaState>) -> Action {
-    if let Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }) = plan {
-        let rest = observed.failed.as_ref().and_then(|failed| failed.rest);
-        return Action::requeue(rest.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY));
-    }
-    if let (Plan::Blocked(Blocked::TimesOut), Some(pause)) = (plan, observed.inputs.timeout_pause) {
-        return Action::requeue(pause);
-    }
-    // Watches usually trigger sooner, but do not cover subjects that others register, or indirect references.
-    let is_following = matches!(plan, Plan::InSync(_)) && observed.inputs.is_following();
-    if is_following || matches!(plan, Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. }))) {
-        return requeue_with_backoff(state);
-    }
-    let Plan::Wait(wait) = plan else {
-        state.waits = 0;
-        // A step is left over when the step limit was reached.
-        return if matches!(plan, Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize) {
-            Action::requeue(READBACK_EVERY)
-        } else {
-            Action::await_change()
-        };
-    };
-    let after = match (wait, &observed.registry) {
-        (Wait::RegistryNotFound, RegistryView::NotFound { missed_for }) => until_next_report(*missed_for),
-        (Wait::Readback, _) if observed.unread_write.is_some() || observed.missing.is_some() => READBACK_EVERY,
-        (Wait::Input(_), _) => INPUT_EVERY,
-        (Wait::Confirmation, _) => READBACK_EVERY,
-        (Wait::Config, _) => CONFIG_EVERY,
-        (Wait::Grace { left }, _) => *left,
-        // Backs off, because inconsistent reads without a pending write may be permanent.
-        (
-            Wait::Replication
-            | Wait::Readback
-            | Wait::RegistryNotFound
-            | Wait::RegistryAway(_)
-            | Wait::RegistryFailed { .. },
-            _,
-        ) => {
-            return requeue_with_backoff(state);
+    let delay = match (plan, &observed.registry) {
+        (Plan::Wait(Wait::RegistryFailed { .. }) | Plan::Blocked(Blocked::RegistryFails { .. }), _) => {
+            let backoff = observed.failed.as_ref().and_then(|failed| failed.rest);
+            Some(backoff.filter(|_| observed.unread_write.is_none()).unwrap_or(READBACK_EVERY))
         }
+        (Plan::Blocked(Blocked::TimesOut), _) => observed.inputs.timeout_pause,
+        (Plan::Wait(Wait::RegistryNotFound), RegistryView::NotFound { missed_for }) => {
+            Some(until_next_report(*missed_for))
+        }
+        (Plan::Wait(Wait::Readback), _) if observed.unread_write.is_some() || observed.missing.is_some() => {
+            Some(READBACK_EVERY)
+        }
+        (Plan::Wait(Wait::Confirmation), _) => Some(READBACK_EVERY),
+        (Plan::Wait(Wait::Input(_)), _) => Some(INPUT_EVERY),
+        (Plan::Wait(Wait::Config), _) => Some(CONFIG_EVERY),
+        (Plan::Wait(Wait::Grace { left }), _) => Some(*left),
+        // Watches do not cover indirect references, or subjects that others register.
+        (Plan::InSync(_), _) if observed.inputs.is_following() => return outcome::with_backoff(&mut state.waits),
+        (Plan::Wait(_) | Plan::Blocked(Blocked::Input(InputError::VersionNotFound { .. })), _) => {
+            return outcome::with_backoff(&mut state.waits);
+        }
+        _ => plan.is_step().then_some(READBACK_EVERY),
     };
-    state.waits = 0;
-    Action::requeue(after)
+    outcome::after(delay, &mut state.waits)
 }
 
 /// The event for a status change. A resource that is healthy at its first report gets none.
-fn transition(
-    before: &SchemaStatus,
-    next: &SchemaStatus,
-    observed: &Observed,
-    plan: &Plan,
-    effect: Effect,
-) -> Option<Transition> {
+fn transition(Outcome { before, observed, plan, registered, .. }: &Outcome, next: &SchemaStatus) -> Option<Transition> {
     let now = status::verdict(observed, plan);
-    let was = find_condition(&before.conditions, condition::READY);
-    let was_stalled = find_condition(&before.conditions, condition::STALLED).is_some();
-    let same_reason = was.is_some_and(|was| was.reason == now.reason.as_str());
-    match (effect, now.progress) {
-        (Effect::Registered(change), Progress::Settled) if was.is_some() => {
-            Some(Transition::normal(done(change), messages::done(observed, change)))
-        }
-        (_, Progress::Stalled) if !(was_stalled && same_reason && next.candidate == before.candidate) => {
-            Some(Transition::warning(now.reason, now.message))
-        }
-        (_, Progress::Settled) if was_stalled && now.ready == Truth::True => {
-            Some(Transition::normal(now.reason.as_str(), now.message))
-        }
+    match registered.filter(|_| now.progress == Progress::Settled && !before.conditions.is_empty()) {
+        Some(change) => Some(Transition::normal(done(change), messages::done(observed, change))),
         // One event for each accepted external version.
-        (_, Progress::Settled) if now.reason == Reason::Superseded && next.latest_version != before.latest_version => {
+        None if now.reason == Reason::Superseded && next.latest_version != before.latest_version => {
             Some(Transition::normal(now.reason.as_str(), now.message))
         }
-        _ => None,
+        None => outcome::stall_event(&before.conditions, now, next.candidate == before.candidate),
     }
 }
 
 /// The side that rejects the change, if the registry and the engine disagree.
-fn disagreement(observed: &Observed, effect: Effect) -> Option<RefusedBy> {
+fn disagreement(observed: &Observed, is_registered: bool) -> Option<RefusedBy> {
     let judged = observed.judged_like_registry()?;
     let registry_accepts = match observed.answer {
         Some(Answer::WouldTake) => true,
         Some(Answer::Incompatible { .. }) => false,
-        _ if effect != Effect::None => true,
+        _ if is_registered => true,
         _ => return None,
     };
     match (judged.answer, registry_accepts) {

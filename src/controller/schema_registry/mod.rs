@@ -1,6 +1,5 @@
 //! The controller of `SchemaRegistry`: opens the connection and reports its health.
 
-mod global;
 mod report;
 mod status;
 
@@ -15,6 +14,10 @@ use crate::api::SchemaRegistry;
 use crate::reconcile::common::object::{is_paused, key_of};
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::common::written::newest;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::settings::global;
+use crate::reconcile::settings::tracker::Tracker;
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -25,13 +28,31 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let observed = observe(registry, context, &mut state).await;
+    let observed = connect(registry, context, &mut state).await;
     let action = report::report(registry, &before, &observed, context, &mut state).await;
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
     action
 }
 
-async fn observe(
+/// Applies `spec.global`, refreshes the cached settings, and releases the resources that wait for them.
+async fn apply_global(
+    connection: &Arc<Connection>,
+    context: &Context,
+    tracker: &mut Tracker,
+) -> Result<(), RegistryFailure> {
+    if connection.resource.spec.global.is_none() {
+        return Ok(());
+    }
+    let result = global::drive(connection, &context.env, tracker).await;
+    let is_changed = connection.set_global(connection.global().await?);
+    let is_retried = result.as_ref().is_err_and(|failure| failure.passes && !connection.is_replica());
+    if !is_retried && connection.global_pending.swap(false, std::sync::atomic::Ordering::Relaxed) || is_changed {
+        context.enqueue_dependents(&connection.registry);
+    }
+    result
+}
+
+async fn connect(
     registry: &SchemaRegistry,
     context: &Arc<Context>,
     state: &mut ObjectState<RegistryState>,
@@ -44,13 +65,13 @@ async fn observe(
         Err(failure) => return Observed::Failed(failure),
     };
     if state.is_requested {
-        state.own.unconfirmed = Default::default();
         connection.reconnect.notify_one();
     }
+    state.own.settings.begin(&connection, state.is_requested);
     match connection.server().await {
         Ok(server) => match connection.reported_failure() {
             None => {
-                let global = global::apply(&connection, context, &mut state.own.unconfirmed).await.err();
+                let global = apply_global(&connection, context, &mut state.own.settings).await.err();
                 Observed::Connected {
                     identity: context.env.address(registry).name().to_owned(),
                     server: connection.cached_server().unwrap_or(server),

@@ -10,10 +10,10 @@ use crate::api::{ClusterSchemaRegistry, SchemaRegistry, SchemaRegistryStatus, co
 use crate::controller::context::Context;
 use crate::controller::registry_state::RegistryState;
 use crate::controller::report::events::Transition;
-use crate::controller::report::status_write::{self, Importance};
+use crate::controller::report::outcome;
+use crate::controller::report::status_write::Importance;
 use crate::reconcile::common::conditions::{Truth, Verdict};
 use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::retry::backoff;
 
 pub async fn report(
     registry: &SchemaRegistry,
@@ -24,49 +24,36 @@ pub async fn report(
 ) -> Action {
     let next = status(registry, observed, before, &context.env.now());
     if next != *before {
-        let (client, meta, last) = (context.cluster.client.clone(), &registry.metadata, state.own.written.as_ref());
-        let (kind, result) = match registry.namespace() {
-            Some(namespace) => (
-                "SchemaRegistry",
-                status_write::write(
+        let (client, status, memory) =
+            (context.cluster.client.clone(), (&registry.metadata, next), (&mut state.own.written, &mut state.waits));
+        let mut object = registry.object_ref(&());
+        let is_written = match registry.namespace() {
+            Some(namespace) => {
+                outcome::write(
                     &Api::<SchemaRegistry>::namespaced(client, &namespace),
-                    meta,
-                    last,
-                    next,
+                    status,
                     Importance::Current,
+                    memory,
+                    context,
                 )
-                .await,
-            ),
-            None => (
-                "ClusterSchemaRegistry",
-                status_write::write(&Api::<ClusterSchemaRegistry>::all(client), meta, last, next, Importance::Current)
-                    .await,
-            ),
+                .await
+            }
+            None => {
+                object.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());
+                outcome::write(&Api::<ClusterSchemaRegistry>::all(client), status, Importance::Current, memory, context)
+                    .await
+            }
         };
-        match result {
-            Ok(Some(written)) => {
-                context.metrics.status_written(kind);
-                state.own.written = Some(written);
-                if let Some(transition) = transition(before, verdict(registry, observed)) {
-                    let mut object = registry.object_ref(&());
-                    object.kind = Some(kind.to_owned());
-                    context.events.publish(&transition, &object).await;
-                }
-            }
-            Ok(None) => {}
-            Err(error) => {
-                tracing::warn!(%error, "failed to write the status; retrying");
-                state.waits += 1;
-                return Action::requeue(backoff(state.waits - 1, fastrand::f64()));
-            }
+        match (is_written, transition(before, verdict(registry, observed))) {
+            (Ok(true), Some(transition)) => context.events.publish(&transition, &object).await,
+            (Ok(_), _) => {}
+            (Err(retry), _) => return retry,
         }
     }
-    if matches!(observed, Observed::Connected { global: Some(failure), .. } if failure.passes) {
-        state.waits += 1;
-        return Action::requeue(backoff(state.waits - 1, fastrand::f64()));
+    match observed {
+        Observed::Connected { global: Some(failure), .. } if failure.passes => outcome::with_backoff(&mut state.waits),
+        _ => outcome::after(None, &mut state.waits),
     }
-    state.waits = 0;
-    Action::await_change()
 }
 
 /// An outage or recovery gets one event here, instead of one per subject.

@@ -72,22 +72,17 @@ pub fn verdict(registry: &SchemaRegistry, observed: &Observed) -> Verdict {
                 .to_owned(),
         ),
         Observed::Connected { global: Some(failure), .. } => {
-            let progress = match failure {
-                _ if failure.reason == Reason::Planned => Progress::Settled,
-                RegistryFailure { passes: true, .. } => Progress::Reconciling,
-                _ => Progress::Stalled,
-            };
-            (Truth::False, progress, failure.reason, format!("spec.global: {}", failure.message))
+            return Verdict::of(&RegistryFailure {
+                message: format!("spec.global: {}", failure.message),
+                ..failure.clone()
+            });
         }
         Observed::Connected { server, .. } => {
             (Truth::True, Progress::Settled, Reason::Connected, connected(registry, server))
         }
-        Observed::Failed(failure) if failure.passes => {
-            (Truth::False, Progress::Reconciling, failure.reason, format!("{}; retrying", failure.message))
-        }
-        Observed::Failed(failure) => (Truth::False, Progress::Stalled, failure.reason, failure.message.clone()),
+        Observed::Failed(failure) => return Verdict::of(failure),
     };
-    Verdict { ready, progress, reason, message, compatible: None, drifted: false }
+    Verdict::new(ready, progress, reason, message)
 }
 
 fn connected(registry: &SchemaRegistry, server: &ServerInfo) -> String {

@@ -3,15 +3,21 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::{Reason, Schema, SchemaRegistry, SchemaStatus, SubjectConfig, condition, find_condition};
+use crate::api::{Schema, SchemaRegistry, SubjectConfig};
+use crate::reconcile::common::conditions::Progress;
 use crate::reconcile::common::naming::{NamingError, config_subject, schema_subject};
 use crate::reconcile::common::object::{key_of, registry_name};
 use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::dry_run::preview::preview;
 use crate::reconcile::env::Env;
 use crate::reconcile::index::authorize::Managed;
 use crate::reconcile::schema::canonical::form_of;
 use crate::schema::Subject;
+
+/// The fields of a Schema that decide whether its version is accepted.
+const VERSION_FIELDS: [&str; 8] =
+    ["schema", "schemaFrom", "schemaType", "references", "compatibility", "metadata", "ruleSet", "override"];
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -63,7 +69,10 @@ fn decide_config(object: &Value, env: &Env) -> Result<Vec<String>, Decision> {
 async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Result<Vec<String>, Decision> {
     let schema = Schema::deserialize(&request.object).map_err(deny)?;
     let (spec, text) = (&schema.spec, schema.spec.schema.trim_start_matches('\u{feff}'));
-    if spec.schema_from.is_none() {
+    // An edit of a policy, such as to deletionPolicy: Retain, must be possible while a change is rejected.
+    let changes_version =
+        VERSION_FIELDS.iter().any(|field| request.object["spec"][field] != request.old_object["spec"][field]);
+    if spec.schema_from.is_none() && changes_version {
         form_of(spec, text, 0, env, &mut ObjectState::default())
             .await
             .map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
@@ -75,10 +84,11 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
         other => other.map_err(deny)?,
     };
     let (registry, subject) = authorize(&schema, &name, env)?;
-    let status =
+    let prediction =
         Box::pin(preview(&schema, &subject, &registry, env)).await.map_err(|it| Decision::unchecked(&it.message))?;
     // A ConfigMap or a referenced Schema may change later in the same apply.
-    verdict(status, spec.references.is_empty() && spec.schema_from.is_none(), denies_incompatible, request.dry_run)
+    let may_deny = spec.references.is_empty() && spec.schema_from.is_none() && changes_version;
+    verdict(prediction, may_deny, denies_incompatible, request.dry_run)
 }
 
 fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaRegistry, Subject), Decision> {
@@ -97,34 +107,26 @@ fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaR
 }
 
 fn verdict(
-    status: SchemaStatus,
-    is_self_contained: bool,
+    prediction: Prediction,
+    may_deny: bool,
     denies_incompatible: bool,
     is_dry_run: bool,
 ) -> Result<Vec<String>, Decision> {
-    let ready = find_condition(&status.conditions, condition::READY)
-        .ok_or_else(|| Decision::unchecked("the registry could not be read"))?;
-    let is = |reasons: &[Reason]| reasons.iter().any(|it| it.as_str() == ready.reason);
-    let message = format!("{}: {}", ready.reason, ready.message);
-    if denies_incompatible && is_self_contained && is(&[Reason::Incompatible, Reason::RefusedByEngine]) {
+    let message = format!("{}: {}", prediction.verdict.reason, prediction.verdict.message);
+    let first = match prediction.expected {
         // A denied edit gets no status, so this is the only place that offers the override block.
-        return Err(deny(format!(
-            "{message} ({})",
-            find_condition(&status.conditions, condition::COMPATIBLE).map_or("", |it| &it.message)
-        )));
-    }
-    if is_self_contained && is(&[Reason::InvalidSchema, Reason::InvalidSubject]) {
-        return Err(deny(message));
-    }
-    if find_condition(&status.conditions, condition::RECONCILING).is_some() && status.plan.is_none() {
-        return Err(Decision::unchecked(&ready.message));
-    }
-    let first = if ready.status == "True" || status.plan.is_some() {
-        status.plan.filter(|_| is_dry_run)
-    } else {
-        Some(message)
+        Expected::Incompatible if may_deny && denies_incompatible => {
+            return Err(deny(format!("{message} ({})", prediction.compatibility())));
+        }
+        Expected::Invalid if may_deny => return Err(deny(message)),
+        _ if prediction.verdict.progress == Progress::Reconciling => {
+            return Err(Decision::unchecked(&prediction.verdict.message));
+        }
+        Expected::Unchanged | Expected::Create | Expected::Update => {
+            prediction.plan.filter(|_| is_dry_run || prediction.caveat.is_some())
+        }
+        _ => Some(message),
     };
-    let advice =
-        status.advice.iter().filter(|_| status.candidate.is_some()).map(|it| format!("{}: {}", it.code, it.message));
+    let advice = prediction.advice.into_iter().flatten().map(|it| format!("{}: {}", it.code, it.message));
     Ok(first.into_iter().chain(advice).collect())
 }

@@ -3,6 +3,7 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{Reason, condition, find_condition};
+use crate::reconcile::failure::RegistryFailure;
 use crate::schema::sanitize::{self, Limit};
 
 /// The maximum length of a condition's message, in bytes.
@@ -38,6 +39,24 @@ pub enum Progress {
     Reconciling,
     /// A user has to act.
     Stalled,
+}
+
+impl Verdict {
+    pub(crate) fn new(ready: Truth, progress: Progress, reason: Reason, message: String) -> Verdict {
+        Verdict { ready, progress, reason, message, compatible: None, drifted: false }
+    }
+
+    pub(crate) fn of(failure: &RegistryFailure) -> Verdict {
+        let (progress, message) = match (failure.reason, &failure.message) {
+            (Reason::Planned, message) => {
+                (Progress::Settled, format!("management is Observe, nothing was written: {message}"))
+            }
+            (Reason::SubjectMissing, message) => (Progress::Reconciling, message.clone()),
+            (_, message) if failure.passes => (Progress::Reconciling, format!("{message}; retrying")),
+            (_, message) => (Progress::Stalled, message.clone()),
+        };
+        Verdict::new(Truth::False, progress, failure.reason, message)
+    }
 }
 
 impl Truth {

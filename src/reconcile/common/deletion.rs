@@ -1,27 +1,28 @@
-//! Carries out deletion policies: deletes a Schema's subject, or resets a SubjectConfig's settings.
+//! What the deletion policies of both kinds share: who may carry one out, and for how long it is tried.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use tokio::time::Instant;
+
 use super::object::{key_of, registry_name};
-use crate::api::{DeletionPolicy, Level, ManagedKind, Management, Reason, Schema, SubjectConfig};
-use crate::reconcile::connection::data_loss;
+use crate::api::Management;
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::subject_lock::SubjectGuard;
+use crate::reconcile::connection::writer::Writer;
 use crate::reconcile::env::Env;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::authorize::Managed;
-use crate::reconcile::index::dependencies::subject_of;
-use crate::reconcile::settings::converge as settings;
-use crate::reconcile::settings::inheritance::is_unchanged_copy;
 use crate::registry::Priority;
-use crate::registry::admin::{LEVEL, MODE, Scope, Section, Written};
 use crate::schema::Subject;
 
 /// The time for resources that are deleted together to go. Short enough for a namespace to end within a minute.
 const SHORT_WAIT: Duration = Duration::from_secs(20);
 /// The time for a registry to recover.
 const LONG_WAIT: Duration = Duration::from_secs(600);
+
+/// A resource that is deleted within this time after its registry resource still uses that connection.
+const DELETED_TOGETHER: Duration = Duration::from_secs(10);
 
 /// Why a deletion policy was not carried out.
 #[derive(Debug, thiserror::Error)]
@@ -34,6 +35,9 @@ pub enum Obstacle {
     Unable(String),
     #[error("{}", .0.message)]
     Failed(RegistryFailure),
+    /// The level that an override lowered is not restored yet. Unlike the others, `Retain` does not skip this.
+    #[error("{0}")]
+    Restoring(String),
     /// A user has to act.
     #[error("{0}")]
     Blocked(String),
@@ -52,161 +56,64 @@ impl Obstacle {
             Obstacle::Keep(_) => true,
             _ if namespace_is_terminating => waited >= SHORT_WAIT,
             Obstacle::Unable(_) => waited >= SHORT_WAIT,
-            Obstacle::Failed(_) => waited >= LONG_WAIT,
+            Obstacle::Failed(_) | Obstacle::Restoring(_) => waited >= LONG_WAIT,
             Obstacle::Blocked(_) => false,
         }
     }
 }
 
-/// Opens a session and locks the subject, even if the registry resource has just been deleted.
+/// Opens a session and locks the subject. `since` is when the deletion began; without it, the connection of a deleted
+/// registry resource is used for as long as it is kept.
 pub async fn open(
     env: &Arc<Env>,
     object: &impl Managed,
     subject: &Subject,
-) -> Result<(Session, SubjectGuard), Obstacle> {
-    let key = key_of(object).registry(object.registry_ref());
-    let connection = match env.resources.registry(&key).as_ref().and_then(|it| it.0.as_ref().ok()) {
-        Some(registry) => env.connect(registry)?,
-        None => env
-            .connections
-            .retired(&key)
-            .ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?,
+    since: Option<Instant>,
+) -> Result<(Session, Writer, SubjectGuard), Obstacle> {
+    let own = key_of(object);
+    let key = own.registry(object.registry_ref());
+    let connection = match env.with_registry(&key, |registry| env.connect(registry)) {
+        Some(connection) => connection?,
+        None => {
+            let is_terminating = env.resources.namespace(&own.namespace).is_some_and(|it| it.is_terminating);
+            let is_together = |at: &Instant| is_terminating || since.is_none_or(|since| since < *at + DELETED_TOGETHER);
+            let retired = env.connections.retired(&key).filter(|(_, at)| is_together(at));
+            retired.ok_or_else(|| Obstacle::Unable(format!("{} does not exist", registry_name(&key))))?.0
+        }
     };
     if connection.management == Management::Observe {
         return Err(Obstacle::Keep("the registry is a replica or has management: Observe".into()));
     }
-    let session = Session::open(env, connection, Priority::Change).await?;
+    let (session, writer) = Session::open(env, connection, Priority::Change).await?;
     let guard = session.lock(subject).await;
-    Ok((session, guard))
+    Ok((session, writer, guard))
 }
 
 /// Like [`open`], if the resource may carry out its policy and no other one claims the subject.
-async fn open_as_owner(
+pub async fn open_as_owner<K: Managed>(
     env: &Arc<Env>,
-    object: &impl Managed,
+    object: &K,
     subject: &Subject,
-) -> Result<(Session, SubjectGuard), Obstacle> {
+    since: Option<Instant>,
+) -> Result<(Session, Writer, SubjectGuard), Obstacle> {
     if let Some(by) = env.paused_by(object, object.registry_ref()) {
         return Err(Obstacle::Blocked(format!("{by} is paused")));
     }
     let registry = key_of(object).registry(object.registry_ref());
     env.installation.allows(&registry).map_err(|denied| Obstacle::Keep(denied.message))?;
-    let (session, guard) = open(env, object, subject).await?;
+    let (session, writer, guard) = open(env, object, subject, since).await?;
     env.authorize(&session.connection.resource, object, subject).map_err(|denied| Obstacle::Keep(denied.message))?;
-    let kind = object.request(subject).kind;
-    let stays = |key| match kind {
-        ManagedKind::Schema => env.with_schema(key, |it| it.metadata.deletion_timestamp.is_none()),
-        ManagedKind::SubjectConfig => env.with_config(key, |it| it.metadata.deletion_timestamp.is_none()),
-    };
-    let claimants = env.claimants(kind, subject.without_default_context(), &session.registry_id());
-    if claimants.iter().any(|key| stays(key) == Some(true)) {
-        return Err(Obstacle::Keep(format!("another {kind:?} claims it")));
+    let claimants = env.claimants(K::KIND, subject.without_default_context(), &session.registry_id());
+    if claimants.iter().any(|key| env.metadata(K::KIND, key).is_some_and(|it| it.deletion_timestamp.is_none())) {
+        return Err(Obstacle::Keep(format!("another {:?} claims it", K::KIND)));
     }
-    Ok((session, guard))
-}
-
-/// Deletes the subject of a Schema that was read from the API server. Returns the event message.
-pub async fn delete_subject(schema: &Schema, env: &Arc<Env>) -> Result<String, Obstacle> {
-    let status = schema.status.as_ref().filter(|status| status.observed_uid == schema.metadata.uid);
-    let (Some(applied), Some(subject)) = (status.and_then(|it| it.last_applied.as_ref()), subject_of(schema)) else {
-        return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
-    };
-    let (session, _guard) = open_as_owner(env, schema, &subject).await?;
-    let (connection, client) = (&session.connection, &session.connection.client);
-    let permanent = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
-    session.check_writable().await?;
-    let referrers = connection.track(client.referrers(&subject).await)?;
-    // This read also fails for an alias, whose deletion would delete its target.
-    let latest = connection.track(client.latest(&subject).await)?;
-    let version = match &latest {
-        Some(latest) => Some(latest.version.number()),
-        // An earlier attempt may have ended between the two deletes.
-        None if permanent => connection.track(client.highest_version(&subject).await)?,
-        None => None,
-    };
-    let Some(version) = version else { return Ok(format!("subject {:?} is already deleted", subject.as_str())) };
-    if version != applied.version
-        || latest.is_some_and(|it| it.id.0 != applied.id)
-        || !data_loss::is_intact(schema, connection).await?
-    {
-        return Err(Obstacle::Keep(format!(
-            "its latest version ({version}) is not the one that this resource applied"
-        )));
-    }
-    if !referrers.is_empty() {
-        let names: Vec<_> = referrers.iter().map(|it| format!("{it:?}")).collect();
-        return Err(Obstacle::Blocked(format!(
-            "it is referenced by {}, which must be deleted first",
-            names.join(", ")
-        )));
-    }
-    for is_permanent in [false, true].into_iter().take(1 + usize::from(permanent)) {
-        let result = client.delete_subject(&subject, is_permanent).await;
-        let is_referenced = result == Ok(Written::Referenced);
-        let action = if is_permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
-        session
-            .accepted(action, result)
-            .map_err(|it| if is_referenced { Obstacle::Unable(it.message) } else { it.into() })?;
-    }
-    // Karapace answers "not found" to an account that may not delete.
-    if connection.track(client.latest(&subject).await)?.is_some() {
-        return Err(RegistryFailure::transient(
-            Reason::AwaitingReadback,
-            "the registry still returns it; check the account's permissions".into(),
-        )
-        .into());
-    }
-    Ok(format!("{} subject {:?}", if permanent { "permanently deleted" } else { "soft-deleted" }, subject.as_str()))
-}
-
-/// Restores the inherited value of each setting that still has the declared one. Returns the event message.
-pub async fn reset_config(config: &SubjectConfig, env: &Arc<Env>) -> Result<String, Obstacle> {
-    let status = config.status.clone().unwrap_or_default();
-    let Some(subject) = status.compatibility.and(status.subject).and_then(|it| Subject::parse(&it).ok()) else {
-        return Err(Obstacle::Keep("this resource was never applied".into()));
-    };
-    let (session, _guard) = open_as_owner(env, config, &subject).await?;
-    let (client, scope) = (&session.connection.client, Scope::Subject(&subject));
-    let mut ours = settings::declared(&config.spec);
-    let mut actual = settings::read(&session, scope, &ours).await?;
-    let changed = settings::changes(&ours, &actual);
-    ours.retain(|name, _| {
-        !changed.contains_key(name) && actual.contains_key(name) && settings::is_supported(&session, name)
-    });
-    if ours.is_empty() {
-        return Err(Obstacle::Keep("no setting has the declared value".into()));
-    }
-    let message =
-        format!("reset {} of subject {:?}", ours.keys().cloned().collect::<Vec<_>>().join(", "), subject.as_str());
-    session.check_writable().await?;
-    if ours.remove(MODE).is_some() {
-        session.accepted("reset the mode", client.delete_settings(Section::Mode, scope).await)?;
-    }
-    if ours.is_empty() {
-        return Ok(message);
-    }
-    let (parent, copies) =
-        (settings::inherited(&session, &subject).await?, status.inherited_settings.unwrap_or_default());
-    actual.retain(|name, value| {
-        name != MODE
-            && settings::is_supported(&session, name)
-            && !ours.contains_key(name)
-            && !is_unchanged_copy(&copies, name, value)
-    });
-    if actual.is_empty() {
-        let level = parent.get(LEVEL).and_then(|it| it.as_str()?.parse().ok()).unwrap_or(Level::Backward);
-        settings::inherit_again(&session, &subject, level).await?;
-    } else {
-        // Deleting the config would take another client's settings with it.
-        ours.iter_mut().for_each(|(name, value)| *value = parent.get(name).cloned().unwrap_or_default());
-        session.accepted("reset the settings", client.put_settings(Section::Config, scope, &ours).await)?;
-    }
-    Ok(message)
+    Ok((session, writer, guard))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api::Reason;
 
     #[rstest::rstest]
     #[case(Obstacle::Keep(String::new()), Some(0), Some(0))]

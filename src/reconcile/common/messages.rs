@@ -23,6 +23,23 @@ pub fn registry_not_found(name: &str) -> String {
     )
 }
 
+pub fn subject_conflict_message(what: &str, owner: &str) -> String {
+    format!(
+        "{what} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
+    )
+}
+
+pub fn waiting_for_registry(name: &str) -> String {
+    format!("waiting for registry resource {name:?} to exist and admit this namespace")
+}
+
+pub fn paused_message(by: Option<&str>) -> String {
+    format!(
+        "paused: nothing is reconciled until the annotation schemaregistrar.dev/paused is removed from {}",
+        by.unwrap_or("this resource")
+    )
+}
+
 /// Converts advice into its status entry.
 pub fn advice_status(advice: &Advice) -> AdviceStatus {
     let remedy = advice.remedy.as_ref().map(|remedy| format!("; {remedy}")).unwrap_or_default();

@@ -1,32 +1,25 @@
 //! Checks whether a registry still has the versions that Schemas recorded. Reads only.
 
 use std::collections::HashMap;
-use std::time::Duration;
 
 use kube::ResourceExt;
-use tokio::time::Instant;
 
 use super::Connection;
 use super::hold::Evidence;
 use super::version_cache::PLANNED_ID;
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
 use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::common::object::{ObjectKey, is_paused, key_of};
+use crate::reconcile::common::object::{ObjectKey, is_paused};
 use crate::reconcile::env::Env;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::dependencies::subject_of;
-use crate::registry::RegistryError;
 use crate::schema::{CanonicalForm, SchemaId, Version};
-use crate::sync::lock;
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
 pub const CONCLUSIVE: usize = 2;
 
 /// The number of versions that may fail to be read before the check gives up.
 const MAX_UNREADABLE: usize = 8;
-/// With more Schemas than this, a scan serves all writes for [`RESCAN`]. One scan per write would be quadratic.
-const ALWAYS_SCANNED: usize = 500;
-const RESCAN: Duration = Duration::from_secs(1);
 
 /// The accept-identity annotation of a registry resource. Versions recorded under another value do not count.
 pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
@@ -47,11 +40,7 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
     let sources: HashMap<_, _> = (peers.iter().map(|peer| &**peer).chain([connection]))
         .map(|it| ((&*it.registry.namespace, &*it.registry.name), (it, epoch(env, &it.registry))))
         .collect();
-    let cached = lock(&connection.newest_schemas).clone().filter(|it| Instant::now() < it.0);
-    let all = match &cached {
-        Some((_, keys)) => keys.iter().filter_map(|key| env.resources.schema(key)).collect(),
-        None => env.resources.schemas(),
-    };
+    let all = env.resources.schemas();
     let recorded = all.iter().flat_map(|it| &it.0).filter_map(|schema| {
         let is_shared = schema.spec.registry_ref.kind == RegistryKind::ClusterSchemaRegistry;
         // A deletion policy may have removed the version on purpose.
@@ -63,19 +52,6 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
         Some((status.last_applied.as_ref().filter(|it| it.id != PLANNED_ID.0)?.id, schema, *source))
     });
     let mut recorded: Vec<_> = recorded.collect();
-    if cached.is_none() && all.len() > ALWAYS_SCANNED {
-        // The connection's own Schemas stay in the list, in case the other accounts fail.
-        recorded.sort_unstable_by_key(|it| std::cmp::Reverse(it.0));
-        let highest = |is_own| {
-            recorded
-                .iter()
-                .filter(move |it| (it.2.registry == connection.registry) == is_own)
-                .take(MAX_UNREADABLE)
-                .map(|it| key_of(it.1))
-        };
-        *lock(&connection.newest_schemas) =
-            Some((Instant::now() + RESCAN, highest(true).chain(highest(false)).collect()));
-    }
     let (mut lost, mut unreadable) = (0, 0);
     while lost < CONCLUSIVE
         && unreadable < MAX_UNREADABLE
@@ -101,9 +77,8 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
 pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
     let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
     let Some(applied) = status.last_applied else { return Ok(true) };
-    let (client, id) = (&connection.client, SchemaId(applied.id));
-    let stored =
-        connection.track(client.version(&subject, Version::new(applied.version).unwrap_or(Version::FIRST)).await)?;
+    let id = SchemaId(applied.id);
+    let stored = connection.version(&subject, Version::new(applied.version).unwrap_or(Version::FIRST)).await?;
     let (text, references): (_, Vec<_>) = match stored.filter(|stored| stored.id == id) {
         Some(stored) => {
             let references =
@@ -112,12 +87,7 @@ pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool,
         }
         None => {
             let references = status.references.into_iter().map(|it| (it.name, it.subject, it.version));
-            let text = match client.text_by_id(&subject, id).await {
-                // Redpanda with ACLs answers 403 for an unknown id. The version is gone, and nothing shows the id.
-                Err(RegistryError::Forbidden { .. }) => None,
-                result => connection.track(result)?,
-            };
-            (text, references.collect())
+            (connection.text_by_id(&subject, id).await?, references.collect())
         }
     };
     let Some(text) = text else { return Ok(false) };

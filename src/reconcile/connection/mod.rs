@@ -4,13 +4,17 @@ pub mod credentials;
 pub mod data_loss;
 pub mod governance;
 pub mod hold;
+pub mod late_writes;
 pub mod pool;
 pub mod profile;
+pub mod reads;
 pub mod registry_id;
 pub mod session;
+pub mod shared_check;
 pub mod subject_lock;
 pub mod trust;
 pub mod version_cache;
+pub mod writer;
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -20,6 +24,7 @@ use tokio::time::Instant;
 
 use self::hold::Hold;
 use self::registry_id::Reported;
+use self::shared_check::SharedCheck;
 use self::version_cache::VersionCache;
 use super::common::object::{ObjectKey, key_of, registry_name};
 use super::failure::RegistryFailure;
@@ -50,7 +55,8 @@ pub struct Connection {
     pub resource: SchemaRegistry,
     /// Whether `spec.global` still has to be written for the first time.
     pub global_pending: std::sync::atomic::AtomicBool,
-    pub client: Client,
+    /// Private, so that every read is tracked (`reads`) and every write is guarded (`writer`).
+    client: Client,
     /// Bounds concurrent reconciles. Each holds one permit throughout.
     pub permits: Permits,
     /// Allows one comparison at a time for this registry.
@@ -68,8 +74,8 @@ pub struct Connection {
     pub versions: VersionCache,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
-    /// The Schemas with the highest ids, and when to search for them again.
-    pub newest_schemas: Mutex<Option<(Instant, Vec<ObjectKey>)>>,
+    /// The data-loss check that concurrent writes share.
+    shared_check: Mutex<std::sync::Weak<SharedCheck>>,
     max_in_flight: usize,
     implementation: ImplementationChoice,
     state: Mutex<State>,
@@ -136,7 +142,7 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             listing: Default::default(),
-            newest_schemas: Mutex::default(),
+            shared_check: Mutex::default(),
             max_in_flight,
             implementation: spec.implementation,
             state: Mutex::new(State {
@@ -227,13 +233,13 @@ impl Connection {
     }
 
     /// Records a request's result in the breaker, and converts its error for reporting.
-    pub fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryFailure> {
+    fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryFailure> {
         self.record(&result);
         result.map_err(|error| self.describe(&error))
     }
 
     /// Records a request's result in the breaker.
-    pub fn record<T>(&self, result: &Result<T, RegistryError>) {
+    fn record<T>(&self, result: &Result<T, RegistryError>) {
         let reported = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
         state.last_response = Instant::now();
@@ -272,7 +278,7 @@ impl Connection {
     /// reported once.
     pub async fn classify(&self, failure: RegistryFailure) -> RegistryFailure {
         if failure.is_of_subject && self.reported_failure().is_none() {
-            let of_all = self.track(self.client.global().await).err();
+            let of_all = self.global().await.err();
             if of_all.is_some_and(|of_all| self.set_global_failed(of_all)) {
                 self.status_changed.notify_one();
             }
@@ -362,7 +368,9 @@ impl Connection {
     }
 
     async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
-        let server = self.client.probe_with(detection).await?;
+        let mut server = self.client.probe_with(detection).await?;
+        let product = declared_implementation(self.implementation).unwrap_or(server.implementation);
+        server.global = self.of_context(server.global, product).await?;
         let ignores_group = self.client.ignores_group(server.implementation).await?;
         self.state().ignores_group = ignores_group;
         Ok(server)

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use futures::future::BoxFuture;
 use kube::ResourceExt;
+use tokio::time::Instant;
 
 use super::Connection;
 use crate::api::{SchemaRegistry, SchemaRegistrySpec};
@@ -14,7 +15,7 @@ use crate::sync::lock;
 
 pub struct Connections {
     open: Mutex<HashMap<ObjectKey, Entry>>,
-    retired: Arc<Mutex<HashMap<ObjectKey, Arc<Connection>>>>,
+    retired: Arc<Mutex<HashMap<ObjectKey, (Arc<Connection>, Instant)>>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
 }
@@ -82,7 +83,7 @@ impl Connections {
     /// remove resources in any order.
     pub fn retire(&self, key: ObjectKey) {
         let Some(entry) = self.lock().remove(&key) else { return };
-        lock(&self.retired).insert(key.clone(), entry.connection.clone());
+        lock(&self.retired).insert(key.clone(), (entry.connection.clone(), Instant::now()));
         let retired = self.retired.clone();
         tokio::spawn(async move {
             tokio::time::sleep(std::time::Duration::from_secs(60)).await;
@@ -90,7 +91,8 @@ impl Connections {
         });
     }
 
-    pub fn retired(&self, key: &ObjectKey) -> Option<Arc<Connection>> {
+    /// The connection of a deleted resource, and the time of that deletion.
+    pub fn retired(&self, key: &ObjectKey) -> Option<(Arc<Connection>, Instant)> {
         lock(&self.retired).get(key).cloned()
     }
 
@@ -104,7 +106,8 @@ impl Connections {
         let key = key_of(resource);
         let is_of_resource = |connection: &Arc<Connection>| connection.resource.uid() == resource.uid();
         let open = self.lock().get(&key).map(|entry| entry.connection.clone());
-        open.filter(is_of_resource).or_else(|| self.retired(&key).filter(is_of_resource))
+        open.filter(is_of_resource)
+            .or_else(|| self.retired(&key).map(|(connection, _)| connection).filter(is_of_resource))
     }
 
     /// Every connection, for metrics.

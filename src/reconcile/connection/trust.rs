@@ -10,11 +10,10 @@ use crate::reconcile::failure::RegistryFailure;
 
 /// Fails, and suspends the connection, if the registry is loading.
 pub async fn check_ready(connection: &Connection) -> Result<(), RegistryFailure> {
-    match connection.client.is_loading().await {
-        Ok(false) => connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry))),
-        Ok(true) => Err(connection.suspend(Hold::Loading)),
-        Err(error) => connection.track(Err(error)),
+    if connection.is_loading().await? {
+        return Err(connection.suspend(Hold::Loading));
     }
+    connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry)))
 }
 
 /// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.

@@ -27,6 +27,8 @@ pub struct Manifests {
     pub schemas: Vec<Schema>,
     /// The ConfigMaps that `schemaFrom` may name.
     pub config_maps: Vec<ConfigMap>,
+    /// The Schemas whose spec is known to be the one in the cluster.
+    pub(crate) unedited: std::collections::HashSet<ObjectKey>,
 }
 
 type Objects<K> = Mutex<HashMap<ObjectKey, Arc<Guarded<K>>>>;
@@ -48,6 +50,10 @@ pub fn store<K: Resource>(objects: &Objects<K>, object: K) {
 impl Resources for MemoryStore {
     fn registry(&self, key: &ObjectKey) -> Option<Arc<Guarded<SchemaRegistry>>> {
         lock(&self.registries).get(key).cloned()
+    }
+
+    fn registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {
+        lock(&self.registries).values().cloned().collect()
     }
 
     fn cluster_registries(&self) -> Vec<Arc<Guarded<SchemaRegistry>>> {

@@ -2,4 +2,5 @@
 
 pub mod manifests;
 pub mod one_shot;
+pub mod prediction;
 pub mod preview;

@@ -7,6 +7,7 @@ use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 
 use super::manifests::{MemoryStore, store};
+use super::prediction::Prediction;
 use crate::api::{
     LastApplied, ManagedKind, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition,
 };
@@ -22,10 +23,12 @@ use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::schema::decision::Plan;
 use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::{schema, subject_config};
 
 pub use super::manifests::Manifests;
+
+type Predictions = HashMap<(ManagedKind, ObjectKey), Prediction>;
 
 const CONCURRENCY: usize = 16;
 
@@ -36,8 +39,7 @@ pub struct Planned {
     pub configs: Vec<SubjectConfig>,
     /// The Schemas.
     pub schemas: Vec<Schema>,
-    /// The inputs of the comparison of each changed Schema, and whether neither the registry nor the engine gave a verdict.
-    pub(crate) compared: HashMap<ObjectKey, (Arc<Work>, bool)>,
+    pub(crate) predictions: Predictions,
 }
 
 /// Two manifests claim one name or one subject. Without creation times, neither can be chosen as the owner.
@@ -70,7 +72,7 @@ pub(crate) async fn plan_with(
     assumes_ownership: bool,
     progress: &(dyn Fn() + Sync),
 ) -> Result<Planned, Duplicate> {
-    let Manifests { mut registries, mut configs, mut schemas, mut config_maps } = manifests;
+    let Manifests { mut registries, mut configs, mut schemas, mut config_maps, unedited } = manifests;
     let all = (registries.iter_mut().map(|it| &mut it.metadata))
         .chain(configs.iter_mut().map(|it| &mut it.metadata))
         .chain(schemas.iter_mut().map(|it| &mut it.metadata))
@@ -95,47 +97,54 @@ pub(crate) async fn plan_with(
     }
     for schema in &mut schemas {
         let SchemaStatus { last_applied, references, .. } = schema.status.take().unwrap_or_default();
-        schema.status = Some(SchemaStatus { last_applied, references, ..SchemaStatus::default() });
+        let observed_generation = unedited.contains(&key_of(schema)).then_some(1);
+        schema.status = Some(SchemaStatus { last_applied, references, observed_generation, ..SchemaStatus::default() });
         schema.metadata.generation = Some(1);
         let cached = schema.clone().into();
         claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
         store(&objects.schemas, cached);
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
-    stream::iter(&mut configs)
-        .for_each_concurrent(CONCURRENCY, async |config| {
-            let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
-            config.status = subject_config::status::status(&outcome.observed, &outcome.plan, &outcome.before);
-            store(&objects.configs, config.clone());
-            progress();
-        })
-        .await;
-    let compared = plan_schemas(&mut schemas, &objects, &env, progress).await;
-    Ok(Planned { configs, schemas, compared })
+    let plan_config = |config| async {
+        let config: &mut SubjectConfig = config;
+        let outcome = subject_config::drive::drive(config, &env, &mut ObjectState::default()).await;
+        config.status = subject_config::status::status(&outcome);
+        store(&objects.configs, config.clone());
+        progress();
+        ((ManagedKind::SubjectConfig, key_of(config)), Prediction::of_config(&outcome, config.status.as_ref()))
+    };
+    let mut predictions: Predictions =
+        stream::iter(&mut configs).map(plan_config).buffer_unordered(CONCURRENCY).collect().await;
+    predictions.extend(plan_schemas(&mut schemas, &unedited, &objects, &env, progress).await);
+    Ok(Planned { configs, schemas, predictions })
 }
 
 /// Repeats the Schemas that wait for another one. Adopting a version and following a reference take a pass each, so it
 /// stops after two passes without progress.
 async fn plan_schemas(
     schemas: &mut [Schema],
+    unedited: &std::collections::HashSet<ObjectKey>,
     objects: &MemoryStore,
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
-) -> HashMap<ObjectKey, (Arc<Work>, bool)> {
-    let (mut waiting, mut compared, mut idle): (Vec<&mut Schema>, _, _) =
+) -> Predictions {
+    let (mut waiting, mut predictions, mut idle): (Vec<&mut Schema>, _, _) =
         (schemas.iter_mut().collect(), HashMap::new(), 0);
     while idle < 2 {
         idle += 1;
         let drive = |schema| async move {
             let schema: &mut Schema = schema;
-            (schema::drive::drive(schema, env, &mut ObjectState::default()).await, schema)
+            let mut state = ObjectState::<SchemaState>::default();
+            // Without a base revision, any manifest may have been edited.
+            state.own.has_pending_edit = env.assumes_ownership && !unedited.contains(&key_of(schema));
+            (schema::drive::drive(schema, env, &mut state).await, schema)
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);
         while let Some((outcome, schema)) = pass.next().await {
             schema.status = schema::report::status::status(&outcome.observed, &outcome.plan, &outcome.before);
             store(&objects.schemas, as_applied(schema.clone(), &outcome).into());
-            let is_unverified = matches!(outcome.plan, Plan::Planned(_)) && outcome.observed.is_unverified();
-            compared.extend(outcome.compared.map(|it| (key_of(schema), (it, is_unverified))));
+            predictions
+                .insert((ManagedKind::Schema, key_of(schema)), Prediction::of_schema(&outcome, schema.status.as_ref()));
             let inputs = &outcome.observed.inputs;
             if inputs.is_following()
                 || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
@@ -147,7 +156,7 @@ async fn plan_schemas(
             }
         }
     }
-    compared
+    predictions
 }
 
 /// A Schema as its dependents would see it once its plan is carried out.

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::api::{ManagedKind, Schema, SchemaRegistry, SchemaStatus};
+use super::prediction::Prediction;
+use crate::api::{ManagedKind, Schema, SchemaRegistry};
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::env::{Env, RunMode};
@@ -11,13 +12,13 @@ use crate::reconcile::schema::drive;
 use crate::reconcile::schema::report::status;
 use crate::schema::Subject;
 
-/// The status that the Schema would get under `management: Observe`.
+/// What the operator would do with the Schema.
 pub async fn preview(
     schema: &Schema,
     subject: &Subject,
     registry: &SchemaRegistry,
     live: &Env,
-) -> Result<SchemaStatus, RegistryFailure> {
+) -> Result<Prediction, RegistryFailure> {
     let connection = live.connect(registry)?.read_only().await?;
     let env = Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot));
     for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {
@@ -29,5 +30,5 @@ pub async fn preview(
     let own = env.schema_claimant(&schema.clone().into());
     env.index().schemas.set(own);
     let outcome = drive::drive(schema, &env, &mut ObjectState::default()).await;
-    Ok(status::status(&outcome.observed, &outcome.plan, &outcome.before).unwrap_or_default())
+    Ok(Prediction::of_schema(&outcome, status::status(&outcome.observed, &outcome.plan, &outcome.before).as_ref()))
 }

@@ -11,8 +11,7 @@ pub(crate) async fn version_of(
     subject: &Subject,
     version: Version,
 ) -> Result<Result<Option<Stored>, String>, RegistryFailure> {
-    let result = connection.client.version(subject, version).await;
-    readable(connection.track(result), || format!("version {version} of subject {}", subject.shown()))
+    readable(connection.version(subject, version).await, || format!("version {version} of subject {}", subject.shown()))
 }
 
 /// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.

@@ -67,28 +67,37 @@ impl Texts {
     }
 }
 
-/// Reads the live versions of a subject. `metadata` is the candidate's, which may select its compatibility group.
+/// What selects the versions that a candidate is compared with, besides the current settings.
+#[derive(Clone, Copy, Default)]
+pub struct Selection<'a> {
+    /// The candidate's metadata, which may name its compatibility group.
+    pub metadata: Option<&'a serde_json::Value>,
+    /// The settings that a dry run would write first.
+    pub planned: Option<&'a Settings>,
+}
+
+/// Reads the live versions of a subject.
 pub async fn read(
     session: &Session,
     subject: &Subject,
-    metadata: Option<&serde_json::Value>,
+    selection: Selection<'_>,
     texts: &mut Texts,
 ) -> Result<History, RegistryFailure> {
-    let live = session.connection.track(session.connection.client.versions(subject).await)?;
-    read_listed(session, subject, metadata, &live, texts).await
+    let live = session.connection.versions(subject).await?;
+    read_listed(session, subject, selection, &live, texts).await
 }
 
 /// Reads the given versions, which are listed oldest first.
 pub async fn read_listed(
     session: &Session,
     subject: &Subject,
-    metadata: Option<&serde_json::Value>,
+    selection: Selection<'_>,
     live: &[Version],
     texts: &mut Texts,
 ) -> Result<History, RegistryFailure> {
     let connection = &session.connection;
-    let mut settings = connection.track(connection.client.effective_settings(subject).await)?;
-    settings.extend(session.planned_settings(subject));
+    let mut settings = connection.effective_settings(subject).await?;
+    settings.extend(selection.planned.cloned().unwrap_or_default());
     let comparison = Comparison::of(&settings);
     texts.versions.retain(|version, _| live.contains(version));
     let mut bytes = 0;
@@ -107,7 +116,7 @@ pub async fn read_listed(
         texts.forget();
     }
     if let Some(group) = &comparison.group {
-        keep_group(&mut versions, group, &settings, metadata);
+        keep_group(&mut versions, group, &settings, selection.metadata);
     }
     let policy = if comparison.is_lenient { Policy::Lenient } else { Policy::Strict };
     Ok(History { policy, versions, labels: BTreeMap::new() })

@@ -97,8 +97,9 @@ async fn referent(
         return Ok(Ok(Some(replacement.clone())));
     }
     let Some(version) = reference.version else {
-        let latest = connection.client.latest(&subject).await;
-        return readable(connection.track(latest), || format!("the latest version of subject {}", subject.shown()));
+        return readable(connection.latest(&subject).await, || {
+            format!("the latest version of subject {}", subject.shown())
+        });
     };
     if let Some(stored) = connection.versions.get(&subject, version) {
         return Ok(Ok(Some(stored)));

@@ -7,7 +7,6 @@ use tokio::time::Instant;
 use super::canonical::{references_of, with_references};
 use super::report::status::is_converged;
 use crate::api::{Follow, ManagedKind, RECONCILE_ANNOTATION, Schema};
-use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::{Connection, Listing};
 use crate::reconcile::env::Env;
@@ -23,7 +22,7 @@ const PAGE: usize = 256;
 /// For how long a listing counts as current.
 const MAX_AGE: Duration = Duration::from_secs(30);
 
-/// Succeeds if the status is still true. A level changed on the subject itself is found by a later drift check.
+/// Succeeds if the status is still true. A level changed on the subject itself is found by the first drift check.
 pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     let (key, subject) = (key_of(schema), subject_of(schema)?);
     let status = schema.status.as_ref().filter(|it| is_converged(schema) && it.observed_uid == schema.metadata.uid)?;
@@ -60,7 +59,7 @@ async fn list(connection: &Connection, env: &Env) -> (Instant, Listing) {
     let (mut all, mut offset, mut limit) = (Listing::new(), 0, PAGE);
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
     while count >= MIN_SCHEMAS && offset < count * 10 {
-        match connection.client.latest_page(context_of(&connection.resource.spec), offset, limit).await {
+        match connection.latest_page(offset, limit).await {
             Ok(page) if !page.is_empty() => {
                 offset += page.len();
                 all.extend(

@@ -27,6 +27,8 @@ pub enum Plan {
     PlannedLevel(Level),
     /// Register the latest version again, normalized.
     Normalize,
+    /// Record the level in `status.override`, which must precede [`Plan::Override`].
+    RecordOverride,
     /// Register an incompatible change under `spec.override`.
     Override(Change),
     /// Retry later.
@@ -79,6 +81,8 @@ pub enum Wait {
     RegistryNotFound,
     /// The registry is unavailable.
     RegistryAway(RegistryFailure),
+    /// A write of the level, or its read-back.
+    Level(RegistryFailure),
     /// A ConfigMap or a reference.
     Input(InputError),
     /// Confirmation that the subject has lost its latest version.
@@ -197,6 +201,13 @@ pub enum RevertHindrance {
     CannotMakeLatest,
     /// The hourly limit on reverts was reached.
     TooOften,
+}
+
+impl Plan {
+    /// Whether it asks for a step instead of being a result.
+    pub(crate) fn is_step(&self) -> bool {
+        matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::RecordOverride | Plan::Override(_))
+    }
 }
 
 impl Change {

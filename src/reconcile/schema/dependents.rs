@@ -60,9 +60,10 @@ fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Que
 async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, RegistryFailure> {
     let session = &target.session;
     let history = if query.level.is_transitive() {
-        history::read(session, &query.subject, None, &mut Texts::default()).await?
+        history::read(session, &query.subject, Default::default(), &mut Texts::default()).await?
     } else {
-        history::read_listed(session, &query.subject, None, &[query.version], &mut Texts::default()).await?
+        history::read_listed(session, &query.subject, Default::default(), &[query.version], &mut Texts::default())
+            .await?
     };
     let Some(dependent) = history.stored(query.version).cloned() else { return Ok(None) };
     let candidate = target.as_stored();

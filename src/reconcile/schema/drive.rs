@@ -1,55 +1,29 @@
 //! The observe, plan and apply loop for one Schema.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use super::decision::{InSync, Plan, Step};
+use tokio::time::Instant;
+
+use super::apply::Application;
+use super::decision::{Change, InSync, Plan, Step};
 use super::observe::{self, normalize};
-use super::observed::{Observed, RegistryView};
+use super::observed::{Evaluation, Observed};
+use super::plan::plan;
 use super::report::status;
-use super::state::SchemaState;
-use super::{apply, dependents, evaluate, overrides, plan, target, timeouts};
-use crate::api::{Reason, Schema, SchemaStatus};
+use super::state::{Journal, SchemaState};
+use super::target::Target;
+use super::update::Update;
+use super::{dependents, evaluate, overrides, timeouts};
+use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::common::written::newest;
+use crate::reconcile::connection::shared_check::SharedCheck;
 use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
 use crate::registry::Stored;
 use crate::schema::Version;
 
 /// The step limit of one reconcile: set the level, evaluate, check, register. Anything further is requeued.
 const STEPS: usize = 4;
-
-/// Evaluates an in-sync schema against its predecessors, once per generation, level and version list. This covers
-/// adopted subjects and deleted versions. After an error, the next reconcile retries.
-async fn evaluate_in_sync(
-    why: InSync,
-    observed: &mut Observed,
-    before: &SchemaStatus,
-    target: &target::Target,
-    state: &mut ObjectState<SchemaState>,
-) {
-    let Some(reading) = observed.reading() else { return };
-    let Some(latest) = reading.latest.as_ref().filter(|_| why != InSync::Superseded) else { return };
-    let previous = before.compatibility.as_ref();
-    let is_reported = before.observed_generation == Some(observed.generation)
-        && status::has_applied(before, observed)
-        && before.latest_version == Some(latest.version.number())
-        && previous.is_some_and(|previous| previous.level == Some(reading.level.level))
-        && (latest.version == Version::FIRST || previous.is_some_and(|previous| previous.levels.is_some()));
-    let live = if latest.version == Version::FIRST { Ok(Vec::new()) } else { target.versions().await };
-    let Ok(live) = live else { return };
-    let is_same = state.own.came_after.replace(live.clone()).is_none_or(|before| before == live);
-    if observed.judged.is_none() && !(is_reported && is_same) {
-        observed.judged = evaluate::evaluate_latest(observed, target, state, latest.version).await.ok();
-    }
-}
-
-/// False if the Schema was edited, deleted, paused or denied during this reconcile.
-fn is_current(schema: &Schema, env: &Arc<Env>, target: &target::Target) -> bool {
-    env.is_current(schema, &target.session.connection)
-        && env.authorize(&target.session.connection.resource, schema, &target.subject).is_ok()
-}
 
 /// The result of one reconcile, ready to be reported.
 pub struct Outcome {
@@ -57,94 +31,120 @@ pub struct Outcome {
     pub before: SchemaStatus,
     pub observed: Observed,
     pub plan: Plan,
-    pub effect: apply::Effect,
+    /// A write that has been read back.
+    pub registered: Option<Change>,
     /// The inputs of the comparison, in a dry run.
     pub compared: Option<Arc<evaluate::Work>>,
+    /// Held until the status is written, so that the writes in progress until then can share it.
+    pub check: Option<Arc<SharedCheck>>,
 }
 
 /// Brings the subject in line with the resource. Releases the subject lock and the connection permit on return.
 pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Outcome {
-    let version = schema.metadata.resource_version.as_deref();
-    let before = newest(schema.status.as_ref(), version, state.own.written.as_ref());
+    let before =
+        newest(schema.status.as_ref(), schema.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
     state.own.record_rejection(&before);
-    let recovered = if env.mode == RunMode::OneShot { Ok(()) } else { overrides::recover(schema, &before, env).await };
-    let observe::Observation { mut observed, target } = observe::observe(schema, &before, env, state).await;
-    observed.inputs.error_age = state.own.input_error_age(observed.inputs.error.as_ref(), tokio::time::Instant::now());
-    if env.mode == RunMode::OneShot {
-        observed.inputs.error_age = Duration::MAX;
-        (observed.missing, observed.grace_left) = (None, None);
-    }
-    match (recovered, &mut observed.settings.override_record) {
-        (Err(obstacle), _) => {
-            let message = format!("cannot restore the level after spec.override: {obstacle}");
-            observed.registry = RegistryView::Away(RegistryFailure::transient(Reason::NotHeld, message));
+    let restoring = overrides::recover(schema, &before, env, &mut state.own).await.err();
+    let (mut observed, opened) = observe::observe(schema, &before, restoring, env, state).await;
+    let Some((target, mut writer)) = opened else {
+        return Outcome { before, plan: plan(&observed), observed, registered: None, compared: None, check: None };
+    };
+    let (state, mut steps) = (&mut state.own, 0);
+    let plan = loop {
+        observed.update(Update::Attempts(state.failed(&observed, Instant::now()), state.unread_write.is_some()));
+        let plan = plan(&observed);
+        // A version is reported before the next one is registered.
+        let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
+        if !plan.is_step() || plan == Plan::RecordOverride || is_second_write || steps == STEPS {
+            break plan;
         }
-        (Ok(()), Some(record)) => (record.restore_level, record.inherited) = (None, None),
-        (Ok(()), None) => {}
-    }
-    let mut effect = apply::Effect::None;
-    let mut plan = plan::plan(&observed);
-    for _ in 0..STEPS {
-        let (Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize, Some(target)) = (&plan, &target)
-        else {
-            break;
-        };
-        if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_))) && !is_current(schema, env, target) {
-            plan = Plan::Keep;
-            break;
+        if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_)))
+            && !target.session.may_write(schema, &target.subject)
+        {
+            break Plan::Keep;
         }
-        if let Plan::Override(_) = plan {
-            if let Err(denied) = overrides::check_allowed(schema, &target.session) {
-                plan = Plan::Blocked(crate::reconcile::schema::decision::Blocked::RegistryTrouble(denied));
-                break;
-            }
-            observed.settings.override_record = overrides::journal(&observed);
-            if observed.settings.override_record != before.last_override {
-                break;
-            }
+        steps += 1;
+        let step =
+            Application { schema, before: &before, observed: &observed, target: &target, writer: &mut writer, state };
+        for update in step.apply(&plan).await {
+            observed.update(update);
         }
-        let done = apply::apply(&plan, &mut observed, target, state).await;
-        if done != apply::Effect::None {
-            effect = done;
-        }
-        plan = plan::plan(&observed);
-        if effect != apply::Effect::None && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_)) {
-            break;
-        }
+    };
+    if plan == Plan::RecordOverride {
+        state.journal = Journal::Closed;
     }
-    if let Some(target) = &target {
-        timeouts::count(&target.timed_out, &observed, &plan, &mut state.own);
-    }
-    // Emit the event once the read-back confirms the write.
-    if let (apply::Effect::None, Some(change)) = (effect, state.own.shown.take()) {
-        effect = apply::Effect::Registered(change);
-    }
-    if let (Plan::InSync(why), Some(target)) = (&plan, &target) {
-        state.own.has_pending_edit = false;
-        evaluate_in_sync(*why, &mut observed, &before, target, state).await;
-        if effect != apply::Effect::None {
-            // Only advice is at stake, and the next reconcile derives it again.
-            let _ = normalize::observe(&mut observed, target, false).await;
-        }
-    }
-    if let (Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_), Some(target)) = (&plan, &target) {
-        observed.inputs.broken_dependents =
-            dependents::broken(schema, &observed, target, &mut state.own.dependents).await.ok();
+    timeouts::count(&target.timed_out, &observed, &plan, state);
+    let registered = state.shown.take();
+    for update in review(schema, &before, &observed, (&plan, registered), &target, state).await {
+        observed.update(update);
     }
     // The form is as large as the text. For a ConfigMap it also shows whether the text changed.
-    if matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none() {
-        state.own.form = None;
-    }
+    state.form.take_if(|_| matches!(plan, Plan::InSync(_)) && schema.spec.schema_from.is_none());
     // Versions stay cached only while a change is pending.
     if observed.judged.is_none() {
-        state.own.texts.forget();
+        state.texts.forget();
     }
-    let target = target.filter(|_| env.mode == RunMode::OneShot);
-    if let (Plan::Planned(_), Some(target)) = (&plan, &target) {
-        publish_planned(&observed, target);
+    if matches!(plan, Plan::Planned(_)) && env.mode == RunMode::OneShot {
+        publish_planned(&observed, &target);
     }
-    Outcome { before, observed, plan, effect, compared: target.and_then(|it| it.compared.into_inner()) }
+    Outcome {
+        before,
+        observed,
+        plan,
+        registered,
+        compared: target.compared.into_inner().filter(|_| env.mode == RunMode::OneShot),
+        check: writer.into_check(),
+    }
+}
+
+/// Reads what only the report needs. After an error, the next reconcile retries.
+async fn review(
+    schema: &Schema,
+    before: &SchemaStatus,
+    observed: &Observed,
+    (plan, registered): (&Plan, Option<Change>),
+    target: &Target,
+    state: &mut SchemaState,
+) -> Vec<Update> {
+    let mut updates = Vec::new();
+    if let Plan::InSync(why) = plan {
+        state.has_pending_edit = false;
+        if *why != InSync::Superseded {
+            updates
+                .extend(evaluate_in_sync(observed, before, target, state).await.map(|it| Update::Evaluation(it, None)));
+        }
+        if registered.is_some() {
+            updates.extend(normalize::observe(observed, target, false).await);
+        }
+    }
+    if let Plan::InSync(_) | Plan::Planned(_) | Plan::Refused(_) = plan {
+        updates
+            .extend(dependents::broken(schema, observed, target, &mut state.dependents).await.map(Update::Dependents));
+    }
+    updates
+}
+
+/// Evaluates an in-sync schema against its predecessors, once per generation, level and version list. This covers
+/// adopted subjects and deleted versions.
+async fn evaluate_in_sync(
+    observed: &Observed,
+    before: &SchemaStatus,
+    target: &Target,
+    state: &mut SchemaState,
+) -> Option<Evaluation> {
+    let (latest, previous) = (observed.latest()?.version, before.compatibility.as_ref());
+    let is_reported = before.observed_generation == Some(observed.generation)
+        && status::has_applied(before, observed)
+        && before.latest_version == Some(latest.number())
+        && previous
+            .is_some_and(|it| it.level == observed.known_level() && (latest == Version::FIRST || it.levels.is_some()));
+    let live = if latest == Version::FIRST { Vec::new() } else { target.versions().await.ok()? };
+    let is_same = state.came_after.replace(live.clone()).is_none_or(|before| before == live);
+    if observed.judged.is_some() || (is_reported && is_same) {
+        return None;
+    }
+    evaluate::evaluate_latest(observed, target, state, latest).await.ok()
 }
 
 /// The number that a pending change is expected to get.
@@ -153,9 +153,13 @@ pub fn next_version(observed: &Observed) -> Version {
 }
 
 /// Lets the other Schemas of a dry run reference this one's next version.
-fn publish_planned(observed: &Observed, target: &target::Target) {
+fn publish_planned(observed: &Observed, target: &Target) {
     let stored = Stored { version: next_version(observed), ..target.as_stored() };
     let (env, id) = (&target.session.env, target.session.registry_id());
     let all = env.connections.all();
     all.iter().filter(|it| env.registry_id(&it.resource).is_same(&id)).for_each(|it| it.versions.plan(stored.clone()));
 }
+
+#[cfg(test)]
+#[path = "timer_tests.rs"]
+mod tests;

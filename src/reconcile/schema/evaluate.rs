@@ -1,6 +1,6 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
-use super::observed::{EngineAnswer, Evaluation, Explained, Observed};
+use super::observed::{Declarer, EngineAnswer, Evaluation, Explained, Observed};
 use super::state::{EvaluationKey, SchemaState};
 use super::target::Target;
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
@@ -11,7 +11,6 @@ use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 use crate::compat::verdicts::Past;
-use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::connection::profile::choose;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::references::{Named, borrowed};
@@ -26,30 +25,47 @@ const MAX_HINTS: usize = 20;
 /// Advice that applies under any registry's rules.
 const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
-/// Evaluates the candidate against the live versions.
+/// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
+/// Also returns the one that fails.
 pub async fn evaluate(
     observed: &Observed,
     target: &Target,
-    state: &mut ObjectState<SchemaState>,
+    state: &mut SchemaState,
+) -> Result<(Evaluation, Option<(Level, Declarer)>), RegistryFailure> {
+    let enforced = observed.known_level().unwrap_or(Level::None);
+    for required in observed.settings.required.iter().filter(|(level, _)| !enforced.implies(*level)) {
+        let evaluation = evaluate_at((required.0, true), observed, target, state).await?;
+        if evaluation.answer != EngineAnswer::Compatible {
+            return Ok((evaluation, Some(required.clone())));
+        }
+    }
+    Ok((evaluate_at((level(observed), false), observed, target, state).await?, None))
+}
+
+/// `is_required` says that the level is one that only the operator enforces.
+async fn evaluate_at(
+    (level, is_required): (Level, bool),
+    observed: &Observed,
+    target: &Target,
+    state: &mut SchemaState,
 ) -> Result<Evaluation, RegistryFailure> {
-    let history =
-        history::read(&target.session, &target.subject, target.contract.get("metadata"), &mut state.own.texts).await?;
+    let history = history::read(&target.session, &target.subject, target.selection(), &mut state.texts).await?;
     let cache_key = EvaluationKey {
         candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
         history: history.key(),
-        level: level(observed),
+        level,
         policy: history.policy,
-        is_required: observed.settings.required_by.is_some(),
+        is_required,
         profile: profile(target).name,
     };
     // A rejected change is reconciled on every drift tick, so its result is cached.
-    if let Some((asked, evaluation)) = &state.own.judged
+    if let Some((asked, evaluation)) = &state.judged
         && *asked == cache_key
     {
         return Ok(evaluation.clone());
     }
-    let evaluation = compare(observed, target, history, Reading::New).await?;
-    state.own.judged = Some((cache_key, evaluation.clone()));
+    let evaluation = compare((level, is_required), observed, target, history, Reading::New).await?;
+    state.judged = Some((cache_key, evaluation.clone()));
     Ok(evaluation)
 }
 
@@ -66,21 +82,20 @@ fn profile(target: &Target) -> &'static Profile {
 pub async fn evaluate_latest(
     observed: &Observed,
     target: &Target,
-    state: &mut ObjectState<SchemaState>,
+    state: &mut SchemaState,
     latest: Version,
 ) -> Result<Evaluation, RegistryFailure> {
     let history = if latest == Version::FIRST {
         History::default()
     } else {
-        history::read(&target.session, &target.subject, target.contract.get("metadata"), &mut state.own.texts)
-            .await?
-            .before(latest)
+        history::read(&target.session, &target.subject, target.selection(), &mut state.texts).await?.before(latest)
     };
-    state.own.texts.forget();
-    compare(observed, target, history, Reading::Stored).await
+    state.texts.forget();
+    compare((level(observed), false), observed, target, history, Reading::Stored).await
 }
 
 async fn compare(
+    (level, is_required): (Level, bool),
     observed: &Observed,
     target: &Target,
     history: History,
@@ -88,7 +103,7 @@ async fn compare(
 ) -> Result<Evaluation, RegistryFailure> {
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
-    let has_same_text = observed.reading().and_then(|it| it.latest.as_ref()).is_some_and(|latest| latest.has_same_text);
+    let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
     let bump = advice::reference_bump(&changed).filter(|_| has_same_text && reading == Reading::New);
     // Apicurio accepts any change inside a referenced schema, so its verdict cannot be relied on for one.
     let is_unchecked = !changed.is_empty() && target.session.server.implementation == Implementation::Apicurio;
@@ -98,12 +113,8 @@ async fn compare(
         text: target.candidate.text.clone(),
         reading,
         history,
-        level: level(observed),
-        profile: if is_unchecked || observed.settings.required_by.is_some() {
-            profile_or_confluent(target)
-        } else {
-            profile(target)
-        },
+        level,
+        profile: if is_unchecked || is_required { profile_or_confluent(target) } else { profile(target) },
         is_key: target.is_key,
     };
     let work = std::sync::Arc::new(work);

@@ -128,17 +128,26 @@ pub struct SettingsState {
     pub(crate) required_by: Option<Declarer>,
     /// `spec.compatibility`, if it has to be written.
     pub(crate) level_due: Option<Level>,
-    /// Why it could not be written.
+    /// The request that writes it.
+    pub(crate) level_step: Option<crate::reconcile::settings::goal::Step>,
+    /// Why it cannot be written.
     pub(crate) level_error: Option<RegistryFailure>,
     pub(crate) inheritance: Option<Inheritance>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
+    pub(crate) normalize_advice: Vec<AdviceStatus>,
     pub(crate) is_replica: bool,
     pub(crate) requested_override: Option<Override>,
     /// Whether the registry rejected this generation even at NONE.
     pub(crate) override_failed: bool,
-    /// The next `status.override`.
+    /// Why `spec.override` may not be used.
+    pub(crate) override_denied: Option<RegistryFailure>,
+    /// The current `status.override`.
     pub(crate) override_record: Option<OverrideStatus>,
+    /// Why the level that an override lowered is not known to be restored.
+    pub(crate) restoring: Option<RegistryFailure>,
+    /// Why a dry run cannot predict the registry's answer.
+    pub(crate) caveat: Option<&'static str>,
     pub(crate) advice: Vec<AdviceStatus>,
 }
 
@@ -175,6 +184,7 @@ pub struct Inputs {
     pub(crate) times_out: bool,
     /// The time until it is sent again all the same. None if it never is.
     pub(crate) timeout_pause: Option<Duration>,
+    pub(crate) has_unsupported_draft: bool,
     /// The format as which the registry has, or would store, the same text.
     pub(crate) type_clash: Option<SchemaType>,
     /// None if the dependents were not evaluated.
@@ -389,6 +399,11 @@ impl Inputs {
 }
 
 impl Latest {
+    /// Whether the registry takes it for the spec.
+    pub(crate) fn is_spec(&self) -> bool {
+        self.sameness != Sameness::Other
+    }
+
     /// The `lastApplied` record for this version.
     pub fn applied(&self, fingerprint: Fingerprint) -> Applied {
         Applied { fingerprint, version: self.version, id: self.id, stored: self.stored.clone() }
@@ -454,6 +469,21 @@ impl Observed {
             self.spec.fingerprint.as_ref().ok()?.as_str(),
             applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?.as_str(),
         ))
+    }
+
+    /// The record that must be in status before an override lowers the level.
+    pub(crate) fn override_journal(&self) -> Option<OverrideStatus> {
+        Some(OverrideStatus {
+            request: self.settings.requested_override.clone()?,
+            version: None,
+            restore_level: Some(self.known_level()?),
+            inherited: Some(self.reading()?.level.own.is_none()),
+        })
+    }
+
+    /// The latest version, if the subject was read and has one.
+    pub(crate) fn latest(&self) -> Option<&Latest> {
+        self.reading()?.latest.as_ref()
     }
 
     /// Whether an override names the spec, by the current algorithm or the former one.

@@ -1,19 +1,25 @@
-//! Registers one incompatible change by setting the subject's level to NONE for the duration of the request.
+//! Lowers a subject's level to NONE for one register request, and restores it.
 //!
-//! One reconcile writes the level to `status.override`. Only a reconcile that finds it there lowers the level, and every
-//! reconcile restores it first, so a crash in between cannot leave the subject unprotected.
+//! One reconcile records the level in `status.override`. Only a later one that finds it there lowers the level. The
+//! record stays until reads confirm the level and no request can still arrive, so neither a crash nor a timeout leaves
+//! the subject unprotected.
 
 use std::sync::Arc;
 
-use super::observed::Observed;
-use super::target::Target;
+use super::state::{Journal, SchemaState};
 use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
-use crate::reconcile::common::deletion::{self, Obstacle};
+use crate::reconcile::common::deletion;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::session::Session;
-use crate::reconcile::env::Env;
+use crate::reconcile::connection::writer::Writer;
+use crate::reconcile::env::{Env, RunMode};
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::settings::converge as settings;
+use crate::reconcile::settings::found::only_level;
+use crate::reconcile::settings::goal::Goal;
+use crate::reconcile::settings::plan::Decision;
+use crate::reconcile::settings::task::Task;
+use crate::reconcile::settings::tracker::Tracker;
+use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
 /// The record of an override that may have lowered the level.
@@ -21,56 +27,90 @@ pub fn in_progress(status: &SchemaStatus) -> Option<&OverrideStatus> {
     status.last_override.as_ref().filter(|it| it.restore_level.is_some())
 }
 
-/// The record that must be in status before the level is lowered.
-pub fn journal(observed: &Observed) -> Option<OverrideStatus> {
-    Some(OverrideStatus {
-        request: observed.settings.requested_override.clone()?,
-        version: None,
-        restore_level: Some(observed.known_level()?),
-        inherited: Some(observed.reading()?.level.own.is_none()),
-    })
-}
+pub const FOREIGN_LEVEL: &str =
+    "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
 
 /// Without a ClusterSchemaRegistry's rule that grants it, a team cannot override another namespace's level.
-pub fn check_allowed(schema: &Schema, session: &Session) -> Result<(), RegistryFailure> {
-    let (env, key, connection) = (&session.env, key_of(schema), &session.connection);
-    let is_granted = connection.registry.is_cluster_scoped() || session.registry_id().is_governed();
-    if is_granted || env.config_of(&key).is_none_or(|config| config.namespace == key.namespace) {
-        return Ok(());
-    }
-    let message = "spec.override cannot bypass a SubjectConfig in another namespace; ask its owner to change the level";
-    Err(RegistryFailure::permanent(Reason::AccessDenied, message.to_owned()))
+pub fn denial(schema: &Schema, session: &Session) -> Option<RegistryFailure> {
+    let key = key_of(schema);
+    schema.spec.breaking_change.as_ref()?;
+    session.env.config_of(&key).filter(|config| config.namespace != key.namespace)?;
+    let is_granted = session.connection.registry.is_cluster_scoped() || session.registry_id().is_governed();
+    (!is_granted).then(|| RegistryFailure::permanent(Reason::AccessDenied, FOREIGN_LEVEL.to_owned()))
 }
 
-pub async fn lower(target: &Target, record: &OverrideStatus) -> Result<(), RegistryFailure> {
-    let (session, connection) = (&target.session, &target.session.connection);
+/// Returns whether it wrote the level. The register request that follows is the read-back.
+pub async fn lower(
+    session: &Session,
+    subject: &Subject,
+    record: &OverrideStatus,
+    writer: &mut Writer,
+    tracker: &mut Tracker,
+) -> Result<bool, RegistryFailure> {
     if record.restore_level == Some(Level::None) {
-        return Ok(());
+        return Ok(false);
     }
-    session.check_writable().await?;
-    // On Confluent a new subject config hides the inherited settings.
-    let others = connection.track(connection.client.effective_settings(&target.subject).await)?;
-    settings::put_level(session, &target.subject, Level::None, others).await
-}
-
-pub async fn restore(session: &Session, subject: &Subject, record: &OverrideStatus) -> Result<(), RegistryFailure> {
-    match record.restore_level {
-        None | Some(Level::None) => Ok(()),
-        Some(level) if record.inherited == Some(true) => settings::inherit_again(session, subject, level).await,
-        Some(level) => settings::put_level(session, subject, level, Default::default()).await,
+    let task = Task { session, scope: Scope::Subject(subject), goal: Goal::Declared(only_level(Level::None), None) };
+    let assessment = task.assess(tracker).await?;
+    match &assessment.decision {
+        Decision::Write(step) if task.apply(step, writer, tracker).await? => Ok(true),
+        _ => task.obstacle(&assessment).map_or(Ok(false), Err),
     }
 }
 
-/// Restores a level that an earlier reconcile left at NONE, even if the resource is now paused, invalid or denied.
-pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>) -> Result<(), Obstacle> {
-    let record = in_progress(status).filter(|_| status.observed_uid == schema.metadata.uid);
-    let (Some(record), Some(Ok(subject))) = (record, status.subject.as_deref().map(Subject::parse)) else {
+/// Succeeds once the record may leave status. `was_lowered` says that the registry has just accepted NONE.
+pub async fn restore(
+    session: &Session,
+    subject: &Subject,
+    record: &OverrideStatus,
+    was_lowered: bool,
+    writer: &mut Writer,
+    state: &mut SchemaState,
+) -> Result<(), RegistryFailure> {
+    if let Some(level) = record.restore_level.filter(|level| *level != Level::None) {
+        let goal = Goal::Restored { level, was_inherited: record.inherited == Some(true) };
+        let (task, late_writes) = (Task { session, scope: Scope::Subject(subject), goal }, &session.env.late_writes);
+        let result = async {
+            let assessment = task.assess(&mut state.settings).await?;
+            // A node that lags does not show NONE yet.
+            if state.journal == Journal::Inherited || (was_lowered && assessment.changes.config.is_none()) {
+                late_writes.expect(subject.as_str());
+                state.journal = Journal::Open;
+            }
+            task.converge(assessment, writer, &mut state.settings).await
+        };
+        result.await.map_err(|failure| not_restored(level, &failure.message))?;
+        if late_writes.is_expected(subject.as_str()) {
+            let message = format!("spec.override was interrupted; confirming for 30 s that the level stays {level}");
+            return Err(RegistryFailure::transient(Reason::AwaitingReadback, message));
+        }
+    }
+    state.journal = Journal::Closed;
+    Ok(())
+}
+
+fn not_restored(level: Level, why: &dyn std::fmt::Display) -> RegistryFailure {
+    RegistryFailure::transient(
+        Reason::NotHeld,
+        format!("spec.override may have left the level at NONE, and {level} is not restored yet: {why}"),
+    )
+}
+
+/// Restores a level that an earlier reconcile may have left at NONE, even if the resource is now paused, invalid or denied.
+pub async fn recover(
+    schema: &Schema,
+    status: &SchemaStatus,
+    env: &Arc<Env>,
+    state: &mut SchemaState,
+) -> Result<(), RegistryFailure> {
+    let is_open = state.journal != Journal::Closed
+        && status.observed_uid == schema.metadata.uid
+        && env.mode == RunMode::Continuous;
+    let record = in_progress(status).filter(|_| is_open).and_then(|record| Some((record, record.restore_level?)));
+    let (Some((record, level)), Some(Ok(subject))) = (record, status.subject.as_deref().map(Subject::parse)) else {
         return Ok(());
     };
-    let (session, _guard) = deletion::open(env, schema, &subject).await?;
-    let current = session.connection.track(session.connection.client.level(&subject, &session.server.global).await)?;
-    if current.own == Some(Level::None) {
-        restore(&session, &subject, record).await?;
-    }
-    Ok(())
+    let (session, mut writer, _guard) =
+        deletion::open(env, schema, &subject, None).await.map_err(|why| not_restored(level, &why))?;
+    restore(&session, &subject, record, false, &mut writer, state).await
 }

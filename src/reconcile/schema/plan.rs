@@ -32,6 +32,7 @@ type ChangeRule = fn(&Observed, Change) -> Option<Plan>;
 
 const RULES: &[Rule] = &[
     paused,
+    restoring_level,
     subject_conflict,
     registry_missing,
     input_unavailable,
@@ -82,19 +83,28 @@ fn make(observed: &Observed, change: Change) -> Plan {
 
 /// `spec.override` names exactly this change.
 fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
-    let reading = reading(observed).filter(|it| it.level_is_known)?;
-    let changes_fixed_type = reading.one_type_a_subject && latest(observed)?.schema_type != observed.spec.schema_type;
+    let reading = observed.reading().filter(|it| it.level_is_known)?;
+    let changes_fixed_type = reading.one_type_a_subject && observed.latest()?.schema_type != observed.spec.schema_type;
     let applies =
         observed.is_overridden() && observed.is_pending() && !observed.settings.override_failed && !changes_fixed_type;
-    applies.then_some(match reading.management {
-        Management::Full => Plan::Override(change),
-        Management::Observe => Plan::Planned(Step::Register(change)),
+    applies.then(|| match (&observed.settings.override_denied, reading.management) {
+        (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
+        (None, Management::Observe) => Plan::Planned(Step::Register(change)),
+        (None, Management::Full) if observed.override_journal() == observed.settings.override_record => {
+            Plan::Override(change)
+        }
+        (None, Management::Full) => Plan::RecordOverride,
     })
+}
+
+/// Nothing else happens until the level that an override lowered is known to be restored.
+fn restoring_level(observed: &Observed) -> Option<Plan> {
+    observed.settings.restoring.clone().map(|failure| Plan::Wait(Wait::Level(failure)))
 }
 
 /// A replica is in sync once it has the version, even if newer ones have arrived too.
 fn replica(observed: &Observed) -> Option<Plan> {
-    let has_version = reading(observed).filter(|_| observed.settings.is_replica)?.spec_at.is_some();
+    let has_version = observed.reading().filter(|_| observed.settings.is_replica)?.spec_at.is_some();
     Some(if has_version { Plan::InSync(InSync::Superseded) } else { Plan::Wait(Wait::Replication) })
 }
 
@@ -166,8 +176,9 @@ fn unavailable(failure: RegistryFailure) -> Plan {
 
 /// A write has not been read back, or reads contradict each other: never write twice.
 fn awaiting_readback(observed: &Observed) -> Option<Plan> {
-    let lags = reading(observed).is_some_and(|reading| reading.lags);
-    let is_looked_for = |unread: &Unread| !latest_is_spec(observed) && unread.lasted < READBACK_TIMEOUT;
+    let lags = observed.reading().is_some_and(|reading| reading.lags);
+    let is_looked_for =
+        |unread: &Unread| !observed.latest().is_some_and(Latest::is_spec) && unread.lasted < READBACK_TIMEOUT;
     let unread = observed.unread_write.as_ref().is_some_and(is_looked_for);
     // A retry keeps reporting the earlier failure until it is read back.
     let failed = observed.failed.as_ref().filter(|_| unread && !lags).map(|before| failed(observed, before));
@@ -181,10 +192,11 @@ fn went_backwards(observed: &Observed) -> Option<Plan> {
 
 /// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
 fn set_level(observed: &Observed) -> Option<Plan> {
-    let (level, reading) = (observed.settings.level_due?, reading(observed)?);
+    let (level, reading) = (observed.settings.level_due?, observed.reading()?);
     Some(match (&observed.settings.level_error, observed.may_be_tightened) {
+        (Some(error), _) if error.passes => Plan::Wait(Wait::Level(error.clone())),
+        (Some(error), _) => Plan::Blocked(Blocked::RegistryTrouble(error.clone())),
         _ if reading.management == Management::Observe => Plan::PlannedLevel(level),
-        (Some(error), _) => unavailable(error.clone()),
         (None, Some(left)) if !level.implies(reading.level.level) => Plan::Wait(Wait::Grace { left }),
         _ => Plan::SetLevel(level),
     })
@@ -192,7 +204,13 @@ fn set_level(observed: &Observed) -> Option<Plan> {
 
 /// `normalize` was turned on after the latest version was registered.
 fn normalize(observed: &Observed) -> Option<Plan> {
-    (observed.settings.normalize_due && reading(observed)?.management == Management::Full).then_some(Plan::Normalize)
+    let management = observed.reading().filter(|_| observed.settings.normalize_due)?.management;
+    let obstacle = waiting_for_config(observed, Change::Next).or_else(|| read_only(observed, Change::Next));
+    Some(obstacle.unwrap_or(match (management, &observed.answer) {
+        (_, Some(Answer::Away(failure))) => unavailable(failure.clone()),
+        (Management::Full, _) => Plan::Normalize,
+        (Management::Observe, _) => Plan::Planned(Step::Register(Change::Next)),
+    }))
 }
 
 /// The level is set before a change, but after a first version: some registries accept no level before that.
@@ -202,7 +220,7 @@ fn level_first(observed: &Observed, change: Change) -> Option<Plan> {
 
 /// The latest version is the spec.
 fn in_sync(observed: &Observed) -> Option<Plan> {
-    match latest(observed)?.sameness {
+    match observed.latest()?.sameness {
         Sameness::Same => Some(Plan::InSync(InSync::Latest)),
         Sameness::SameToRegistry => Some(Plan::InSync(InSync::LatestToRegistry)),
         Sameness::Other => None,
@@ -213,18 +231,18 @@ fn in_sync(observed: &Observed) -> Option<Plan> {
 /// because a lagging node looks the same.
 fn version_missing(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?;
-    if reading(observed)?.applied_is_there {
+    if observed.reading()?.applied_is_there {
         return None;
     }
     if observed.missing.is_some_and(|missing| missing < READBACK_TIMEOUT) {
         return Some(Plan::Wait(Wait::Readback));
     }
-    let change = match reading(observed)? {
+    let change = match observed.reading()? {
         SubjectSnapshot { spec_at: Some(version), can_make_latest, .. } => {
             can_make_latest.then_some(Change::Revert(*version))
         }
         // An edit must not skip the review of an external version.
-        _ if observed.is_pending() && latest(observed).is_some_and(|it| it.version >= applied.version) => None,
+        _ if observed.is_pending() && observed.latest().is_some_and(|it| it.version >= applied.version) => None,
         _ => Some(next_version(observed)),
     };
     Some(
@@ -240,11 +258,11 @@ fn version_missing(observed: &Observed) -> Option<Plan> {
 /// The spec is unchanged, and another client registered a newer version.
 fn drifted(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref().filter(|_| !observed.is_pending())?.version;
-    let latest = latest(observed).map(|latest| latest.version).filter(|latest| *latest > applied)?;
+    let latest = observed.latest().map(|latest| latest.version).filter(|latest| *latest > applied)?;
     let hindrance = match observed.spec.drift_policy {
         DriftPolicy::Ignore => return Some(Plan::InSync(InSync::Superseded)),
         DriftPolicy::Report => RevertHindrance::NotAsked,
-        DriftPolicy::Revert if !reading(observed)?.can_make_latest => RevertHindrance::CannotMakeLatest,
+        DriftPolicy::Revert if !observed.reading()?.can_make_latest => RevertHindrance::CannotMakeLatest,
         DriftPolicy::Revert if observed.reverts.len() >= REVERTS_AN_HOUR => RevertHindrance::TooOften,
         DriftPolicy::Revert => return Some(make(observed, Change::Revert(applied))),
     };
@@ -266,8 +284,8 @@ fn not_adopted(observed: &Observed) -> Option<Plan> {
     if observed.last_applied.is_some() {
         return None;
     }
-    let latest = latest(observed)?.version;
-    match (reading(observed)?.spec_at, observed.spec.adoption) {
+    let latest = observed.latest()?.version;
+    match (observed.reading()?.spec_at, observed.spec.adoption) {
         (Some(spec_at), _) => Some(not_latest(observed, spec_at, latest)),
         (None, Adoption::IfLatest) => Some(Plan::Blocked(Blocked::NotAdopted { latest })),
         (None, Adoption::Update) => None,
@@ -278,8 +296,8 @@ fn not_adopted(observed: &Observed) -> Option<Plan> {
 /// latest is left to [`rollback`].
 fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
     let applied = observed.last_applied.as_ref()?.version;
-    let latest = latest(observed)?.version;
-    let SubjectSnapshot { lost, spec_at, can_make_latest, .. } = reading(observed)?;
+    let latest = observed.latest()?.version;
+    let SubjectSnapshot { lost, spec_at, can_make_latest, .. } = observed.reading()?;
     let keeps_all = lost.as_ref().is_some_and(Changes::is_empty) && observed.contract.lost.is_empty();
     let may_go_over = spec_at.is_none_or(|spec_at| spec_at <= applied && *can_make_latest);
     let foreign = latest > applied && observed.spec.adoption != Adoption::Update && !keeps_all && may_go_over;
@@ -288,10 +306,10 @@ fn overwrites_foreign(observed: &Observed) -> Option<Plan> {
 
 /// The spec is an older version than the last applied one: make it the latest, if the registry can.
 fn rollback(observed: &Observed) -> Option<Plan> {
-    let spec_at = reading(observed)?.spec_at?;
-    let latest = latest(observed)?.version;
+    let spec_at = observed.reading()?.spec_at?;
+    let latest = observed.latest()?.version;
     let was_ours = observed.last_applied.as_ref().is_some_and(|applied| spec_at < applied.version);
-    Some(if was_ours && reading(observed)?.can_make_latest {
+    Some(if was_ours && observed.reading()?.can_make_latest {
         make(observed, Change::Rollback(spec_at))
     } else {
         not_latest(observed, spec_at, latest)
@@ -299,7 +317,7 @@ fn rollback(observed: &Observed) -> Option<Plan> {
 }
 
 fn not_latest(observed: &Observed, spec_at: Version, latest: Version) -> Plan {
-    let can_make_latest = reading(observed).is_some_and(|reading| reading.can_make_latest);
+    let can_make_latest = observed.reading().is_some_and(|reading| reading.can_make_latest);
     Plan::Blocked(Blocked::NotLatest { spec_at, latest, can_make_latest })
 }
 
@@ -313,13 +331,13 @@ fn read_only(observed: &Observed, _: Change) -> Option<Plan> {
     if let Some(Answer::ReadOnly { message }) = &observed.answer {
         return Some(Plan::Blocked(Blocked::ReadOnly(message.clone())));
     }
-    let mode = reading(observed)?.mode;
+    let mode = observed.reading()?.mode;
     (!mode.takes_writes()).then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
 /// Under NONE, some registries store a version of another format but serve it as the subject's first format.
 fn type_is_fixed(observed: &Observed, _: Change) -> Option<Plan> {
-    let (reading, latest) = (reading(observed)?, latest(observed)?);
+    let (reading, latest) = (observed.reading()?, observed.latest()?);
     let (from, to) = (latest.schema_type, observed.spec.schema_type);
     let changes = reading.one_type_a_subject && reading.level.level == Level::None && from != to;
     changes.then(|| {
@@ -350,7 +368,7 @@ fn evaluate_first(observed: &Observed, change: Change) -> Option<Plan> {
 fn level_not_held(observed: &Observed, change: Change) -> Option<Plan> {
     let declared = observed.unheld_level().filter(|_| change != Change::First)?;
     let answer = observed.judged.as_ref()?.answer;
-    let can_decide = reading(observed)?.engine_binds || observed.settings.required_by.is_some();
+    let can_decide = observed.reading()?.engine_binds || observed.settings.required_by.is_some();
     let hindrance = match answer {
         EngineAnswer::Compatible if can_decide => return None,
         EngineAnswer::Incompatible if can_decide => Plan::Refused(Refused::ByEngine),
@@ -367,7 +385,7 @@ fn check_if_engine_rejects(observed: &Observed, change: Change) -> Option<Plan> 
 
 /// `management: Observe`: call the registry's check if it could reject, and write nothing.
 fn observed_only(observed: &Observed, change: Change) -> Option<Plan> {
-    let reading = reading(observed)?;
+    let reading = observed.reading()?;
     if reading.management == Management::Full {
         return None;
     }
@@ -438,7 +456,7 @@ fn failed(observed: &Observed, failed: &Failed) -> Plan {
 
 /// Only NONE allows another schema type. Apicurio returns 500 or 422 for it instead of a verdict.
 fn another_type(observed: &Observed) -> Option<Plan> {
-    let (latest, level) = (latest(observed)?, reading(observed)?.level.level);
+    let (latest, level) = (observed.latest()?, observed.reading()?.level.level);
     if latest.schema_type == observed.spec.schema_type || level == Level::None {
         return None;
     }
@@ -448,21 +466,9 @@ fn another_type(observed: &Observed) -> Option<Plan> {
 }
 
 fn next_version(observed: &Observed) -> Change {
-    if latest(observed).is_some() { Change::Next } else { Change::First }
-}
-
-fn reading(observed: &Observed) -> Option<&SubjectSnapshot> {
-    observed.reading()
-}
-
-fn latest(observed: &Observed) -> Option<&Latest> {
-    reading(observed)?.latest.as_ref()
-}
-
-fn latest_is_spec(observed: &Observed) -> bool {
-    latest(observed).is_some_and(|latest| latest.sameness != Sameness::Other)
+    if observed.latest().is_some() { Change::Next } else { Change::First }
 }
 
 #[cfg(test)]
 #[path = "plan_tests.rs"]
-mod tests;
+pub(super) mod tests;

@@ -345,6 +345,97 @@ fn reverted_thrice(observed: &mut Observed) {
     observed.reverts = vec![now(); 3];
 }
 
+/// B is a pending change to A.
+fn changed() -> Scenario {
+    given().history([A]).spec(B).applied(A, 1)
+}
+
+fn in_sync() -> Scenario {
+    given().history([A]).applied(A, 1)
+}
+
+/// A rejected change to B, with an override that names `text`.
+fn overriding(text: Text) -> Scenario {
+    let request = serde_json::json!({"fingerprint": text.fingerprint().as_str(), "replacesFingerprint": A.fingerprint().as_str(), "reason": "agreed"});
+    changed().answer(incompatible()).with(|it| it.settings.requested_override = serde_json::from_value(request).ok())
+}
+
+fn recorded(observed: &mut Observed) {
+    observed.settings.override_record = observed.override_journal();
+}
+
+fn level_due(level: Level) -> impl FnOnce(&mut Observed) {
+    move |observed| observed.settings.level_due = Some(level)
+}
+
+fn normalize_due(observed: &mut Observed) {
+    observed.settings.normalize_due = true;
+}
+
+fn replica(observed: &mut Observed) {
+    observed.settings.is_replica = true;
+}
+
+fn input_error(seconds: u64) -> impl FnOnce(&mut Observed) {
+    move |observed| {
+        (observed.inputs.error, observed.inputs.error_age) = (Some(no_config_map()), Duration::from_secs(seconds))
+    }
+}
+
+fn no_config_map() -> crate::reconcile::common::input_error::InputError {
+    crate::reconcile::common::input_error::InputError::ConfigMapNotFound("schemas".into())
+}
+
+fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
+    move |observed| observed.provenance.regressed_for = Some(Duration::from_secs(seconds))
+}
+
+#[rstest]
+#[case::override_is_recorded_first(overriding(B), Plan::RecordOverride)]
+#[case::recorded_override(overriding(B).with(recorded), Plan::Override(Change::Next))]
+#[case::level_changed_since_the_record(overriding(B).with(recorded).level(Level::Full), Plan::RecordOverride)]
+#[case::override_of_another_text(overriding(C), refused())]
+#[case::override_that_failed(overriding(B).with(|it| it.settings.override_failed = true), refused())]
+#[case::override_of_an_unknown_level(overriding(B).reading(|it| it.level_is_known = false), refused())]
+#[case::planned_override(overriding(B).observe_only(), Plan::Planned(Step::Register(Change::Next)))]
+#[case::denied_override_also_in_a_dry_run(
+    overriding(B).observe_only().with(|it| it.settings.override_denied = Some(of_subject())), blocked(Blocked::RegistryTrouble(of_subject()))
+)]
+#[case::restoring_precedes_everything(
+    changed().with(input_error(99)).with(|it| it.settings.restoring = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
+)]
+#[case::replica_has_the_version(given().history([A, B]).with(replica), Plan::InSync(InSync::Superseded))]
+#[case::replica_lacks_the_version(given().history([B]).with(replica), Plan::Wait(Wait::Replication))]
+#[case::level_of_an_adopted_subject(in_sync().with(level_due(Level::Full)), Plan::SetLevel(Level::Full))]
+#[case::no_level_for_a_subject_that_is_not_adopted(given().history([B]).with(level_due(Level::Full)), blocked(Blocked::NotAdopted { latest: v(1) }))]
+#[case::level_before_a_change(changed().with(level_due(Level::Full)), Plan::SetLevel(Level::Full))]
+#[case::level_after_a_first_version(given().with(level_due(Level::Full)), register(Change::First))]
+#[case::looser_level_waits(in_sync().with(level_due(Level::None)).with(passes_some_levels), GRACE)]
+#[case::planned_level(in_sync().with(level_due(Level::Full)).observe_only(), Plan::PlannedLevel(Level::Full))]
+#[case::level_write_is_retried(
+    changed().with(level_due(Level::Full)).with(|it| it.settings.level_error = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
+)]
+#[case::level_cannot_be_written(
+    in_sync().with(level_due(Level::Full)).observe_only().with(|it| it.settings.level_error = Some(of_subject())),
+    blocked(Blocked::RegistryTrouble(of_subject()))
+)]
+#[case::normalize(in_sync().with(normalize_due), Plan::Normalize)]
+#[case::planned_normalize(in_sync().with(normalize_due).observe_only(), Plan::Planned(Step::Register(Change::Next)))]
+#[case::normalize_waits_for_the_config(in_sync().with(normalize_due).with(|it| it.config = ConfigView::Unsettled), Plan::Wait(Wait::Config))]
+#[case::normalize_while_read_only(in_sync().with(normalize_due).mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
+#[case::normalize_in_an_outage(in_sync().with(normalize_due).answer(Answer::Away(failure(true))), Plan::Wait(Wait::RegistryAway(failure(true))))]
+#[case::input_missing_at_first(given().with(input_error(29)), Plan::Wait(Wait::Input(no_config_map())))]
+#[case::input_missing(given().with(input_error(30)), blocked(Blocked::Input(no_config_map())))]
+#[case::references_may_still_change(given().with(|it| it.inputs.settling = Some(Duration::from_secs(3))), GRACE)]
+#[case::latest_went_backwards(in_sync().with(regressed(9)), Plan::Wait(Wait::Confirmation))]
+#[case::latest_stayed_back(in_sync().with(regressed(10)), Plan::InSync(InSync::Latest))]
+#[case::undefined_name(changed().with(|it| it.undefined = Some("Money".into())), Plan::Refused(Refused::Undefined("Money".into())))]
+#[case::text_exists_in_another_format(given().with(|it| it.inputs.type_clash = Some(SchemaType::Json)), Plan::Refused(Refused::TypeClash(SchemaType::Json)))]
+#[case::text_keeps_timing_out(changed().with(|it| it.inputs.times_out = true), blocked(Blocked::TimesOut))]
+fn overrides_levels_and_inputs(#[case] given: Scenario, #[case] expected: Plan) {
+    assert_eq!(given.plan(), expected);
+}
+
 const GRACE: Plan = Plan::Wait(Wait::Grace { left: Duration::from_secs(3) });
 
 #[rstest]
@@ -799,4 +890,21 @@ fn the_version_last_applied_is_no_drift() {
 )]
 fn precedence(#[case] given: Scenario, #[case] expected: Plan) {
     assert_eq!(given.plan(), expected);
+}
+
+/// Observations whose plan depends on a timer.
+pub mod timed {
+    use super::*;
+
+    pub fn new_subject() -> Observed {
+        given().observed()
+    }
+
+    pub fn lost_subject() -> Observed {
+        given().applied(A, 1).observed()
+    }
+
+    pub fn older_latest() -> Observed {
+        in_sync().with(|observed| observed.provenance.last_read = Some(v(2))).observed()
+    }
 }

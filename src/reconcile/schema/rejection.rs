@@ -47,7 +47,7 @@ async fn circumstances(observed: &Observed, target: &Target) -> Option<Circumsta
         candidate: observed.spec.fingerprint.clone().ok()?,
         registry: (target.session.registry_id(), target.session.server.version.clone()),
         level: observed.known_level()?,
-        settings: connection.track(connection.client.effective_settings(&target.subject).await).ok()?,
+        settings: connection.effective_settings(&target.subject).await.ok()?,
         versions: target.versions().await.ok()?,
         latest: observed.reading()?.latest.as_ref().map(|latest| latest.id),
     })

@@ -1,4 +1,4 @@
-//! The in-memory state of one Schema between reconciles. None of it is needed after a restart.
+//! The in-memory state of one Schema between reconciles.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,8 +13,10 @@ use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
 use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::written::Written;
+use crate::reconcile::env::RunMode;
 use crate::reconcile::history::Texts;
 use crate::reconcile::retry::{Failed, Failures};
+use crate::reconcile::settings::tracker::Tracker;
 use crate::reconcile::timeouts::READBACK_TIMEOUT;
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
@@ -47,10 +49,13 @@ pub struct SchemaState {
     pub(crate) rejection: Option<Box<crate::reconcile::schema::rejection::CachedRejection>>,
     /// The last search of the history for the spec.
     pub(crate) search: Option<crate::reconcile::schema::state::Search>,
-    /// Failed attempts to set `spec.compatibility`.
-    pub(crate) level_failures: Failures<Level>,
-    /// The inherited settings of the last write, until they are read back.
-    pub(crate) sent_settings: crate::registry::settings::Settings,
+    /// The writes of the subject's settings.
+    pub(crate) settings: Tracker,
+    pub(crate) journal: Journal,
+    /// The last delete that the registry accepted.
+    pub(crate) deleted: Option<Delete>,
+    /// Since when a subject that is to be deleted has been absent.
+    pub(crate) absent_since: Option<Instant>,
     /// A write that has not been read back.
     pub unread_write: Option<UnreadWrite>,
     /// A write of the current spec that has just been read back.
@@ -75,6 +80,24 @@ pub struct SchemaState {
     pub(crate) timeouts: Failures<([u8; 32], i64)>,
     /// Reverts that may not be in status yet.
     pub reverts: Vec<Time>,
+}
+
+/// What this process knows about the level in `status.override`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Journal {
+    /// An earlier process wrote it, and may have requests in flight.
+    #[default]
+    Inherited,
+    /// The level may be NONE.
+    Open,
+    /// The level has not been lowered, or is restored.
+    Closed,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Delete {
+    Soft,
+    Permanent,
 }
 
 /// A write that has not been read back.
@@ -115,10 +138,11 @@ impl SchemaState {
     }
 
     /// How long the same input error has been observed.
-    pub(crate) fn input_error_age(&mut self, error: Option<&InputError>, now: Instant) -> Duration {
-        let since = self.input_error.take().filter(|(known, _)| Some(known) == error).map_or(now, |(_, since)| since);
-        self.input_error = error.map(|error| (error.clone(), since));
-        now.duration_since(since)
+    pub(crate) fn input_error_age(&mut self, error: &InputError, mode: RunMode) -> Duration {
+        let now = Instant::now();
+        let since = self.input_error.take().filter(|(known, _)| known == error).map_or(now, |(_, since)| since);
+        self.input_error = Some((error.clone(), since));
+        if mode == RunMode::OneShot { Duration::MAX } else { now.duration_since(since) }
     }
 
     /// The registry's last error for the current spec.
@@ -156,24 +180,23 @@ impl SchemaState {
         self.unread_write.as_ref().is_some_and(|write| observed.spec.fingerprint.as_ref() != Ok(&write.fingerprint))
     }
 
-    /// If the latest version is that earlier write, records it as last applied.
-    pub fn take_in_earlier_write(&mut self, observed: &mut Observed, latest: &Stored, form: Option<&CanonicalForm>) {
+    /// If the latest version is that earlier write, records and returns it.
+    pub(crate) fn confirm_earlier_write(&mut self, latest: &Stored, form: Option<&CanonicalForm>) -> Option<Applied> {
         let shows = |write: &mut UnreadWrite| {
             write.id == Some(latest.id) || form.is_some_and(|form| form.fingerprint() == write.fingerprint)
         };
-        if let Some(write) = self.unread_write.take_if(shows) {
-            let stored = form.map(CanonicalForm::fingerprint).filter(|stored| *stored != write.fingerprint);
-            let applied = Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored };
-            self.unreported = Some(applied.clone());
-            observed.last_applied = Some(applied);
-        }
+        let write = self.unread_write.take_if(shows)?;
+        let stored = form.map(CanonicalForm::fingerprint).filter(|stored| *stored != write.fingerprint);
+        self.unreported =
+            Some(Applied { fingerprint: write.fingerprint, version: latest.version, id: latest.id, stored });
+        self.unreported.clone()
     }
 
     /// The pending write, unless this snapshot confirms it.
     pub fn unread(&mut self, observed: &Observed, reading: &SubjectSnapshot, now: Instant) -> Option<Unread> {
         let is_earlier = self.has_earlier_write(observed);
         let write = self.unread_write.as_mut()?;
-        let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.sameness != Sameness::Other);
+        let is_latest = reading.latest.as_ref().is_some_and(|latest| latest.is_spec());
         let shows =
             is_latest || (write.change.placement() == Placement::Append && reading.spec_at.is_some() && !reading.lags);
         let absent = now.duration_since(*write.absent_since.get_or_insert(now));
@@ -339,11 +362,11 @@ pub(crate) mod tests {
             ..SchemaState::default()
         };
         let shown = |mut state: SchemaState, form: Option<&CanonicalForm>| {
-            let mut observed = observed("\"long\"");
+            let observed = observed("\"long\"");
             assert!(state.has_earlier_write(&observed));
-            state.take_in_earlier_write(&mut observed, &stored(3, 7), form);
-            assert_eq!(state.unread_write.is_none(), observed.last_applied.is_some());
-            observed.last_applied
+            let applied = state.confirm_earlier_write(&stored(3, 7), form);
+            assert_eq!(state.unread_write.is_none(), applied.is_some());
+            applied
         };
         let long = CanonicalForm::read(SchemaType::Avro, "\"long\"").unwrap();
         let ours = |stored: Option<&CanonicalForm>| {

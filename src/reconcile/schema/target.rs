@@ -2,16 +2,23 @@
 
 use std::sync::Arc;
 
+use super::contract::completed;
+use super::observed::Observed;
 use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
 use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::history::Selection;
 use crate::reconcile::history::references::{self, Named, Unresolved};
 use crate::registry::contract::Contract;
+use crate::registry::settings::{Settings, next_property};
 use crate::registry::{Candidate, Implementation, Lookup, RegistryError, Stored, StoredReference, Submission};
 use crate::schema::{CanonicalForm, Subject, Version};
+
+/// The metadata property that lists the field names which `validateFields` forbids.
+pub const RESERVED: &str = "confluent:reserved";
 
 /// Where and what to register.
 pub struct Target {
@@ -21,6 +28,8 @@ pub struct Target {
     /// The declared metadata and rule set.
     pub contract: Contract,
     pub is_key: bool,
+    /// The settings that a dry run would write first.
+    pub planned: Settings,
     /// The candidate's direct references.
     pub references: Vec<ReferenceStatus>,
     /// The canonical form of the candidate and its references.
@@ -37,20 +46,49 @@ pub struct Target {
 impl Target {
     /// The live versions of the subject.
     pub async fn versions(&self) -> Result<Vec<Version>, RegistryFailure> {
-        let connection = &self.session.connection;
-        connection.track(connection.client.versions(&self.subject).await)
+        self.session.connection.versions(&self.subject).await
     }
 
     /// One version of the subject, if it is live.
     pub async fn version(&self, version: Version) -> Result<Option<Stored>, RegistryFailure> {
-        let connection = &self.session.connection;
-        connection.track(connection.client.version(&self.subject, version).await)
+        self.session.connection.version(&self.subject, version).await
     }
 
     /// The metadata and rule set of a version.
     pub async fn stored_contract(&self, version: Version) -> Result<Contract, RegistryFailure> {
-        let connection = &self.session.connection;
-        connection.track(connection.client.contract(&self.subject, version).await)
+        self.session.connection.contract(&self.subject, version).await
+    }
+
+    /// The contract for a register request. Empty for registries without contracts, some of which reject the keys.
+    pub async fn contract_to_send(&self, observed: &Observed) -> Result<Contract, RegistryFailure> {
+        Ok(match observed.latest() {
+            _ if self.contract.is_empty() || !self.session.connection.has_settings() => Contract::new(),
+            Some(latest) => {
+                completed(&self.contract, &self.stored_contract(latest.version).await?, &observed.contract.undeclared)
+            }
+            None => self.contract.clone(),
+        })
+    }
+
+    /// The names that the next version would reserve, if the registry validates them and either version has any.
+    pub async fn reserved_fields(
+        &self,
+        observed: &Observed,
+        planned: &Settings,
+    ) -> Result<Option<String>, RegistryFailure> {
+        let mut settings = self.session.connection.effective_settings(&self.subject).await?;
+        settings.extend(planned.clone());
+        if settings.get("validateFields") != Some(&true.into()) {
+            return Ok(None);
+        }
+        let of = |contract: &Contract| Some(contract.get("metadata")?["properties"][RESERVED].as_str()?.to_owned());
+        let stored = match observed.latest() {
+            Some(latest) => of(&self.stored_contract(latest.version).await?),
+            None => None,
+        };
+        let sent = self.contract_to_send(observed).await?;
+        let own = if sent.contains_key("metadata") { of(&sent) } else { stored.clone() };
+        Ok(next_property(&settings, RESERVED, own).or(stored.map(|_| String::new())))
     }
 
     /// The version that the registry takes the candidate for, with these references.
@@ -62,13 +100,13 @@ impl Target {
         let normalize = self.candidate.normalize.unwrap_or(false);
         // A registry that stored one form can miss a lookup of the other.
         for normalize in [normalize, !normalize] {
-            let result = connection.client.lookup_submission(&self.subject, submission, normalize).await;
+            let result = connection.lookup(&self.subject, submission, normalize).await;
             self.timed_out.record(&result);
             // The register call will hit the same error, and its failures are counted.
             if let Err(RegistryError::CandidateFailed { .. }) = result {
                 break;
             }
-            match connection.track(result)? {
+            match result.map_err(|error| connection.describe(&error))? {
                 Lookup::Found(version) => return Ok(Some(version)),
                 Lookup::Absent => {}
                 Lookup::Invalid(_) => break,
@@ -88,6 +126,10 @@ impl Target {
     /// Whether it references a version that a dry run only planned. The registry can neither look it up nor check it.
     pub fn has_planned_reference(&self) -> bool {
         self.references.iter().any(|it| it.id == PLANNED_ID.0)
+    }
+
+    pub fn selection(&self) -> Selection<'_> {
+        Selection { metadata: self.contract.get("metadata"), planned: Some(&self.planned) }
     }
 
     pub fn submission(&self) -> Submission<'_> {

@@ -33,11 +33,11 @@ impl TimedOut {
 }
 
 /// Decides whether the spec may be sent. An edit of it or of its registry resource, or a user's request, always permits it.
-pub fn observe(observed: &mut Observed, product: Implementation, state: &SchemaState) {
+pub fn observe(observed: &Observed, product: Implementation, state: &SchemaState) -> (bool, Option<Duration>) {
     let key = (state.text_digest, observed.generation);
     let since_last = state.timeouts.elapsed(&key, MAX_TIMEOUTS, Instant::now());
     let may_freeze = product == Implementation::Karapace && observed.spec.schema_type == SchemaType::Protobuf;
-    (observed.inputs.times_out, observed.inputs.timeout_pause) = pause(since_last, may_freeze);
+    pause(since_last, may_freeze)
 }
 
 /// Whether to hold a text back, and for how long. Elsewhere than on Karapace the cause is more often an outage, which ends.

@@ -3,30 +3,57 @@
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::api::AdviceStatus;
-use crate::registry::settings::{Scopes, Settings};
+use super::found::{Found, differing};
+use crate::api::{AdviceStatus, Level};
+use crate::registry::admin::{LEVEL, MODE, level_of};
+use crate::registry::settings::Settings;
 
 /// The advice code for settings that a subject no longer inherits.
 pub const SETTINGS_LOST: &str = "InheritedSettingsLost";
+
+/// The advice code for a level that no resource declares, and that does not follow the parent scope.
+pub const LEVEL_PINNED: &str = "LevelPinned";
+
+/// What a resource knows about the copies in its subject's config.
+#[derive(Clone, Debug, Default)]
+pub struct Copying {
+    /// `status.inheritedSettings`.
+    pub recorded: Option<Vec<String>>,
+    /// Whether the resource has not reported its settings yet.
+    pub is_new: bool,
+    /// The settings that the subject's other resource declares.
+    pub reserved: Settings,
+}
 
 /// The state of a subject's copies of inherited settings.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inheritance {
     /// The copies as `name@digest`, for status. None if copies are not maintained.
     pub(crate) copies: Option<Vec<String>>,
-    /// The settings to write with the level. Null removes a copy.
+    /// The copies to write. Null removes a copy.
     pub(crate) changes: Settings,
     /// Settings that differ from the parent scope and will not be written.
-    lost: Vec<String>,
+    pub(crate) lost: Vec<String>,
+    /// An own level that is neither declared nor a copy, and the parent's, if they differ.
+    pinned: Option<(Level, Level)>,
 }
 
 impl Inheritance {
-    /// Decides which inherited settings to copy to a subject. `copies` is from status. `is_new` means that the resource
-    /// has not reported a level yet.
-    pub(crate) fn of(scopes: Option<Scopes>, copies: Option<&[String]>, is_new: bool) -> Inheritance {
-        let Some(Scopes { own, parent }) = scopes else {
-            return Inheritance { copies: copies.map(<[_]>::to_vec), ..Inheritance::default() };
+    /// Decides which of the settings that nothing declares are copies, and which of those to update.
+    pub(crate) fn of(found: &Found, declared: &Settings, copying: &Copying) -> Inheritance {
+        let copies = copying.recorded.as_deref();
+        let Some(parent) = found.parent.clone().filter(|_| found.has_settings) else {
+            return Inheritance { copies: copying.recorded.clone(), ..Inheritance::default() };
         };
+        let undeclared = |mut all: Settings| {
+            all.retain(|name, _| !declared.contains_key(name) && !copying.reserved.contains_key(name));
+            all
+        };
+        let (own, parent, next) =
+            (found.own.clone().map(undeclared), undeclared(parent), undeclared(found.next_parent()));
+        // A level counts as a predecessor's copy only beside the settings that required one.
+        let is_applied = differing(declared, &found.effective()).keys().all(|name| name == MODE);
+        let is_new = copying.is_new && (declared.contains_key(LEVEL) || is_applied);
         // A recreated resource recognises its predecessor's copies by their values.
         let has_copies = |own: &Settings| {
             *own == parent
@@ -36,14 +63,15 @@ impl Inheritance {
         let starts_copying = own.as_ref().is_none_or(|own| is_new && copies.is_none() && has_copies(own));
         let own = own.unwrap_or_default();
         let is_equal = |name: &str| own.get(name) == parent.get(name);
-        let mut names: Vec<String> = parent
+        let mut names: Vec<String> = next
             .keys()
             .filter(|name| (starts_copying && is_equal(name)) || !own.contains_key(*name))
             .cloned()
             .collect();
+        let levels = level_of(&own).zip(level_of(&parent)).filter(|(own, parent)| own != parent);
         // Producers may depend on the config as it is by now, so it is not changed.
         if !starts_copying && copies.is_none() {
-            return Inheritance { lost: names, ..Inheritance::default() };
+            return Inheritance { lost: names, pinned: levels, ..Inheritance::default() };
         }
         // A copy that was changed on the subject has become the subject's own setting.
         names.extend(copies.into_iter().flatten().filter_map(|copy| {
@@ -52,28 +80,32 @@ impl Inheritance {
         }));
         names.sort();
         names.dedup();
-        let differing = names.iter().filter(|name| !is_equal(name));
-        let changes = differing.map(|name| (name.clone(), parent.get(name).cloned().unwrap_or(Value::Null))).collect();
+        let outdated = names.iter().filter(|name| own.get(*name) != next.get(*name));
+        let changes = outdated.map(|name| (name.clone(), next.get(name).cloned().unwrap_or(Value::Null))).collect();
         let copies = names.iter().filter_map(|name| Some(entry(name, own.get(name).or(parent.get(name))?)));
-        Inheritance { copies: Some(copies.collect()), changes, lost: Vec::new() }
+        let pinned = levels.filter(|_| !names.iter().any(|name| name == LEVEL));
+        Inheritance { copies: Some(copies.collect()), changes, lost: Vec::new(), pinned }
     }
 
-    /// Reports changes that the registry ignored instead of sending them again. Confluent before 7.7.4 ignores null.
-    pub(crate) fn unless_ignored(mut self, last_sent: &mut Settings) -> Inheritance {
-        if self.changes == *last_sent {
-            self.lost.extend(std::mem::take(&mut self.changes).into_keys());
-        } else {
-            last_sent.clear();
-        }
-        self
-    }
-
-    pub(crate) fn advice(&self) -> Option<AdviceStatus> {
-        let message = format!(
-            "the subject has its own config, so it does not inherit {}; to inherit again, send DELETE /config/{{subject}} to the registry, and the operator recreates the config with copies (save it first: the subject's own settings are deleted too)",
-            self.lost.join(", ")
-        );
-        (!self.lost.is_empty()).then(|| AdviceStatus { code: SETTINGS_LOST.to_owned(), message, path: None })
+    pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
+        let lost = Some(self.lost.join(", ")).filter(|names| !names.is_empty());
+        let lost = lost
+            .map(|names| (SETTINGS_LOST, format!("the subject has its own config, so it does not inherit {names}; ")));
+        let pinned = self.pinned.map(|(own, parent)| {
+            (
+                LEVEL_PINNED,
+                format!(
+                    "the subject keeps its own level {own} instead of inheriting {parent}; set spec.compatibility, or "
+                ),
+            )
+        });
+        let remedy = "to inherit again, send DELETE /config/{subject} to the registry, and the operator recreates the config with copies (save it first: the subject's own settings are deleted too)";
+        let advice = |(code, problem): (&str, String)| AdviceStatus {
+            code: code.to_owned(),
+            message: problem + remedy,
+            path: None,
+        };
+        pinned.into_iter().chain(lost).map(advice).collect()
     }
 }
 
@@ -117,12 +149,38 @@ mod tests {
         #[case] is_new: bool,
         #[case] expected: Value,
     ) {
-        let scopes = Scopes { own: from_value(own).unwrap(), parent: from_value(json!({"a": 1})).unwrap() };
+        let scopes = Found {
+            own: from_value(own).unwrap(),
+            parent: from_value(json!({"a": 1})).unwrap(),
+            has_settings: true,
+            ..Found::default()
+        };
         let copies: Option<Vec<String>> =
             copies.as_object().map(|all| all.iter().map(|(name, value)| entry(name, value)).collect());
-        let found = Inheritance::of(Some(scopes), copies.as_deref(), is_new);
+        let declared = crate::reconcile::settings::found::only_level(Level::Full);
+        let found = Inheritance::of(&scopes, &declared, &Copying { recorded: copies, is_new, ..Copying::default() });
         let names: Option<Vec<_>> = found.copies.as_ref().map(|all| all.iter().map(|it| &it[..1]).collect());
         assert_eq!(json!([names, found.changes, found.lost]), expected);
-        assert_eq!(found.clone().unless_ignored(&mut found.changes.clone()).changes, Settings::new());
+    }
+
+    /// The resource declares only `normalize: true`, and the parent's level is FULL. Expected: whether the level is a
+    /// copy, and whether it is reported as pinned.
+    #[rstest]
+    #[case::no_config(json!(null), true, (true, false))]
+    #[case::recreated(json!({"normalize": true, "compatibility": "FULL"}), true, (true, false))]
+    #[case::recreated_after_the_parent_changed(json!({"normalize": true, "compatibility": "NONE"}), true, (false, true))]
+    #[case::set_by_another_client(json!({"compatibility": "FULL"}), true, (false, false))]
+    #[case::upgraded(json!({"normalize": true, "compatibility": "NONE"}), false, (false, true))]
+    fn an_undeclared_level_follows_its_parent_or_is_reported(
+        #[case] own: Value,
+        #[case] is_new: bool,
+        #[case] expected: (bool, bool),
+    ) {
+        let parent = from_value(json!({"compatibility": "FULL"})).unwrap();
+        let found = Found { own: from_value(own).unwrap(), parent, has_settings: true, ..Found::default() };
+        let declared = from_value(json!({"normalize": true})).unwrap();
+        let result = Inheritance::of(&found, &declared, &Copying { is_new, ..Copying::default() });
+        let is_copy = result.copies.iter().flatten().any(|copy| copy.starts_with(LEVEL));
+        assert_eq!((is_copy, result.advice().iter().any(|advice| advice.code == LEVEL_PINNED)), expected);
     }
 }

@@ -1,4 +1,9 @@
 //! Levels, modes and other settings, at every scope.
 
-pub mod converge;
+pub mod found;
+pub mod global;
+pub mod goal;
 pub mod inheritance;
+pub mod plan;
+pub mod task;
+pub mod tracker;

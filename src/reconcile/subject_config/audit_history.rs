@@ -16,32 +16,40 @@ use crate::schema::Version;
 
 const MAX_LISTED: usize = 10;
 
-/// Audits the history, or reuses the previous result if nothing changed. After an error, the next reconcile retries.
-pub async fn audit(
-    observed: &mut Observed,
-    plan: &Plan,
-    before: &SubjectConfigStatus,
-    session: &Session,
-) -> Option<HistoryStatus> {
-    let level = observed.wanted.filter(|_| *plan == Plan::InSync)?;
-    let subject = observed.subject.as_ref().ok()?;
-    let live = session.connection.track(session.connection.client.versions(subject).await).ok()?;
-    observed.is_empty = live.is_empty();
-    if live.is_empty() {
-        return None;
-    }
+/// The result of checking a subject's versions.
+#[derive(Clone, Debug, Default)]
+pub enum Audit {
+    #[default]
+    NotRead,
+    NoVersions,
+    Done(HistoryStatus),
+}
+
+/// Audits the history once the level is in effect. After an error, the next reconcile retries.
+pub async fn audit(observed: &Observed, plan: &Plan, before: &SubjectConfigStatus, session: &Session) -> Audit {
+    let (Some(level), Ok(subject), Plan::InSync) = (observed.wanted(), &observed.subject, plan) else {
+        return Audit::NotRead;
+    };
+    let live = match session.connection.versions(subject).await {
+        Ok(live) if live.is_empty() => return Audit::NoVersions,
+        Ok(live) => live,
+        Err(_) => return Audit::NotRead,
+    };
     let is_reported = |previous: &HistoryStatus| {
         previous.level == level && previous.compared_versions.as_ref() == Some(&versions(&live))
     };
     if let Some(previous) = before.history.as_ref().filter(|previous| is_reported(previous))
         && before.observed_generation == Some(observed.generation)
     {
-        return Some(previous.clone());
+        return Audit::Done(previous.clone());
     }
-    let history = history::read_listed(session, subject, None, &live, &mut Texts::default()).await.ok()?;
+    let Ok(history) = history::read_listed(session, subject, Default::default(), &live, &mut Texts::default()).await
+    else {
+        return Audit::NotRead;
+    };
     let server = &session.server;
     let profile = choose(server.implementation, server.version.as_deref()).profile;
-    session.blocking(move || evaluate(&history, level, profile)).await
+    session.blocking(move || evaluate(&history, level, profile)).await.map_or(Audit::NotRead, Audit::Done)
 }
 
 fn evaluate(history: &History, level: Level, profile: &Profile) -> HistoryStatus {

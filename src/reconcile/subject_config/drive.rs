@@ -1,14 +1,23 @@
-//! Observes, plans and applies one SubjectConfig.
+//! The observe, plan and apply loop for one SubjectConfig.
 
 use std::sync::Arc;
 
-use super::plan::{self, Observed, Plan};
-use super::state::{ConfigState, Set};
-use super::{apply, audit_history, observe};
-use crate::api::{Reason, SubjectConfig, SubjectConfigStatus};
-use crate::reconcile::common::state::ObjectState;
+use super::audit_history::{self, Audit};
+use super::observe::{self, observed};
+use super::plan::{Observed, Plan, plan};
+use super::state::{ConfigState, LevelSet};
+use crate::api::{SubjectConfig, SubjectConfigStatus};
+use crate::reconcile::common::state::{ObjectState, within_the_hour};
 use crate::reconcile::common::written::newest;
+use crate::reconcile::connection::session::{self, NoSession};
+use crate::reconcile::connection::writer::Writer;
 use crate::reconcile::env::Env;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::ownership::Claim;
+use crate::reconcile::settings::goal::Step;
+use crate::reconcile::settings::task::{MAX_WRITES, Task};
+use crate::registry::Priority;
+use crate::registry::admin::{Scope, Section};
 
 /// The result of one reconcile, ready to be reported.
 pub struct Outcome {
@@ -16,69 +25,90 @@ pub struct Outcome {
     pub before: SubjectConfigStatus,
     pub observed: Observed,
     pub plan: Plan,
-    /// The level that was written, if any.
-    pub set: Option<Set>,
+    pub audit: Audit,
+    /// A write of the level that has been read back.
+    pub level_set: Option<LevelSet>,
+    /// The copies of inherited settings as of the last write.
+    pub copies: Option<Vec<String>>,
 }
 
-/// Brings the subject's level in line with the resource.
+/// Brings the subject's settings in line with the resource.
 pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectState<ConfigState>) -> Outcome {
-    let version = config.metadata.resource_version.as_deref();
-    let before = newest(config.status.as_ref(), version, state.own.written.as_ref());
+    let before =
+        newest(config.status.as_ref(), config.metadata.resource_version.as_deref(), state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let (mut observed, session) = observe::observe(config, &before, env, state).await;
-    let (session, _guard) = session.unzip();
-    let mut plan = plan::plan(&observed);
-    // Emit the event once the read-back confirms the write.
-    let mut set = state.own.confirmed.take();
-    if let (Plan::Set(level), Some(session), Ok(subject), Some(found)) =
-        (&plan, &session, observed.subject.clone(), observed.level().copied())
-    {
-        if env.is_current(config, &session.connection) {
-            // Otherwise only the copies of inherited settings change.
-            let changes_level = found.own != Some(*level);
-            let is_put_back = observed.is_put_back() && changes_level;
-            let sent = Set { level: *level, found: found.level, own: found.own.is_some() };
-            apply::apply(sent, &mut observed, session, &subject, &mut state.own).await;
-            state.own.confirmed = None;
-            set = changes_level.then_some(sent);
-            if is_put_back && observed.answer == Some(plan::Answer::Stored) {
-                state.own.put_backs.push(observed.now.clone());
-                observed.put_backs.push(observed.now.clone());
-            }
-            plan = plan::plan(&observed);
-        } else {
-            plan = Plan::Keep;
+    // An edit or a requested reconcile resets the count.
+    let counts = !state.is_requested && before.observed_generation == config.metadata.generation;
+    state.own.put_backs =
+        within_the_hour(before.put_backs.iter().chain(&state.own.put_backs).filter(|_| counts), &env.now());
+    let unread = observed(config, &before, env, &state.own, Err(NoSession::Outdated));
+    let priority = if unread.was_in_sync { Priority::Drift } else { Priority::Change };
+    let opened = match (&unread.paused_by, &unread.claim, &unread.subject) {
+        (None, Claim::Owner, Ok(subject)) => {
+            session::begin(env, config, subject, priority, state).await.map(|it| (it, subject))
         }
-    }
-    if plan == Plan::InSync && observed.level().is_some() {
-        state.own.held_at = Some(observed.generation);
-        state.own.failures.forget();
-    }
-    if let Some(session) = &session {
-        observed.history = audit_history::audit(&mut observed, &plan, &before, session).await;
-    }
-    if let (Some(session), Ok(subject)) = (&session, observed.subject.clone()) {
-        let result = match plan {
-            Plan::InSync => {
-                crate::reconcile::subject_config::other_settings::apply(
-                    &mut observed,
-                    &before,
-                    session,
-                    &subject,
-                    &mut state.own,
-                )
-                .await
-            }
-            Plan::Planned(_) if session.connection.is_replica() => {
-                Err(crate::reconcile::settings::converge::not_written(session, "level"))
-            }
-            _ => Ok(()),
+        _ => Err(NoSession::Outdated),
+    };
+    let ((session, mut writer, _guard), subject) = match opened {
+        Ok(opened) => opened,
+        Err(why) => {
+            let observed = Observed { registry: Err(why), ..unread };
+            return Outcome {
+                copies: before.inherited_settings.clone(),
+                before,
+                plan: plan(&observed),
+                observed,
+                audit: Audit::default(),
+                level_set: None,
+            };
+        }
+    };
+    state.own.settings.begin(&session.connection, state.is_requested);
+    let (state, mut copies, mut writes) = (&mut state.own, before.inherited_settings.clone(), 0);
+    let (observed, plan) = loop {
+        let goal = observe::goal(config, copies.clone(), before.compatibility.is_none() && writes == 0, env);
+        let task = Task { session: &session, scope: Scope::Subject(subject), goal };
+        let snapshot = match observe::snapshot(&task, config, subject, &before, &mut state.settings).await {
+            Ok(snapshot) => Ok(snapshot),
+            Err(failure) => Err(NoSession::Unavailable(session.connection.classify(failure).await)),
         };
-        match result {
-            Err(failure) if failure.reason == Reason::Planned => plan = Plan::PlannedSettings(failure.message),
-            Err(failure) => plan = plan::unavailable(&failure),
-            Ok(()) => {}
+        let observed = Observed {
+            was_in_sync: unread.was_in_sync && (snapshot.is_ok() || writes == 0),
+            ..observed(config, &before, env, state, snapshot)
+        };
+        let plan = plan(&observed);
+        let (Plan::Write(step), true) = (&plan, writes < MAX_WRITES) else { break (observed, plan) };
+        if !session.may_write(config, subject) {
+            break (observed, Plan::Keep);
         }
+        writes += 1;
+        copies = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref()?.copies.clone()).or(copies);
+        if let Err(failure) = apply(&task, step, &observed, &mut writer, state).await {
+            break (observed, Plan::Report(failure));
+        }
+    };
+    if plan == Plan::InSync {
+        state.held_at = Some(observed.generation);
     }
-    Outcome { before, observed, plan, set }
+    let level_set = state.level_set.take_if(|_| observed.snapshot().is_some() && observed.replaced_level().is_none());
+    let audit = audit_history::audit(&observed, &plan, &before, &session).await;
+    Outcome { before, observed, plan, audit, level_set, copies }
+}
+
+async fn apply(
+    task: &Task<'_>,
+    step: &Step,
+    observed: &Observed,
+    writer: &mut Writer,
+    state: &mut ConfigState,
+) -> Result<(), RegistryFailure> {
+    let is_accepted = task.apply(step, writer, &mut state.settings).await?;
+    if let (Step::Set(Section::Config, _), Some(level), Some(replaced)) =
+        (step, observed.wanted(), observed.replaced_level())
+    {
+        let is_put_back = observed.is_put_back();
+        state.level_set = Some(LevelSet { level, replaced: replaced.and_then(|it| it.own), is_put_back });
+        state.put_backs.extend((is_put_back && is_accepted).then(|| observed.now.clone()));
+    }
+    Ok(())
 }

@@ -1,11 +1,10 @@
 //! Observes, plans and applies one `SubjectConfig`. Start with `drive`, then `plan`.
 
-pub mod apply;
 pub mod audit_history;
 pub mod drive;
 pub mod observe;
-pub mod other_settings;
 pub mod plan;
 pub mod readiness;
+pub mod reset;
 pub mod state;
 pub mod status;

@@ -4,334 +4,207 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
-use crate::api::{HistoryStatus, Level, Management, Mode};
+use crate::api::{Level, RECONCILE_ANNOTATION, Reason};
+use crate::reconcile::common::messages::subject_conflict_message;
+use crate::reconcile::connection::session::NoSession;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::settings::inheritance::Inheritance;
-use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
+use crate::reconcile::settings::goal::Step;
+use crate::reconcile::settings::plan::Decision;
+use crate::reconcile::settings::task::Assessment;
 use crate::registry::LevelInForce;
-use crate::schema::{Subject, SubjectError};
+use crate::registry::admin::{LEVEL, level_of};
+use crate::registry::settings::Settings;
+use crate::schema::Subject;
 
 /// The number of restores in an hour after which the resource is Stalled.
 pub const PUT_BACKS_AN_HOUR: usize = 3;
 
-/// The input of the `SubjectConfig` planner.
+/// The input of the planner.
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// The observed generation of the resource.
     pub generation: i64,
-    /// The time of the reconcile.
     pub now: Time,
     /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
-    /// Whether this resource owns the subject.
     pub claim: Claim,
-    /// The subject.
-    pub subject: Result<Subject, SubjectError>,
-    /// The declared level. None if it is not managed.
-    pub wanted: Option<Level>,
+    pub subject: Result<Subject, String>,
+    pub registry_name: String,
+    /// The declared settings, under the registry's names.
+    pub declared: Settings,
     /// Whether the status is Ready at this generation.
     pub was_in_sync: bool,
-    /// Whether this process has seen the level in effect at this generation.
+    /// Whether this process has seen the settings in effect at this generation.
     pub was_held: bool,
     /// The times at which the level was restored, within the last hour.
     pub put_backs: Vec<Time>,
-    /// The name of the registry resource.
-    pub registry_name: String,
-    /// The result of reading the registry.
-    pub registry: RegistryView,
-    /// The age of an accepted write that has not been read back.
-    pub unread: Option<Duration>,
-    /// The registry's answer to the write in this reconcile.
-    pub answer: Option<Answer>,
-    /// The last failure to write the level.
-    pub failed: Option<Failed>,
-    /// The audit of existing versions, once the level is in effect.
-    pub history: Option<HistoryStatus>,
-    /// Whether the subject is known to have no versions.
-    pub is_empty: bool,
-    /// The subject's inherited settings, if they were read.
-    pub inheritance: Option<Inheritance>,
-    /// The declared settings besides the level, under the registry's names.
-    pub settings: crate::registry::settings::Settings,
+    pub registry: Result<Snapshot, NoSession>,
 }
 
-/// The result of reading the registry.
+/// The subject's settings in the registry.
 #[derive(Clone, Debug)]
-pub enum RegistryView {
-    /// Not read, because an earlier rule decides.
-    NotLooked,
-    /// The registry resource does not exist or may not be used.
-    NotFound {
-        /// For how long it has been missing.
-        missed_for: Duration,
-    },
-    /// The registry is unavailable or returned an error.
-    Away(RegistryFailure),
-    /// The level and the mode were read.
-    Read {
-        /// Whether the registry may be written to.
-        management: Management,
-        /// The effective level.
-        level: LevelInForce,
-        /// The effective mode.
-        mode: Mode,
-    },
+pub struct Snapshot {
+    pub settings: Assessment,
+    /// The report of `settings.decision`.
+    pub obstacle: Option<RegistryFailure>,
+    /// The level that applies to new versions, if it can be read. For an alias, that is its target's.
+    pub level: Option<LevelInForce>,
+    /// Whether the subject has versions. Read only for an alias, and if the subject has lost its config.
+    pub has_versions: Option<bool>,
+    /// Whether a write of ours has not been read back.
+    pub has_unread: bool,
 }
 
-/// The registry's answer to a config write.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Answer {
-    /// The write was accepted.
-    Stored,
-    /// The subject needs a version first.
-    SubjectMissing,
-    /// The mode forbids writes.
-    ReadOnly(String),
-    /// The value was rejected.
-    Refused(String),
-    /// The request failed.
-    Away(RegistryFailure),
-}
-
-/// The decision for one SubjectConfig.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Plan {
-    /// The resource is paused.
     Paused,
     /// Leave the status unchanged. The registry resource reports any outage.
     Keep,
-    /// The registry matches the spec.
     InSync,
-    /// Write the level.
-    Set(Level),
-    /// `management: Observe`: the level would be set.
-    Planned(Level),
-    /// `management: Observe`: other settings would be written.
-    PlannedSettings(String),
-    /// Retry later.
-    Wait(Wait),
-    /// A user has to act.
-    Blocked(Blocked),
-}
-
-/// The cause of a wait.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Wait {
-    /// The registry resource does not exist yet.
-    RegistryNotFound,
-    /// The registry is unavailable.
-    RegistryAway(RegistryFailure),
-    /// The subject needs a version first.
-    SubjectMissing,
-    /// A write has not been read back.
-    Readback,
-    /// The write failed; a retry is scheduled.
-    RegistryFailed {
-        /// The error message.
-        message: String,
-    },
-}
-
-/// Why a user has to act.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Blocked {
-    /// Another resource owns the subject.
-    Conflict {
-        /// The owner's name, which is hidden if it is in another namespace.
-        owner: String,
-    },
-    /// The subject name is invalid.
-    Subject(String),
-    /// The registry resource does not exist.
-    RegistryNotFound,
-    /// The registry returned a permanent error.
-    RegistryTrouble(RegistryFailure),
-    /// The mode forbids writes.
-    ReadOnly(String),
-    /// The registry rejects the level.
-    Refused(String),
-    /// The write fails repeatedly.
-    RegistryFails {
-        /// The error message.
-        message: String,
-    },
-    /// The registry accepted the level but enforces another.
-    NotHeld {
-        /// The effective level.
-        in_force: Level,
-    },
-    /// Another client keeps changing the level.
-    FoughtOver {
-        /// The effective level.
-        in_force: Level,
-    },
+    Write(Step),
+    /// The registry resource has been missing for this long.
+    RegistryNotFound(Duration),
+    /// Any other reason for not being Ready.
+    Report(RegistryFailure),
 }
 
 impl Observed {
-    /// The effective level, if it was read.
-    pub fn level(&self) -> Option<&LevelInForce> {
-        read(self).map(|(level, _, _)| level)
+    fn alias(&self) -> Option<&str> {
+        self.declared.get("alias")?.as_str()
     }
 
-    /// Whether a write would restore a level that was already in effect at this generation.
+    /// The declared level of a subject that can have versions.
+    pub fn wanted(&self) -> Option<Level> {
+        level_of(&self.declared).filter(|_| self.alias().is_none())
+    }
+
+    pub fn snapshot(&self) -> Option<&Snapshot> {
+        self.registry.as_ref().ok()
+    }
+
+    /// The subject's level, if the declared one has to replace it.
+    pub fn replaced_level(&self) -> Option<Option<LevelInForce>> {
+        let snapshot = self.snapshot().filter(|_| self.wanted().is_some())?;
+        snapshot.settings.changes.requested.contains_key(LEVEL).then_some(snapshot.level)
+    }
+
+    /// Whether another client has changed a level that was in effect. Deleting a subject deletes its config too.
     pub fn is_put_back(&self) -> bool {
-        self.was_in_sync || self.was_held || !self.put_backs.is_empty()
+        let was_deleted = self.snapshot().is_some_and(|it| it.has_versions == Some(false));
+        (self.was_in_sync || self.was_held || !self.put_backs.is_empty()) && !was_deleted
+    }
+
+    /// The quoted subject.
+    pub fn name(&self) -> String {
+        self.subject.as_ref().map(|subject| format!("{:?}", subject.as_str())).unwrap_or_default()
     }
 }
 
 /// Returns the next step or the final result for a SubjectConfig.
 pub fn plan(observed: &Observed) -> Plan {
-    RULES.iter().find_map(|rule| rule(observed)).unwrap_or(Plan::Keep)
+    RULES.iter().find_map(|rule| rule(observed)).unwrap_or(Plan::InSync)
 }
 
 type Rule = fn(&Observed) -> Option<Plan>;
 
-const RULES: &[Rule] = &[
-    paused,
-    subject_conflict,
-    registry_missing,
-    invalid_subject,
-    registry_unavailable,
-    not_managed,
-    awaiting_readback,
-    answered,
-    in_sync,
-    read_only,
-    observed_only,
-    contested,
-    failing,
-    change,
-];
+const RULES: &[Rule] =
+    &[paused, subject_conflict, not_read, undeclared_alias, alias_hides_versions, contested, settings, level_of_alias];
 
-/// Paused by annotation.
+fn stalled(reason: Reason, message: String) -> Option<Plan> {
+    Some(Plan::Report(RegistryFailure::permanent(reason, message)))
+}
+
 fn paused(observed: &Observed) -> Option<Plan> {
     observed.paused_by.is_some().then_some(Plan::Paused)
 }
 
 /// Two resources for one subject: the oldest owns it.
 fn subject_conflict(observed: &Observed) -> Option<Plan> {
-    match &observed.claim {
-        Claim::Owner => None,
-        Claim::Conflict { owner } => Some(Plan::Blocked(Blocked::Conflict { owner: owner.clone() })),
-    }
+    let claim = if let Err(NoSession::Conflict(claim)) = &observed.registry { claim } else { &observed.claim };
+    let Claim::Conflict { owner } = claim else { return None };
+    stalled(
+        Reason::SubjectConflict,
+        subject_conflict_message(&format!("the level of subject {}", observed.name()), owner),
+    )
 }
 
-/// The registry resource is missing: wait, then stall.
-fn registry_missing(observed: &Observed) -> Option<Plan> {
-    match observed.registry {
-        RegistryView::NotFound { missed_for } if missed_for < MISSING_TIMEOUT => {
-            Some(Plan::Wait(Wait::RegistryNotFound))
+/// The subject is invalid, or the registry is missing or unavailable. A converged resource keeps its status in an outage.
+fn not_read(observed: &Observed) -> Option<Plan> {
+    match (observed.registry.as_ref().err()?, &observed.subject) {
+        (_, Err(invalid)) => stalled(Reason::InvalidSubject, invalid.clone()),
+        (NoSession::NotFound { missed_for }, _) => Some(Plan::RegistryNotFound(*missed_for)),
+        (NoSession::Unavailable(failure), _) if !observed.was_in_sync || failure.affects_converged() => {
+            Some(Plan::Report(failure.clone()))
         }
-        RegistryView::NotFound { .. } => Some(Plan::Blocked(Blocked::RegistryNotFound)),
-        _ => None,
+        _ => Some(Plan::Keep),
     }
 }
 
-/// The subject name is invalid.
-fn invalid_subject(observed: &Observed) -> Option<Plan> {
-    observed.subject.as_ref().err().map(|error| Plan::Blocked(Blocked::Subject(error.to_string())))
+/// The settings of an alias protect nothing.
+fn undeclared_alias(observed: &Observed) -> Option<Plan> {
+    let target = observed.snapshot()?.settings.found.alias().filter(|_| !observed.declared.contains_key("alias"))?;
+    let message =
+        format!("subject {} is an alias of {target:?}; use that subject instead, or remove the alias", observed.name());
+    stalled(Reason::InvalidSubject, message)
 }
 
-/// The registry is unavailable. A converged resource keeps its status.
-fn registry_unavailable(observed: &Observed) -> Option<Plan> {
-    match &observed.registry {
-        RegistryView::NotLooked => Some(Plan::Keep),
-        RegistryView::Away(failure) if observed.was_in_sync && !failure.affects_converged() => Some(Plan::Keep),
-        RegistryView::Away(failure) => Some(unavailable(failure)),
-        _ => None,
-    }
-}
-
-pub(crate) fn unavailable(failure: &RegistryFailure) -> Plan {
-    let failure = failure.clone();
-    if failure.passes {
-        Plan::Wait(Wait::RegistryAway(failure))
-    } else {
-        Plan::Blocked(Blocked::RegistryTrouble(failure))
-    }
-}
-
-/// The spec declares no level.
-fn not_managed(observed: &Observed) -> Option<Plan> {
-    observed.wanted.is_none().then_some(Plan::InSync)
-}
-
-/// A read may come from a node that does not know of the write yet.
-fn awaiting_readback(observed: &Observed) -> Option<Plan> {
-    read(observed)?;
-    observed.unread.is_some_and(|unread| unread < READBACK_TIMEOUT).then_some(Plan::Wait(Wait::Readback))
-}
-
-/// After a write, the read-back decides.
-fn answered(observed: &Observed) -> Option<Plan> {
-    let answer = observed.answer.as_ref()?;
-    let (level, _, _) = read(observed)?;
-    Some(match answer {
-        Answer::Stored if observed.wanted == Some(level.level) => Plan::InSync,
-        Answer::Stored => Plan::Blocked(Blocked::NotHeld { in_force: level.level }),
-        Answer::SubjectMissing => Plan::Wait(Wait::SubjectMissing),
-        Answer::ReadOnly(why) => Plan::Blocked(Blocked::ReadOnly(why.clone())),
-        Answer::Refused(why) => Plan::Blocked(Blocked::Refused(why.clone())),
-        Answer::Away(failure) => unavailable(failure),
-    })
-}
-
-/// The subject's own level is the declared one.
-fn in_sync(observed: &Observed) -> Option<Plan> {
-    let (level, _, _) = read(observed)?;
-    let has_copies = observed.inheritance.as_ref().is_none_or(|inheritance| inheritance.changes.is_empty());
-    (level.own == observed.wanted && has_copies).then_some(Plan::InSync)
-}
-
-/// The read-only modes forbid config writes. IMPORT and FORWARD allow them.
-fn read_only(observed: &Observed) -> Option<Plan> {
-    use crate::api::Mode::{Readonly, ReadonlyOverride};
-    let (_, mode, _) = read(observed)?;
-    let refuses = matches!(mode, Readonly | ReadonlyOverride);
-    refuses.then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
-}
-
-/// `management: Observe`: nothing is written.
-fn observed_only(observed: &Observed) -> Option<Plan> {
-    let (_, _, management) = read(observed)?;
-    observed.wanted.filter(|_| management == Management::Observe).map(Plan::Planned)
+/// An alias takes precedence over a subject's own versions, and would hide them from every client.
+fn alias_hides_versions(observed: &Observed) -> Option<Plan> {
+    let target = observed.alias().filter(|_| observed.snapshot().is_some_and(|it| it.has_versions == Some(true)))?;
+    let message = format!(
+        "subject {} has versions, which an alias of {target:?} would hide; delete the subject first, or remove spec.alias",
+        observed.name()
+    );
+    stalled(Reason::InvalidSubject, message)
 }
 
 /// Another client keeps changing the level. It may be this operator, reaching the registry under another identity.
 fn contested(observed: &Observed) -> Option<Plan> {
-    let (level, _, _) = read(observed)?;
-    // An unconfirmed write of ours is not an external change.
-    let too_often =
-        observed.put_backs.len() >= PUT_BACKS_AN_HOUR && observed.unread.is_none() && level.own != observed.wanted;
-    too_often.then_some(Plan::Blocked(Blocked::FoughtOver { in_force: level.level }))
-}
-
-/// The last write failed, and the backoff has not expired.
-fn failing(observed: &Observed) -> Option<Plan> {
-    let failed = observed.failed.as_ref().filter(|failed| failed.rest.is_some())?;
-    let message = failed.message.clone();
-    Some(if failed.times < FAILURE_TRIES {
-        Plan::Wait(Wait::RegistryFailed { message })
-    } else {
-        Plan::Blocked(Blocked::RegistryFails { message })
-    })
-}
-
-/// The level differs: write it.
-fn change(observed: &Observed) -> Option<Plan> {
-    read(observed)?;
-    observed.wanted.map(Plan::Set)
-}
-
-fn read(observed: &Observed) -> Option<(&LevelInForce, Mode, Management)> {
-    match &observed.registry {
-        RegistryView::Read { management, level, mode } => Some((level, *mode, *management)),
-        _ => None,
+    let (snapshot, own) = (observed.snapshot()?, observed.replaced_level()?.and_then(|level| level.own));
+    let is_due = matches!(snapshot.settings.decision, Decision::Write(_)) && !snapshot.has_unread;
+    if observed.put_backs.len() < PUT_BACKS_AN_HOUR || !is_due || !observed.is_put_back() {
+        return None;
     }
+    let change = describe_change(observed, own);
+    let remedy =
+        own.map_or("leave spec.compatibility unset".to_owned(), |own| format!("put {own} in spec.compatibility"));
+    let message = format!(
+        "another client {change} after {} was restored {PUT_BACKS_AN_HOUR} times within an hour; stop it (it may be a \
+         SubjectConfig that reaches registry {:?} by another URL) and set the annotation {RECONCILE_ANNOTATION}, or {remedy}",
+        observed.wanted()?,
+        observed.registry_name
+    );
+    stalled(Reason::NotHeld, message)
+}
+
+/// What another client did, if it left the subject with this level of its own.
+pub fn describe_change(observed: &Observed, own: Option<Level>) -> String {
+    match own {
+        Some(own) => format!("changed the level of subject {} to {own}", observed.name()),
+        None => format!("removed the level of subject {}", observed.name()),
+    }
+}
+
+fn settings(observed: &Observed) -> Option<Plan> {
+    match observed.snapshot()? {
+        Snapshot { settings: Assessment { decision: Decision::Write(step), .. }, .. } => {
+            Some(Plan::Write(step.clone()))
+        }
+        snapshot => snapshot.obstacle.clone().map(Plan::Report),
+    }
+}
+
+/// The registry checks a version that is sent to an alias at the level of its target.
+fn level_of_alias(observed: &Observed) -> Option<Plan> {
+    let (target, declared) = (observed.alias()?, level_of(&observed.declared)?);
+    let enforced = observed.snapshot()?.level.filter(|it| it.level != declared)?.level;
+    let message = format!(
+        "subject {} is an alias, so the level of {target:?} applies, which is {enforced}; move spec.compatibility to a SubjectConfig for {target:?}",
+        observed.name()
+    );
+    stalled(Reason::NotHeld, message)
 }
 
 #[cfg(test)]
 #[path = "plan_tests.rs"]
-mod tests;
+pub(crate) mod tests;

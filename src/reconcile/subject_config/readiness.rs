@@ -83,25 +83,7 @@ mod tests {
 
     use super::*;
     use crate::api::SubjectConfigSpec;
-    use crate::reconcile::subject_config::state::{ConfigState, Set};
     use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
-    use std::time::Duration;
-    use tokio::time::Instant;
-
-    #[test]
-    fn a_level_that_was_taken_is_waited_for_until_it_shows() {
-        let (mut state, now) = (ConfigState::default(), Instant::now());
-        let later = |seconds: u64| now + Duration::from_secs(seconds);
-        assert_eq!(state.unread_for(Some(Level::Full), Level::Backward, now), None, "nothing was written");
-        let full = Set { level: Level::Full, found: Level::Backward, own: false };
-        state.record_write(full, now);
-        state.record_write(full, later(3));
-        let unread = state.unread_for(Some(Level::Full), Level::Backward, later(4));
-        assert_eq!(unread, Some(Duration::from_secs(4)), "since it was first taken");
-        assert_eq!(state.unread_for(Some(Level::Full), Level::Full, later(5)), None);
-        assert_eq!(state.confirmed.take(), Some(full), "it is told when it shows");
-        assert_eq!(state.unread_for(Some(Level::Full), Level::Backward, later(6)), None, "changed by someone else");
-    }
 
     /// Both kinds are enqueued together, and the level must be applied first.
     #[test]

@@ -13,6 +13,19 @@ use crate::registry::contract::Contract;
 use crate::registry::settings::Settings;
 use crate::schema::{CanonicalForm, Version};
 
+/// The observation so far, with the last applied version as corrected by the current read.
+pub struct Baseline<'a> {
+    pub observed: &'a Observed,
+    pub applied: Option<Applied>,
+}
+
+impl Baseline<'_> {
+    /// Whether the spec differs from the last applied schema.
+    pub fn is_pending(&self) -> bool {
+        self.applied.as_ref().map(|applied| &applied.fingerprint) != self.observed.spec.fingerprint.as_ref().ok()
+    }
+}
+
 /// A stored version, relative to the spec.
 #[derive(Clone, Debug, Default)]
 pub struct Equality {
@@ -52,13 +65,13 @@ impl ContractMatch {
 }
 
 /// Compares a stored version with the spec.
-pub async fn compare(observed: &Observed, target: &Target, stored: &Stored) -> Result<Equality, RegistryFailure> {
+pub async fn compare(baseline: &Baseline<'_>, target: &Target, stored: &Stored) -> Result<Equality, RegistryFailure> {
     let has_schema = match form_in(target, stored).await {
         Some(form) => is_same_schema(target, &target.form, &form, stored).await?,
         None => false,
     };
     let contract =
-        if has_schema { compare_contract(observed, target, stored.version).await? } else { Default::default() };
+        if has_schema { compare_contract(baseline, target, stored.version).await? } else { Default::default() };
     Ok(Equality { has_schema, contract })
 }
 
@@ -90,55 +103,55 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 ///
 /// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
 pub async fn compare_contract(
-    observed: &Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     version: Version,
 ) -> Result<ContractMatch, RegistryFailure> {
     let (declared, connection) = (&target.contract, &target.session.connection);
-    if declared.is_empty() || !connection.client.has_settings() {
+    if declared.is_empty() || !connection.has_settings() {
         let difference = Difference::of(declared, &Contract::new(), &Settings::new());
         return Ok(ContractMatch { difference, is_dropped: true, undeclared: Vec::new() });
     }
     let stored = target.stored_contract(version).await?;
-    let settings = connection.track(connection.client.effective_settings(&target.subject).await)?;
-    let is_manifest = observed.last_applied.is_none() && target.session.env.assumes_ownership;
-    let is_new = observed.last_applied.is_none() && !is_manifest;
+    let settings = connection.effective_settings(&target.subject).await?;
+    let is_manifest = baseline.applied.is_none() && target.session.env.assumes_ownership;
+    let is_new = baseline.applied.is_none() && !is_manifest;
     let undeclared = contract::undeclared(declared, &stored, &settings);
-    let undeclared = match &observed.last_applied {
-        Some(applied) if !undeclared.is_empty() => inherited(observed, target, applied, undeclared).await?,
+    let undeclared = match &baseline.applied {
+        Some(applied) if !undeclared.is_empty() => inherited(baseline, target, applied, undeclared).await?,
         // Without a status, the manifest may just have been edited to remove them.
-        None if is_manifest && observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
+        None if is_manifest && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
         _ => undeclared,
     };
     let mut difference = Difference::of(declared, &stored, &settings);
     difference.extra.retain(|entry| !undeclared.contains(entry));
-    match &observed.last_applied {
+    match &baseline.applied {
         None => difference.ignore_outdated_settings(&settings),
-        Some(applied) if !observed.is_pending() && applied.version == version => difference.extra.clear(),
-        Some(applied) if !observed.is_pending() && !difference.extra.is_empty() => {
+        Some(applied) if !baseline.is_pending() && applied.version == version => difference.extra.clear(),
+        Some(applied) if !baseline.is_pending() && !difference.extra.is_empty() => {
             difference.ignore_extras_of(&target.stored_contract(applied.version).await?);
         }
         Some(_) => {}
     }
     let mut found = ContractMatch { difference, is_dropped: false, undeclared };
     // Only a write would show whether the registry drops rules, and adopting must not write.
-    let must_not_write = is_manifest || (is_new && observed.spec.adoption == Adoption::IfLatest);
+    let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption == Adoption::IfLatest);
     if must_not_write && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
         let rule_type = found.difference.missing.iter().find_map(Entry::rule_type).unwrap_or_default();
-        found.is_dropped = !connection.track(connection.client.is_known_to_store_rules(rule_type).await)?;
+        found.is_dropped = !connection.is_known_to_store_rules(rule_type).await?;
     }
     Ok(found)
 }
 
 /// Those of `undeclared` that this resource has found in the subject, and never declared.
 async fn inherited(
-    observed: &Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     applied: &Applied,
     undeclared: Vec<Entry>,
 ) -> Result<Vec<Entry>, RegistryFailure> {
-    let record = observed.contract.recorded.as_deref();
-    let is_known = record.is_some() || !observed.is_pending() || removes_nothing(target, applied).await?;
+    let record = baseline.observed.contract.recorded.as_deref();
+    let is_known = record.is_some() || !baseline.is_pending() || removes_nothing(target, applied).await?;
     if !is_known {
         return Ok(Vec::new());
     }

@@ -1,11 +1,11 @@
 //! Finds the spec and the last applied schema among a subject's versions, without relying on the registry's lookup.
 
-use super::equality;
+use super::equality::{self, Baseline};
 use crate::api::DriftPolicy;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::{self, MAX_VERSIONS};
 use crate::reconcile::schema::canonical::form_in;
-use crate::reconcile::schema::observed::{Applied, Observed};
+use crate::reconcile::schema::observed::Applied;
 use crate::reconcile::schema::state::{Found, SchemaState};
 use crate::reconcile::schema::target::Target;
 use crate::registry::Stored;
@@ -13,7 +13,7 @@ use crate::schema::{CanonicalForm, Version};
 
 /// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
 pub async fn find_in_history(
-    observed: &Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     latest: &Stored,
     state: &mut SchemaState,
@@ -31,7 +31,7 @@ pub async fn find_in_history(
         let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
             continue;
         };
-        let equality = equality::compare(observed, target, &stored).await?;
+        let equality = equality::compare(baseline, target, &stored).await?;
         found.schema = found.schema.or(equality.has_schema.then_some(version));
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
@@ -44,46 +44,53 @@ pub async fn find_in_history(
 
 /// Recognises a version that an earlier process registered, but did not record, before the spec was edited again.
 pub async fn recover_interrupted(
-    observed: &Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     latest: &Stored,
     form: &CanonicalForm,
 ) -> Result<Option<Applied>, RegistryFailure> {
-    let is_newer = observed.last_applied.as_ref().is_none_or(|applied| latest.version > applied.version);
-    let is_earlier_spec = |candidate: &_| is_newer && observed.spec.fingerprint.as_ref() != Ok(candidate);
-    let Some(fingerprint) = observed.provenance.interrupted.clone().filter(is_earlier_spec) else { return Ok(None) };
+    let is_newer = baseline.applied.as_ref().is_none_or(|applied| latest.version > applied.version);
+    let is_earlier_spec = |candidate: &_| is_newer && baseline.observed.spec.fingerprint.as_ref() != Ok(candidate);
+    let Some(fingerprint) = baseline.observed.provenance.interrupted.clone().filter(is_earlier_spec) else {
+        return Ok(None);
+    };
     let is_ours = form.clone().with_contract(target.contract.clone()).has_fingerprint(fingerprint.as_str())
-        && equality::compare_contract(observed, target, latest.version).await?.holds();
+        && equality::compare_contract(baseline, target, latest.version).await?.holds();
     let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
     Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
 
-/// Corrects `last_applied` for a resource whose status was restored or lost, and whose spec is not the latest version.
+/// The last applied version of a resource whose status may be restored or lost, and whose spec is not the latest version.
 pub async fn recover_applied(
-    observed: &mut Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     latest: Version,
     spec_at: Option<Version>,
-) -> Result<(), RegistryFailure> {
+) -> Result<Option<Applied>, RegistryFailure> {
     // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
-    if observed.provenance.is_restored {
-        observed.last_applied.take_if(|applied| spec_at.is_some() || latest > applied.version);
+    let is_outdated =
+        |applied: &Applied| baseline.observed.provenance.is_restored && (spec_at.is_some() || latest > applied.version);
+    if let Some(applied) = baseline.applied.clone().filter(|applied| !is_outdated(applied)) {
+        return Ok(Some(applied));
     }
-    if let (None, DriftPolicy::Ignore, Some(version)) = (&observed.last_applied, observed.spec.drift_policy, spec_at)
+    if let (DriftPolicy::Ignore, Some(version)) = (baseline.observed.spec.drift_policy, spec_at)
         && let Some(stored) = target.version(version).await?
     {
         let fingerprint = target.form.fingerprint();
         let other = form_in(target, &stored).await.map(|form| form.fingerprint()).filter(|it| *it != fingerprint);
-        observed.last_applied = Some(Applied { fingerprint, version, id: stored.id, stored: other });
+        return Ok(Some(Applied { fingerprint, version, id: stored.id, stored: other }));
     }
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
-    if observed.last_applied.is_none()
-        && target.session.env.assumes_ownership
+    if target.session.env.assumes_ownership
         && let Some(stored) = target.version(latest).await?
-        && let Some(form) = form_in(target, &stored).await
     {
-        observed.last_applied =
-            Some(Applied { fingerprint: form.fingerprint(), version: latest, id: stored.id, stored: None });
+        let form = form_in(target, &stored).await;
+        return Ok(form.map(|form| Applied {
+            fingerprint: form.fingerprint(),
+            version: latest,
+            id: stored.id,
+            stored: None,
+        }));
     }
-    Ok(())
+    Ok(None)
 }

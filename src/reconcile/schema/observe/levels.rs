@@ -1,116 +1,176 @@
 //! The levels declared for a Schema's subject: who sets the registry's level, and which others a change must pass.
+//! Reads only.
 
 use tokio::time::Instant;
 
-use super::subject as read_subject;
+use super::inputs::GRACE;
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
 use crate::reconcile::common::object::key_of;
+use crate::reconcile::env::RunMode;
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::schema::observed::{Declarer, Observed, RegistryView};
+use crate::reconcile::schema::observed::{ConfigView, Declarer, Observed};
 use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::schema::target::Target;
-use crate::reconcile::settings::inheritance::Inheritance;
-use crate::reconcile::subject_config::readiness::declared_level;
-use crate::registry::{LevelSource, SetLevel};
+use crate::reconcile::schema::update::{Levels, Update};
+use crate::reconcile::settings::found::{declared, only_level};
+use crate::reconcile::settings::goal::Goal;
+use crate::reconcile::settings::inheritance::Copying;
+use crate::reconcile::settings::plan::Decision;
+use crate::reconcile::settings::task::Task;
+use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
+use crate::registry::admin::Scope;
+use crate::registry::{LevelInForce, LevelSource};
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
 pub async fn observe(
     schema: &Schema,
     before: &SchemaStatus,
-    observed: &mut Observed,
+    observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
-) -> Result<(), RegistryFailure> {
-    let (env, key) = (&target.session.env, key_of(schema));
-    let (RegistryView::Read(reading), settings) = (&mut observed.registry, &mut observed.settings) else {
-        return Ok(());
+) -> Result<Update, RegistryFailure> {
+    let (env, key, is_replica) = (&target.session.env, key_of(schema), observed.settings.is_replica);
+    let level = observed.reading().filter(|it| it.level_is_known).map(|it| it.level);
+    let mut levels = Levels {
+        level,
+        grace_left: None,
+        config: ConfigView::Settled,
+        owner: None,
+        required: Vec::new(),
+        due: None,
+        inheritance: None,
     };
-    let sets_level = |config: &_| env.with_config(config, |config| config.spec.compatibility.is_some()) == Some(true);
+    // Read last, to get the freshest status.
     let owner = env.config_of(&key);
-    settings.owner = owner.clone().filter(sets_level).map(Declarer::Config);
-    match schema.spec.compatibility {
-        Some(level) if settings.owner.is_none() && reading.level_is_known => {
-            let is_new = before.observed_generation != Some(observed.generation);
-            let copies = before.inherited_settings.as_deref();
-            let inheritance = target
-                .session
-                .inheritance(&target.subject, copies, is_new, &mut state.sent_settings, &Default::default())
-                .await?;
-            if reading.level.own == Some(level) && inheritance.changes.is_empty() {
-                state.level_failures.forget();
-            } else {
-                settings.level_due = Some(level);
-                settings.level_error =
-                    state.level_failures.of(&level, Instant::now()).filter(|it| it.rest.is_some()).map(not_set);
-            }
-            if reading.management == Management::Observe && reading.level.level != level {
-                (reading.level.level, reading.level.source) = (level, LevelSource::Planned);
-            }
-            settings.advice.extend(inheritance.advice());
-            (settings.owner, settings.inheritance) = (Some(Declarer::Schema), Some(inheritance));
-        }
-        level => settings.required.extend(level.map(|level| (level, Declarer::Schema))),
+    let config = owner.as_ref().filter(|_| !is_replica).and_then(|key| env.with_config(key, Clone::clone));
+    if let Some(config) = &config {
+        (levels.config, levels.level) = observe_config(config, observed, level, target).await?;
+        levels.owner = config.spec.compatibility.map(|_| Declarer::Config(key_of(config)));
     }
+    if let Some(declared_level) = schema.spec.compatibility.filter(|_| levels.owner.is_none() && !is_replica) {
+        let known = observed.settings.inheritance.as_ref();
+        let copying = Copying {
+            recorded: known.map_or(&before.inherited_settings, |it| &it.copies).clone(),
+            is_new: known.is_none() && before.observed_generation != Some(observed.generation),
+            reserved: config.map(|it| declared(&it.spec)).unwrap_or_default(),
+        };
+        let task = task(target, declared_level, Some(copying));
+        match task.assess(&mut state.settings).await {
+            Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
+            Err(failure) => return Err(failure),
+            Ok(assessment) => {
+                levels.level = assessment.found.level();
+                levels.due = match &assessment.decision {
+                    Decision::InSync(_) => None,
+                    Decision::Write(step) => Some((declared_level, Some(step.clone()), None)),
+                    Decision::Planned => Some((declared_level, None, None)),
+                    _ => Some((declared_level, None, task.obstacle(&assessment))),
+                };
+                if assessment.decision == Decision::Planned {
+                    levels.level = planned(declared_level, levels.level, observed);
+                }
+                (levels.owner, levels.inheritance) = (Some(Declarer::Schema), assessment.changes.inheritance);
+            }
+        }
+    }
+    let own = schema.spec.compatibility.filter(|_| levels.owner != Some(Declarer::Schema));
+    levels.required.extend(own.map(|level| (level, Declarer::Schema)));
     // A SubjectConfig in the Schema's namespace counts even if one elsewhere owns the subject.
-    let owner = owner.filter(|owner| owner.namespace != key.namespace);
-    let mut rivals = env.index().configs.of_subject(target.subject.without_default_context());
-    rivals.retain(|config| owner.is_some() && config.namespace == key.namespace);
-    let declared = |config: &SubjectConfig| {
-        let id = env.registry_id_at(&key.registry(&config.spec.registry_ref))?;
-        declared_level(config, env).filter(|_| id.is_same(&target.session.registry_id()))
-    };
-    settings
-        .required
-        .extend(rivals.into_iter().filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
-    Ok(())
+    if owner.is_some_and(|owner| owner.namespace != key.namespace) {
+        let rivals = env.index().configs.of_subject(target.subject.without_default_context());
+        let declared = |config: &SubjectConfig| {
+            let id = env.registry_id_at(&key.registry(&config.spec.registry_ref))?;
+            declared_level(config, env).filter(|_| id.is_same(&target.session.registry_id()))
+        };
+        let rivals = rivals.into_iter().filter(|config| config.namespace == key.namespace);
+        levels.required.extend(rivals.filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
+    }
+    // A spec change may follow a level change.
+    let age = levels
+        .level
+        .and_then(|level| state.level_age(level.level, Instant::now()))
+        .filter(|_| env.mode == RunMode::Continuous);
+    levels.grace_left = age.and_then(|age| GRACE.checked_sub(age));
+    Ok(Update::Levels(Box::new(levels)))
 }
 
-/// Writes `spec.compatibility` and reads it back.
-pub async fn apply(level: Level, observed: &mut Observed, target: &Target, state: &mut SchemaState) {
-    match write(level, observed, target, state).await {
-        Ok(None) => observed.settings.level_due = None,
-        Ok(Some(why)) => {
-            let (message, now) = (format!("cannot set the subject's level to {level}: {why}"), Instant::now());
-            state.level_failures.add(level, message, now, fastrand::f64());
-            observed.settings.level_error = state.level_failures.of(&level, now).map(not_set);
-        }
-        Err(error) => observed.settings.level_error = Some(error),
+/// The task of giving the subject a level.
+pub fn task(target: &Target, level: Level, copying: Option<Copying>) -> Task<'_> {
+    Task {
+        session: &target.session,
+        scope: Scope::Subject(&target.subject),
+        goal: Goal::Declared(only_level(level), copying),
     }
 }
 
-/// Returns the reason if the registry responds but does not apply the level.
-async fn write(
-    level: Level,
-    observed: &mut Observed,
+/// A pending change is evaluated at a level that is only planned. Otherwise status shows the one in force.
+fn planned(level: Level, current: Option<LevelInForce>, observed: &Observed) -> Option<LevelInForce> {
+    let is_current = current.is_some_and(|it| it.level == level) || observed.latest().is_some_and(|it| it.is_spec());
+    if is_current {
+        current
+    } else {
+        Some(LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|it| it.own) })
+    }
+}
+
+/// Whether the SubjectConfig's level is in effect, and the level to evaluate at.
+async fn observe_config(
+    config: &SubjectConfig,
+    observed: &Observed,
+    level: Option<LevelInForce>,
     target: &Target,
-    state: &mut SchemaState,
-) -> Result<Option<String>, RegistryFailure> {
-    let (session, connection) = (&target.session, &target.session.connection);
-    session.check_writable().await?;
-    let Inheritance { copies, changes, .. } = observed.settings.inheritance.clone().unwrap_or_default();
-    match connection.track(connection.client.set_config(&target.subject, level, &changes).await)? {
-        SetLevel::Stored => state.sent_settings = changes,
-        SetLevel::SubjectMissing => return Ok(Some("the registry does not find the subject".to_owned())),
-        SetLevel::ReadOnly { message } | SetLevel::Refused { message } => return Ok(Some(message)),
+) -> Result<(ConfigView, Option<LevelInForce>), RegistryFailure> {
+    let env = &target.session.env;
+    if is_unsettled(config, env) {
+        return Ok((ConfigView::Unsettled, level));
     }
-    observed.settings.inheritance = Some(
-        session
-            .inheritance(&target.subject, copies.as_deref(), false, &mut state.sent_settings, &Default::default())
-            .await?,
-    );
-    if let (Some(read), RegistryView::Read(reading)) = (read_subject::level(target).await?, &mut observed.registry) {
-        reading.level = read;
+    let Some(declared) = declared_level(config, env).filter(|declared| level.is_none_or(|it| it.level != *declared))
+    else {
+        return Ok((ConfigView::Settled, level));
+    };
+    if target.session.connection.management == Management::Observe && (level.is_some() || !is_converged(config)) {
+        return Ok((ConfigView::Settled, planned(declared, level, observed)));
     }
-    let other = observed.known_level().filter(|effective| *effective != level);
-    Ok(other.map(|other| format!("the registry still enforces {other}; change the global level or spec.compatibility")))
+    // It may have been set since it was read.
+    let level = super::subject::level(target).await?;
+    let view = match level.map(|it| it.level) {
+        // A SubjectConfig that is in sync has read the level with its own account, and the registry enforces it.
+        None if is_converged(config) => ConfigView::Settled,
+        None => ConfigView::NotHeld { demanded: declared },
+        Some(in_force) if in_force == declared || observed.latest().is_none() => ConfigView::Settled,
+        Some(in_force) => unheld(declared, in_force, sets_its_level(config)),
+    };
+    Ok((view, level))
 }
 
-fn not_set(failed: Failed) -> RegistryFailure {
-    RegistryFailure {
-        reason: Reason::NotHeld,
-        message: failed.message,
-        passes: failed.times < FAILURE_TRIES,
-        is_of_subject: true,
+/// Classifies a difference between the declared and the effective level.
+fn unheld(declared: Level, in_force: Level, is_set_next: bool) -> ConfigView {
+    match is_set_next {
+        true => ConfigView::Overruled,
+        // The effective level is stricter.
+        false if in_force.implies(declared) => ConfigView::Settled,
+        false => ConfigView::NotHeld { demanded: declared },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    const FULL: ConfigView = ConfigView::NotHeld { demanded: Level::Full };
+
+    #[rstest]
+    #[case::someone_else_changed_it_and_it_is_put_back_first(Level::None, true, ConfigView::Overruled)]
+    #[case::it_cannot_be_put_back(Level::None, false, FULL)]
+    #[case::half_of_it_is_in_force(Level::BackwardTransitive, false, FULL)]
+    #[case::a_stricter_one_is_in_force(Level::FullTransitive, false, ConfigView::Settled)]
+    fn another_level_than_full_is_in_force(
+        #[case] in_force: Level,
+        #[case] is_set_next: bool,
+        #[case] expected: ConfigView,
+    ) {
+        assert_eq!(unheld(Level::Full, in_force, is_set_next), expected);
     }
 }

@@ -1,69 +1,75 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
 
+use super::equality::Baseline;
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::schema::canonical::form_in;
-use crate::reconcile::schema::observed::Observed;
+use crate::reconcile::schema::observed::{Applied, Observed};
 use crate::reconcile::schema::target::Target;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
 
-/// Recognises an unchanged spec without a request. `form` is the spec with the references in status.
-pub fn by_spec(observed: &mut Observed, form: impl FnOnce() -> CanonicalForm) {
-    let Some(applied) = observed.last_applied.as_mut().filter(|it| !it.fingerprint.is_of_present_algorithm()) else {
-        return;
+/// Recognises an unchanged spec without a request. `form` is the spec with the references in status. Also returns the
+/// current and the former fingerprint, if status has to keep the former.
+pub fn by_spec(
+    applied: Option<Applied>,
+    form: impl FnOnce() -> CanonicalForm,
+) -> (Option<Applied>, Option<(Fingerprint, Fingerprint)>) {
+    let outdated = applied.clone().filter(|it| !it.fingerprint.is_of_present_algorithm()).map(|it| (it, form()));
+    let Some((old, form)) = outdated.filter(|(it, form)| form.has_fingerprint(it.fingerprint.as_str())) else {
+        return (applied, None);
     };
-    let form = form();
-    if !form.has_fingerprint(applied.fingerprint.as_str()) {
-        return;
-    }
-    let former = std::mem::replace(&mut applied.fingerprint, form.fingerprint());
+    let (former, fingerprint) = (old.fingerprint.clone(), form.fingerprint());
     // An override block may name the former fingerprint. Status keeps it, unless it can be derived again from the
     // current one or from the stored text.
-    if former.algorithm() == Some(2) && applied.stored.is_some() && !applied.fingerprint.has_same_hash(former.as_str())
-    {
-        observed.provenance.former.kept = Some((applied.fingerprint.clone(), former.clone()));
-    }
+    let is_kept = former.algorithm() == Some(2) && old.stored.is_some() && !fingerprint.has_same_hash(former.as_str());
+    let kept = is_kept.then(|| (fingerprint.clone(), former.clone()));
     // The stored text was equal under the former algorithm, which says nothing about the current one.
-    applied.stored.get_or_insert(former);
+    (Some(Applied { fingerprint, stored: old.stored.or(Some(former)), ..old }), kept)
 }
 
-/// Hashes the last applied version again.
+/// Hashes the last applied version again. Returns the record if that changes it.
 pub async fn by_stored(
-    observed: &mut Observed,
+    baseline: &Baseline<'_>,
     target: &Target,
     latest: Option<&Stored>,
-) -> Result<(), RegistryFailure> {
-    let Some(applied) = &mut observed.last_applied else { return Ok(()) };
+) -> Result<Option<Applied>, RegistryFailure> {
+    let Some(mut applied) = baseline.applied.clone() else { return Ok(None) };
     let recorded = applied.stored.clone().unwrap_or_else(|| applied.fingerprint.clone());
     if recorded.is_of_present_algorithm() {
-        return Ok(());
+        return Ok(None);
     }
     let stored = match latest.filter(|latest| latest.version == applied.version) {
         Some(latest) => Some(latest.clone()),
         None => target.version(applied.version).await?,
     };
-    let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(()) };
+    let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(None) };
     // Earlier algorithms can be verified. For one from a later release the id has to do.
     let is_recorded = |form: &CanonicalForm| recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
     let Some(current) = form_in(target, &stored).await.filter(is_recorded).map(|form| form.fingerprint()) else {
-        return Ok(());
+        return Ok(None);
     };
     let is_named_by_overrides = applied.fingerprint.algorithm() == Some(2) && applied.stored.is_some();
     // An edit that only the former algorithm saw stays pending. Otherwise the upgrade could start a revert.
-    let hides_edit = applied.fingerprint.algorithm() == Some(2) && observed.spec.fingerprint.as_ref() == Ok(&current);
+    let hides_edit =
+        applied.fingerprint.algorithm() == Some(2) && baseline.observed.spec.fingerprint.as_ref() == Ok(&current);
     if !applied.fingerprint.is_of_present_algorithm() && !is_named_by_overrides && !hides_edit {
         applied.fingerprint = current.clone();
     }
     applied.stored = Some(current).filter(|stored| *stored != applied.fingerprint);
-    Ok(())
+    Ok(Some(applied))
 }
 
-/// Computes the fingerprints that an `override` block of algorithm 2 could name, if there is such a block.
-pub fn for_override(observed: &mut Observed, spec: &CanonicalForm, latest: Option<&CanonicalForm>) {
+/// The fingerprints of the spec and the latest version that an `override` block of algorithm 2 could name, if there is
+/// such a block.
+pub fn for_override(
+    observed: &Observed,
+    spec: &CanonicalForm,
+    latest: Option<&CanonicalForm>,
+) -> (Option<Fingerprint>, Option<Fingerprint>) {
     let recorded = observed.settings.override_record.iter().map(|record| &record.request);
     let mut requests = observed.settings.requested_override.iter().chain(recorded);
-    if requests.any(|request| Fingerprint::from_status(&request.fingerprint).algorithm() == Some(2)) {
-        observed.provenance.former.spec = Some(spec.former_fingerprint());
-        observed.provenance.former.latest = latest.map(CanonicalForm::former_fingerprint);
+    match requests.any(|request| Fingerprint::from_status(&request.fingerprint).algorithm() == Some(2)) {
+        true => (Some(spec.former_fingerprint()), latest.map(CanonicalForm::former_fingerprint)),
+        false => (None, None),
     }
 }

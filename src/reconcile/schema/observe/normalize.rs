@@ -2,30 +2,29 @@
 
 use crate::api::SchemaType;
 use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::observed::{Observed, Sameness};
+use crate::reconcile::schema::observed::Observed;
 use crate::reconcile::schema::report::advice::{NORMALIZE_IGNORED, NOT_NORMALIZED, plain};
 use crate::reconcile::schema::target::Target;
-use crate::registry::{Candidate, Implementation, Lookup, Placement, Register};
+use crate::reconcile::schema::update::Update;
+use crate::registry::{Candidate, Implementation, Lookup};
 use crate::schema::needs_normalize;
 
-/// Adds advice, and requests a normalized version if the spec `was_edited`. Adoption and upgrades register nothing.
-pub async fn observe(observed: &mut Observed, target: &Target, was_edited: bool) -> Result<(), RegistryFailure> {
-    let latest = observed.reading().and_then(|it| it.latest.as_ref()).filter(|it| it.sameness != Sameness::Other);
+/// Derives advice, and requests a normalized version if the spec `was_edited`. Adoption and upgrades register nothing.
+pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update, RegistryFailure> {
+    let (latest, mut advice) =
+        (observed.latest().filter(|it| it.is_spec() && !observed.settings.is_replica), Vec::new());
     let (Some(latest), Implementation::Confluent) = (latest.map(|it| it.version), target.session.server.implementation)
     else {
-        return Ok(());
+        return Ok(Update::Normalization(advice, false));
     };
     let (connection, Candidate { schema_type, text, normalize }) =
         (&target.session.connection, target.candidate.clone());
-    let settings = &mut observed.settings;
-    settings.advice.retain(|advice| ![NORMALIZE_IGNORED, NOT_NORMALIZED].contains(&advice.code.as_str()));
     if normalize == Some(false)
-        && connection.track(connection.client.effective_settings(&target.subject).await)?.get("normalize")
-            == Some(&true.into())
+        && connection.effective_settings(&target.subject).await?.get("normalize") == Some(&true.into())
     {
         let message =
             "normalize: false has no effect, because the registry's config has normalize: true; remove one of them";
-        settings.advice.push(plain(NORMALIZE_IGNORED, message.to_owned()));
+        advice.push(plain(NORMALIZE_IGNORED, message.to_owned()));
     }
     let mut as_normalized = true;
     let message = match schema_type {
@@ -46,23 +45,14 @@ pub async fn observe(observed: &mut Observed, target: &Target, was_edited: bool)
                 "version {latest} has this schema in another order or spelling, so serializers built from this text may not find it (40403); set spec.normalize: true and normalize.schemas=true in producers"
             )
         }
-        _ => return Ok(()),
+        _ => return Ok(Update::Normalization(advice, false)),
     };
     let is_requested = was_edited && normalize == Some(true);
-    let lookup = connection.client.lookup_submission(&target.subject, target.submission(), as_normalized).await;
-    // A failed lookup must not drop a requested registration. Otherwise only advice depends on it.
-    let lookup = if is_requested { Some(connection.track(lookup)?) } else { lookup.ok() };
-    if lookup == Some(Lookup::Absent) {
-        settings.normalize_due = is_requested;
-        settings.advice.push(plain(NOT_NORMALIZED, message));
-    }
-    Ok(())
-}
-
-/// Registers the same schema, normalized. Returns whether the registry accepted it; if not, the advice stays.
-pub async fn apply(target: &Target) -> Result<bool, RegistryFailure> {
-    let connection = &target.session.connection;
-    target.session.check_writable().await?;
-    let result = connection.client.register_submission(&target.subject, target.submission(), Placement::Append).await;
-    Ok(matches!(connection.track(result)?, Register::Accepted { .. }))
+    let is_absent = match connection.lookup(&target.subject, target.submission(), as_normalized).await {
+        // A failed lookup must not drop a requested registration. Otherwise only advice depends on it.
+        Err(error) if is_requested => return Err(connection.describe(&error)),
+        lookup => lookup == Ok(Lookup::Absent),
+    };
+    advice.extend(is_absent.then(|| plain(NOT_NORMALIZED, message)));
+    Ok(Update::Normalization(advice, is_absent && is_requested))
 }

@@ -11,15 +11,17 @@ use crate::reconcile::history::references::Named;
 use crate::reconcile::schema::canonical::{form_in, references_of, with_references};
 use crate::reconcile::schema::observed::Observed;
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
+use crate::reconcile::schema::state::SchemaState;
 use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::update::Resolution;
 use crate::registry::Stored;
-use crate::schema::{CanonicalForm, Subject, Version};
+use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 
 /// One apply may edit a Schema before the Schemas that it references. Their edits get this long to arrive.
 const SETTLE: Duration = Duration::from_secs(3);
 
 /// Why references were not resolved.
-pub enum Unresolved {
+enum Unresolved {
     Input(InputError),
     Registry(RegistryFailure),
     Settling(Duration),
@@ -37,33 +39,51 @@ impl From<RegistryFailure> for Unresolved {
     }
 }
 
-/// Sets a provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
+/// A provisional fingerprint, so that `Observed::is_pending` is right even if the registry is unavailable.
 pub fn estimate_fingerprint(
-    observed: &mut Observed,
+    declared: &[Declared],
     subject: &Subject,
     form: &CanonicalForm,
     applied: &[ReferenceStatus],
-) {
-    let declared = &observed.inputs.declared;
+) -> Fingerprint {
     let form = if satisfies(subject, declared, applied) {
         with_references(form.clone(), subject, applied)
     } else {
         form.clone().with_references(subject, declared.iter().map(|it| (it.name.as_str(), it.subject.as_str(), 0)))
     };
-    observed.spec.fingerprint = Ok(form.fingerprint());
+    form.fingerprint()
 }
 
-/// Adds the references to the target and the fingerprint. `applied` is `status.references`; `age` is that of the edit.
+/// Adds the references to the target. `applied` is `status.references`; `age` is that of the edit.
 pub async fn resolve(
-    observed: &mut Observed,
+    observed: &Observed,
+    target: &mut Target,
+    applied: &[ReferenceStatus],
+    age: Option<Duration>,
+    state: &mut SchemaState,
+) -> Result<Resolution, RegistryFailure> {
+    let mut resolution = Resolution { declared: observed.inputs.declared.clone(), ..Resolution::default() };
+    match choose_versions(&mut resolution, observed, target, applied, age).await {
+        Ok(()) => state.input_error = None,
+        Err(Unresolved::Input(error)) => {
+            resolution.error = Some((error.clone(), state.input_error_age(&error, target.session.env.mode)))
+        }
+        Err(Unresolved::Settling(left)) => resolution.settling = Some(left),
+        Err(Unresolved::Registry(failure)) => return Err(failure),
+    }
+    Ok(resolution)
+}
+
+async fn choose_versions(
+    Resolution { declared, resolved, .. }: &mut Resolution,
+    observed: &Observed,
     target: &mut Target,
     applied: &[ReferenceStatus],
     age: Option<Duration>,
 ) -> Result<(), Unresolved> {
     let is_pending = observed.is_pending();
-    let declared = &mut observed.inputs.declared;
     if declared.is_empty() {
-        observed.inputs.resolved = Some(Vec::new());
+        *resolved = observed.spec.fingerprint.clone().ok().map(|fingerprint| (Vec::new(), fingerprint));
         return Ok(());
     }
     if is_pending
@@ -90,9 +110,8 @@ pub async fn resolve(
     }
     let follows = declared.iter().any(|reference| reference.follow == Follow::Always && !reference.is_pinned());
     target.form = Arc::new(with_references((*target.form).clone(), &target.subject, &target.references));
-    observed.spec.fingerprint = Ok(target.form.fingerprint());
-    observed.inputs.resolved = Some(target.references.clone());
-    if !observed.is_pending() {
+    let (_, fingerprint) = resolved.insert((target.references.clone(), target.form.fingerprint()));
+    if observed.last_applied.as_ref().is_some_and(|applied| applied.fingerprint == *fingerprint) {
         return Ok(());
     }
     let referenced = target.referenced().await?.unwrap_or_default();
@@ -116,7 +135,7 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
 /// would differ from its own version as soon as a referenced subject has a newer one.
 async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>, RegistryFailure> {
     let connection = &target.session.connection;
-    let Some(latest) = connection.track(connection.client.latest(&target.subject).await)? else { return Ok(None) };
+    let Some(latest) = connection.latest(&target.subject).await? else { return Ok(None) };
     let references = references_of(&latest);
     if !satisfies(&target.subject, declared, &references) {
         return Ok(None);
@@ -140,14 +159,14 @@ async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Re
         connection.versions.planned(&subject).filter(|it| version.is_none_or(|number| number == it.version.number()));
     let result = match version {
         _ if planned.is_some() => Ok(planned),
-        Some(number) => connection.client.version(&subject, Version::new(number).ok_or_else(missing)?).await,
-        None => connection.client.latest(&subject).await,
+        Some(number) => connection.version(&subject, Version::new(number).ok_or_else(missing)?).await,
+        None => connection.latest(&subject).await,
     };
     let named = |error: RegistryFailure| RegistryFailure {
         message: format!("reference {reference:?}: {}", error.message),
         ..error
     };
-    let stored = connection.track(result).map_err(named)?.ok_or_else(missing)?;
+    let stored = result.map_err(named)?.ok_or_else(missing)?;
     let (found, expected) = (stored.schema_type, target.candidate.schema_type);
     if found != expected {
         return Err(InputError::OtherType { reference, found, expected }.into());

@@ -25,6 +25,6 @@ pub async fn find(target: &Target, latest: Option<&Stored>) -> Option<SchemaType
         return Some(latest.schema_type);
     }
     // The list may be too large, or hide subjects from this account. The read-back then shows the clash.
-    let all = target.session.connection.client.all_versions().await.ok()?;
+    let all = target.session.connection.all_versions().await.ok()?;
     all.iter().find(clashes).map(|other| other.schema_type)
 }

@@ -9,7 +9,7 @@ use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
 use crate::reconcile::schema::decision::{InSync, Plan, Refused};
-use crate::reconcile::schema::observed::{EngineAnswer, Observed};
+use crate::reconcile::schema::observed::{Declarer, EngineAnswer, Observed};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
 use crate::schema::Version;
 
@@ -27,10 +27,14 @@ pub const NOT_NORMALIZED: &str = "NotNormalized";
 pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
 /// The level is NONE, and no resource declares that.
 const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
+/// A replica has another level than `spec.compatibility`.
+const LEVEL_NOT_REPLICATED: &str = "LevelNotReplicated";
+
 /// The registry cannot compare this JSON Schema draft.
-pub const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
+const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
 /// Advice that is derived again in every reconcile.
-const DERIVED: [&str; 8] = [
+const DERIVED: [&str; 9] = [
+    LEVEL_NOT_REPLICATED,
     FINALIZER_NEEDS_ROLE,
     REGISTRY_IGNORED_CHANGE,
     REFERENCE_BEHIND,
@@ -68,7 +72,10 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
         all.truncate(MAX_ADVICE);
         all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
     }
-    all.extend(observed.settings.advice.iter().cloned().chain(undeclared_none(observed)).filter(is_new));
+    let settings = &observed.settings;
+    let derived = settings.advice.iter().cloned().chain(settings.inheritance.iter().flat_map(|it| it.advice()));
+    let derived = derived.chain(settings.normalize_advice.iter().cloned()).chain(unsupported_draft(observed));
+    all.extend(derived.chain(undeclared_none(observed)).chain(not_replicated(observed)).filter(is_new));
     all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
     let mut previous = HashSet::new();
     all.extend(
@@ -137,6 +144,23 @@ fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
     let message =
         "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
     (is_undeclared && observed.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
+}
+
+fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
+    let message = "Apicurio compares JSON Schema only up to draft 7, so any change fails unless the level is NONE; use draft-07 in $schema";
+    observed.inputs.has_unsupported_draft.then(|| plain(UNSUPPORTED_DRAFT, message.to_owned()))
+}
+
+fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {
+    let (level, settings) = (observed.known_level()?, &observed.settings);
+    let (declared, _) = settings
+        .required
+        .iter()
+        .find(|(declared, by)| settings.is_replica && *by == Declarer::Schema && *declared != level)?;
+    let message = format!(
+        "the replica has the level {level}, and spec.compatibility is not written to it; set {declared} on the primary, and replicate its config"
+    );
+    Some(plain(LEVEL_NOT_REPLICATED, message))
 }
 
 pub fn plain(code: &str, message: String) -> AdviceStatus {

@@ -1,9 +1,11 @@
 //! The condition and event messages of a `Schema`. Pure.
 
-use crate::api::{Level, SchemaType};
+use crate::api::{Level, Reason, SchemaType};
 use crate::compat::diff::listed;
 use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::common::messages::registry_not_found;
+use crate::reconcile::common::messages::{
+    paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
+};
 use crate::reconcile::schema::contract::{Difference, Entry};
 use crate::reconcile::schema::decision::{Blocked, Change, InSync, Plan, Refused, RevertHindrance, Step, Wait};
 use crate::reconcile::schema::observed::{EngineAnswer, Explained, Latest, Observed};
@@ -15,13 +17,7 @@ pub use crate::reconcile::common::messages::versions;
 /// The message of Ready.
 pub fn message(observed: &Observed, plan: &Plan) -> String {
     match plan {
-        Plan::Paused | Plan::Keep => {
-            let by = observed.paused_by.as_deref().unwrap_or("this resource");
-            format!(
-                "paused: nothing is reconciled until the annotation schemaregistrar.dev/paused is removed from \
-                 {by}"
-            )
-        }
+        Plan::Paused | Plan::Keep => paused_message(observed.paused_by.as_deref()),
         Plan::InSync(why) => in_sync(observed, *why),
         Plan::Act(step) => doing(observed, *step),
         Plan::Planned(step) => format!("management is Observe, nothing was written: {}", planned(observed, *step)),
@@ -29,7 +25,7 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
         Plan::PlannedLevel(level) => {
             format!("management is Observe, nothing was written: would set the level to {level}")
         }
-        Plan::Override(_) => {
+        Plan::RecordOverride | Plan::Override(_) => {
             format!("registering an incompatible change to subject {} under spec.override", subject(observed))
         }
         Plan::Normalize => format!("registering a normalized version of subject {}", subject(observed)),
@@ -45,6 +41,9 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     match plan {
         Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
         Plan::InSync(_) => "this schema is the latest version".to_owned(),
+        Plan::Refused(Refused::Incompatible { refusal, .. }) if is_about_reserved_fields(refusal) => {
+            "rejected by validateFields, which applies at every level, so spec.override cannot help".to_owned()
+        }
         Plan::Refused(Refused::Incompatible { compared, .. }) => {
             format!("not {level} compatible{}{}", against(compared), how_to_override(observed))
         }
@@ -68,6 +67,11 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
         Plan::Planned(_) => "compatible with the effective level; nothing was written".to_owned(),
         _ => "not checked; see Ready".to_owned(),
     }
+}
+
+fn is_about_reserved_fields(rejection: &Rejection) -> bool {
+    let mut messages = rejection.violations.iter().map(|it| &it.message).chain([&rejection.message]);
+    messages.any(|message| message.contains("reserved field"))
 }
 
 fn how_to_override(observed: &Observed) -> String {
@@ -128,9 +132,9 @@ fn in_sync(observed: &Observed, why: InSync) -> String {
 fn waiting(observed: &Observed, wait: &Wait) -> String {
     let subject = subject(observed);
     match wait {
-        Wait::RegistryNotFound => {
-            format!("waiting for registry resource {:?} to exist and admit this namespace", observed.registry_name)
-        }
+        Wait::RegistryNotFound => waiting_for_registry(&observed.registry_name),
+        Wait::Level(failure) if failure.reason == Reason::AwaitingReadback => failure.message.clone(),
+        Wait::Level(failure) => format!("{}; retrying", failure.message),
         Wait::RegistryAway(failure) => format!("{}; nothing was written, retrying", failure.message),
         Wait::Readback if observed.missing.is_some() => {
             format!("the registry does not return the last applied version of subject {subject}; retrying")
@@ -219,7 +223,7 @@ fn type_clash(observed: &Observed, other: SchemaType) -> String {
         SchemaType::Json => r#""$schema": "http://json-schema.org/draft-07/schema#""#,
         _ => r#"a "doc" attribute"#,
     };
-    let latest = observed.reading().and_then(|reading| reading.latest.as_ref());
+    let latest = observed.latest();
     let type_change = match latest.filter(|latest| latest.schema_type == other) {
         Some(latest) => format!(
             "; version {} is {other}, so also set adoption: Update and compatibility: NONE for that one change",
@@ -252,6 +256,7 @@ pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Vers
             let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
             format!("not {level} compatible{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
         }
+        [] if rejection.message.is_empty() => format!("not {level} compatible{against}; the registry gives no reason"),
         [] => format!("not {level} compatible{against}: {}", rejection.message),
         all => format!("not {level} compatible{against}{}", first_violation(all)),
     };
@@ -290,7 +295,10 @@ pub fn explained(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
     if !ours.is_empty() {
         if all.is_empty() {
             all.push(Explained {
-                message: format!("registry {:?} reports: {}", observed.registry_name, rejection.message),
+                message: match rejection.message.as_str() {
+                    "" => format!("registry {:?} gives no reason", observed.registry_name),
+                    message => format!("registry {:?} reports: {message}", observed.registry_name),
+                },
                 ..Explained::default()
             });
         }
@@ -379,11 +387,7 @@ fn against(compared: &[Version]) -> String {
 fn blocked(observed: &Observed, blocked: &Blocked) -> String {
     let subject = subject(observed);
     match blocked {
-        Blocked::Conflict { owner } => {
-            format!(
-                "subject {subject} is owned by {owner}, which is older; delete one of the two; if they use different registries, set spec.identity on the SchemaRegistry"
-            )
-        }
+        Blocked::Conflict { owner } => subject_conflict_message(&format!("subject {subject}"), owner),
         Blocked::RegistryNotFound => registry_not_found(&observed.registry_name),
         Blocked::Input(error) => error.to_string(),
         Blocked::RegistryTrouble(failure) => failure.message.clone(),
@@ -554,10 +558,20 @@ fn not_latest(observed: &Observed, spec_at: Version, latest: Version, can_make_l
 
 /// The text of `status.plan`.
 pub fn planned(observed: &Observed, step: Step) -> String {
+    let caveat = observed.settings.caveat.map(|why| format!("; cannot predict whether it is accepted, because {why}"));
+    planned_change(observed, step) + &caveat.unwrap_or_default()
+}
+
+fn planned_change(observed: &Observed, step: Step) -> String {
     let subject = subject(observed);
     let (Step::Judge(change) | Step::Check(change) | Step::Register(change)) = step;
     match change {
         Change::First => format!("would register the first version of subject {subject}"),
+        Change::Next if observed.settings.normalize_due => {
+            format!(
+                "would register a normalized version of subject {subject} with the next edit of the spec, such as this one"
+            )
+        }
         Change::Next if observed.has_planned_level() => format!(
             "would register the version after {} of subject {subject}, once the level is {}{}",
             latest_number(observed),
@@ -623,7 +637,7 @@ fn subject(observed: &Observed) -> String {
 }
 
 fn latest(observed: &Observed) -> String {
-    let latest = observed.reading().and_then(|reading| reading.latest.as_ref());
+    let latest = observed.latest();
     latest.map(|Latest { version, id, .. }| format!("version {version} (id {id})")).unwrap_or_default()
 }
 
@@ -633,7 +647,7 @@ fn is_compared(observed: &Observed) -> bool {
 }
 
 fn latest_refers(observed: &Observed) -> bool {
-    observed.reading().and_then(|reading| reading.latest.as_ref()).is_some_and(|latest| latest.refers)
+    observed.latest().is_some_and(|latest| latest.refers)
 }
 
 fn how_to_adopt(observed: &Observed, latest: Version) -> String {
@@ -653,6 +667,6 @@ fn with_referred(observed: &Observed) -> String {
 }
 
 fn latest_number(observed: &Observed) -> String {
-    let latest = observed.reading().and_then(|reading| reading.latest.as_ref());
+    let latest = observed.latest();
     latest.map(|latest| latest.version.to_string()).unwrap_or_default()
 }

@@ -1,6 +1,6 @@
 //! Builds the status of a `Schema` from the observation and the plan. Pure.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::{advice, messages};
 use crate::api::{
@@ -9,7 +9,7 @@ use crate::api::{
 };
 use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::schema::decision::{Blocked, InSync, Plan, Refused, Wait};
-use crate::reconcile::schema::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView, Sameness};
+use crate::reconcile::schema::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView};
 use crate::reconcile::schema::report::status;
 use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 use crate::schema::{Fingerprint, SchemaId, Version};
@@ -97,7 +97,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
         id,
-        last_override: override_record(observed, last_applied.as_ref()),
+        last_override: override_record(observed, plan, last_applied.as_ref()),
         last_applied: last_applied_status,
         candidate,
         compatibility,
@@ -106,7 +106,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             Plan::Planned(step) => Some(one_line(&messages::planned(observed, *step), MAX_PLAN)),
             _ => None,
         },
-        reverts: recent_reverts(observed),
+        reverts: observed.reverts.clone(),
         advice: advice::advice(observed, plan, previous),
         conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
     }
@@ -115,10 +115,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
 /// The latest version if it is the spec, and otherwise the previous record.
 fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
     let is_confirmed = !matches!(plan, Plan::Wait(Wait::Confirmation | Wait::Readback));
-    let latest = observed
-        .reading()
-        .and_then(|it| it.latest.as_ref())
-        .filter(|it| is_confirmed && it.sameness != Sameness::Other);
+    let latest = observed.latest().filter(|it| is_confirmed && it.is_spec());
     match (latest, &observed.spec.fingerprint) {
         (Some(latest), Ok(fingerprint)) => Some(latest.applied(fingerprint.clone())),
         _ => observed.last_applied.clone(),
@@ -137,8 +134,14 @@ fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i6
 }
 
 /// Adds the version once it is registered, and drops an override that was withdrawn before that.
-fn override_record(observed: &Observed, applied: Option<&Applied>) -> Option<OverrideStatus> {
+fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) -> Option<OverrideStatus> {
+    if matches!(plan, Plan::RecordOverride | Plan::Override(_)) {
+        return observed.override_journal();
+    }
     let mut record = observed.settings.override_record.clone()?;
+    if observed.settings.restoring.is_none() {
+        (record.restore_level, record.inherited) = (None, None);
+    }
     let is_requested = |applied: &&Applied| {
         let is_spec = observed.spec.fingerprint.as_ref() == Ok(&applied.fingerprint);
         applied.fingerprint.as_str() == record.request.fingerprint
@@ -150,10 +153,6 @@ fn override_record(observed: &Observed, applied: Option<&Applied>) -> Option<Ove
             || it.restore_level.is_some()
             || observed.settings.requested_override.as_ref() == Some(&it.request)
     })
-}
-
-fn recent_reverts(observed: &Observed) -> Vec<Time> {
-    observed.reverts.clone()
 }
 
 fn compatibility(
@@ -337,7 +336,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
         Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
-        Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
+        Plan::RecordOverride | Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
             (Truth::False, Progress::Reconciling, Reason::Progressing)
         }
         Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
@@ -363,7 +362,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
 fn wait_reason(wait: &Wait) -> Reason {
     match wait {
         Wait::RegistryNotFound => Reason::RegistryNotFound,
-        Wait::RegistryAway(failure) => failure.reason,
+        Wait::RegistryAway(failure) | Wait::Level(failure) => failure.reason,
         Wait::Input(error) => error.reason(),
         Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
         Wait::Replication => Reason::AwaitingReplication,

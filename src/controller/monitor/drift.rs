@@ -1,0 +1,203 @@
+//! Detects drift. Each tick makes the cheapest request that shows a change for each converged subject, and enqueues only
+//! those that changed. Other resources are reconciled on every tick.
+
+use std::collections::HashMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+
+use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
+use crate::controller::context::Context;
+use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::schema::references::tracks_latest;
+use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
+use crate::reconcile::settings::found::declared;
+use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
+use crate::reconcile::subject_config::status::level_status;
+use crate::registry::Priority;
+use crate::registry::admin::LEVEL;
+use crate::schema::{Subject, Version};
+
+/// A converged subject gets a full reconcile once in this many ticks.
+const FULL_RECONCILE_TICKS: u64 = 6;
+
+pub struct Sweep {
+    connection: Arc<Connection>,
+    context: Arc<Context>,
+    ticks: u64,
+    versions: HashMap<ObjectKey, Vec<Version>>,
+}
+
+impl Sweep {
+    pub fn new(connection: Arc<Connection>, context: Arc<Context>) -> Sweep {
+        Sweep { connection, context, ticks: 0, versions: HashMap::new() }
+    }
+
+    /// The drift interval with up to 10% less.
+    pub fn interval(&self) -> Duration {
+        self.connection.drift_check.mul_f64(0.9 + 0.1 * fastrand::f64())
+    }
+
+    pub async fn tick(&mut self) {
+        if self.context.is_registry_paused(&self.connection) {
+            return;
+        }
+        self.ticks += 1;
+        if self.connection.resource.spec.global.is_some() {
+            self.context.queues.registries.enqueue(self.connection.registry.clone());
+        }
+        self.check_global().await;
+        // A standby needs only the global settings, for the webhook.
+        if !self.context.is_leader() {
+            return;
+        }
+        let lanes = self.connection.drift_lanes();
+        let configs = self.context.env.index().users(ManagedKind::SubjectConfig, &self.connection.registry);
+        stream::iter(configs).for_each_concurrent(lanes, |config| self.check_config(config)).await;
+        let schemas = self.context.env.index().users(ManagedKind::Schema, &self.connection.registry);
+        let checks = stream::iter(schemas).map(|schema| self.check_schema(schema)).buffer_unordered(lanes);
+        let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
+        // Replacing the map drops deleted Schemas.
+        self.versions = observed.into_iter().collect();
+    }
+
+    /// Reads the global settings, and enqueues the registry's resources if they changed.
+    pub async fn check_global(&self) {
+        if self.context.is_registry_paused(&self.connection) {
+            return;
+        }
+        let _permit = self.connection.permits.acquire(Priority::Drift).await;
+        let registry = &self.connection.registry;
+        let was_refused = self.connection.reported_failure().is_some();
+        match self.connection.global().await {
+            Ok(global) => {
+                if self.connection.set_global(global) || was_refused {
+                    self.context.queues.registries.enqueue(registry.clone());
+                    self.context.enqueue_dependents(registry);
+                }
+            }
+            Err(failure) => {
+                if self.connection.set_global_failed(failure) {
+                    self.context.queues.registries.enqueue(registry.clone());
+                }
+            }
+        }
+    }
+
+    /// Enqueues a Schema if its versions changed. Returns them if they were read.
+    async fn check_schema(&self, key: ObjectKey) -> Option<(ObjectKey, Vec<Version>)> {
+        let object = self.context.cluster.schemas.get(&key)?;
+        let schema = object.0.as_ref().ok()?;
+        // The list of versions does not show a changed level or a newer referenced version.
+        let needs_more = tracks_latest(&schema.spec) || schema.spec.compatibility.is_some();
+        if !schema_is_converged(schema) || needs_more || self.is_due_in_full(&key) {
+            self.context.queues.schemas.enqueue(key);
+            return None;
+        }
+        let _permit = self.connection.permits.acquire(Priority::Drift).await;
+        if self.connection.failure().is_some() {
+            return None;
+        }
+        let subject = crate::reconcile::index::dependencies::subject_of(schema)?;
+        let versions = match self.connection.versions(&subject).await {
+            Ok(versions) => versions,
+            Err(failure) => {
+                if self.connection.classify(failure).await.is_of_subject {
+                    self.context.queues.schemas.enqueue(key);
+                }
+                return None;
+            }
+        };
+        // The bulk read after a restart does not show levels.
+        let is_unverified = !self.versions.contains_key(&key) && !self.context.states.schemas.contains(&key);
+        if is_unverified && !self.has_reported_level(schema, &subject).await {
+            self.context.queues.schemas.enqueue(key.clone());
+        }
+        if has_drifted(self.versions.get(&key), &versions, latest_of(schema)) {
+            self.context.queues.schemas.enqueue(key.clone());
+            self.context.queues.configs.enqueue_all(self.context.env.config_of(&key));
+        }
+        Some((key, versions))
+    }
+
+    async fn has_reported_level(&self, schema: &Schema, subject: &Subject) -> bool {
+        let Some(server) = self.connection.cached_server() else { return false };
+        let reported = schema.status.as_ref().and_then(|it| it.compatibility.as_ref());
+        let reported =
+            reported.and_then(|it| Some(LevelStatus { level: it.level?, level_source: it.level_source.clone()? }));
+        self.connection.level(subject, &server.global).await.is_ok_and(|level| level.map(level_status) == reported)
+    }
+
+    /// Enqueues a SubjectConfig if its effective level changed.
+    async fn check_config(&self, key: ObjectKey) {
+        let Some(object) = self.context.cluster.configs.get(&key) else { return };
+        let Ok(config) = &object.0 else { return };
+        // A user who follows the advice in status should see the result at the next tick.
+        let has_settings = !declared(&config.spec).keys().all(|name| name == LEVEL)
+            || config.status.as_ref().is_some_and(|it| it.inherited_settings.is_some() || !it.advice.is_empty());
+        if !config_is_converged(config) || has_settings || has_history_findings(config) || self.is_due_in_full(&key) {
+            self.context.queues.configs.enqueue(key);
+            return;
+        }
+        let _permit = self.connection.permits.acquire(Priority::Drift).await;
+        let (None, Some(server)) = (self.connection.failure(), self.connection.cached_server()) else { return };
+        let Some(subject) = config.status.as_ref().and_then(|it| Subject::parse(it.subject.as_ref()?).ok()) else {
+            return;
+        };
+        let has_changed = match self.connection.level(&subject, &server.global).await {
+            Ok(level) => level_of(config) != level.map(level_status).as_ref(),
+            Err(failure) => self.connection.classify(failure).await.is_of_subject,
+        };
+        if has_changed {
+            self.context.queues.configs.enqueue(key);
+        }
+    }
+
+    fn is_due_in_full(&self, key: &ObjectKey) -> bool {
+        let mut hasher = DefaultHasher::new();
+        key.hash(&mut hasher);
+        self.ticks.wrapping_add(hasher.finish()).is_multiple_of(FULL_RECONCILE_TICKS)
+    }
+}
+
+/// Whether the versions differ from the previous list or from status. Status matters if the last reconcile failed.
+fn has_drifted(before: Option<&Vec<Version>>, now: &[Version], reported: Option<i64>) -> bool {
+    before.is_some_and(|before| before != now) || now.last().map(|latest| latest.number()) != reported
+}
+
+fn latest_of(schema: &Schema) -> Option<i64> {
+    schema.status.as_ref()?.latest_version
+}
+
+fn level_of(config: &SubjectConfig) -> Option<&LevelStatus> {
+    config.status.as_ref()?.compatibility.as_ref()
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case::as_reported(None, &[1, 2], Some(2), false)]
+    #[case::as_before(Some(vec![1, 2]), &[1, 2], Some(2), false)]
+    #[case::a_newer_version(Some(vec![1, 2]), &[1, 2, 3], Some(2), true)]
+    #[case::a_newer_version_that_was_not_reported_yet(Some(vec![1, 2, 3]), &[1, 2, 3], Some(2), true)]
+    #[case::an_older_version_is_gone(Some(vec![1, 2]), &[2], Some(2), true)]
+    #[case::the_subject_is_gone(Some(vec![1]), &[], Some(1), true)]
+    #[case::no_subject(None, &[], None, false)]
+    fn a_change_is_seen_until_it_is_reported(
+        #[case] before: Option<Vec<i64>>,
+        #[case] now: &[i64],
+        #[case] reported: Option<i64>,
+        #[case] expected: bool,
+    ) {
+        let versions = |numbers: &[i64]| numbers.iter().filter_map(|number| Version::new(*number)).collect::<Vec<_>>();
+        let before = before.map(|before| versions(&before));
+        assert_eq!(has_drifted(before.as_ref(), &versions(now), reported), expected);
+    }
+}

@@ -1,0 +1,67 @@
+//! The parts of reporting that all kinds share.
+
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
+use kube::runtime::controller::Action;
+use kube::{Api, Resource};
+
+use super::events::Transition;
+use super::status_write::{self, Importance};
+use crate::api::{condition, find_condition};
+use crate::controller::context::Context;
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict};
+use crate::reconcile::common::written::Written;
+use crate::reconcile::retry::backoff;
+
+/// Writes and remembers a status. Returns false if the object changed or was deleted meanwhile, and the retry after an error.
+pub async fn write<K, S>(
+    api: &Api<K>,
+    (metadata, status): (&ObjectMeta, S),
+    importance: Importance,
+    (written, waits): (&mut Option<Written<S>>, &mut u32),
+    context: &Context,
+) -> Result<bool, Action>
+where
+    K: Resource<DynamicType = ()> + Clone + serde::de::DeserializeOwned + std::fmt::Debug,
+    S: serde::Serialize + Clone,
+{
+    match status_write::write(api, metadata, written.as_ref(), status, importance).await {
+        Ok(Some(new)) => {
+            context.metrics.status_written(&K::kind(&()));
+            // It is kept for every object, and a clone has no spare capacity.
+            *written = Some(new.clone());
+            Ok(true)
+        }
+        Ok(None) => Ok(false),
+        Err(error) => {
+            tracing::warn!(%error, "failed to write the status; retrying");
+            Err(with_backoff(waits))
+        }
+    }
+}
+
+pub fn with_backoff(waits: &mut u32) -> Action {
+    *waits += 1;
+    Action::requeue(backoff(*waits - 1, fastrand::f64()))
+}
+
+/// Ends a series of waits.
+pub fn after(delay: Option<Duration>, waits: &mut u32) -> Action {
+    *waits = 0;
+    delay.map_or_else(Action::await_change, Action::requeue)
+}
+
+/// The event for a new reason to be Stalled, or for the recovery from one. `is_same_change` is false after an edit.
+pub fn stall_event(before: &[Condition], now: Verdict, is_same_change: bool) -> Option<Transition> {
+    let stalled = find_condition(before, condition::STALLED);
+    match now.progress {
+        Progress::Stalled if !(is_same_change && stalled.is_some_and(|it| it.reason == now.reason.as_str())) => {
+            Some(Transition::warning(now.reason, now.message))
+        }
+        Progress::Settled if stalled.is_some() && now.ready == Truth::True => {
+            Some(Transition::normal(now.reason.as_str(), now.message))
+        }
+        _ => None,
+    }
+}

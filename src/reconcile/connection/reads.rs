@@ -1,0 +1,164 @@
+//! Every read of a registry. Each result is recorded in the circuit breaker.
+
+use std::collections::BTreeSet;
+
+use super::Connection;
+use crate::api::{Level, Mode};
+use crate::reconcile::common::naming::context_of;
+use crate::reconcile::failure::RegistryFailure;
+use crate::registry::admin::{Scope, Section, level_of, mode_of};
+use crate::registry::contract::Contract;
+use crate::registry::gate::WriteGate;
+use crate::registry::referrers::Referrers;
+use crate::registry::settings::Settings;
+use crate::registry::{
+    Capabilities, Check, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored,
+    Submission,
+};
+use crate::schema::{SchemaId, Subject, Version};
+
+/// Defines methods that call the client's method of the same name.
+macro_rules! tracked {
+    ($($name:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => {$(
+        pub async fn $name(&self, $($argument: $type),*) -> Result<$result, RegistryFailure> {
+            self.track(self.client.$name($($argument),*).await)
+        }
+    )*};
+}
+
+impl Connection {
+    tracked! {
+        latest(subject: &Subject) -> Option<Stored>;
+        version(subject: &Subject, version: Version) -> Option<Stored>;
+        versions(subject: &Subject) -> Vec<Version>;
+        highest_version(subject: &Subject) -> Option<i64>;
+        contract(subject: &Subject, version: Version) -> Contract;
+        referrers(subject: &Subject, latest: Version) -> Option<Referrers>;
+        mode(subject: &Subject) -> Mode;
+        effective_settings(subject: &Subject) -> Settings;
+        read_settings(section: Section, scope: Scope<'_>, inherit: bool) -> Settings;
+        is_known_to_store_rules(rule_type: &str) -> bool;
+        subjects() -> Option<BTreeSet<String>>;
+        all_versions() -> Vec<Stored>;
+    }
+
+    /// Like [`track`](Self::track), for callers that distinguish errors.
+    fn recorded<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryError> {
+        self.record(&result);
+        result
+    }
+
+    /// None if the account may not read it.
+    fn permitted<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>, RegistryFailure> {
+        match result {
+            Err(RegistryError::Forbidden { .. }) => Ok(None),
+            result => self.track(result).map(Some),
+        }
+    }
+
+    pub async fn ping(&self) -> Result<(), RegistryError> {
+        self.recorded(self.client.ping().await)
+    }
+
+    /// Makes no request for most products, so only errors are recorded.
+    pub async fn is_loading(&self) -> Result<bool, RegistryFailure> {
+        self.client.is_loading().await.or_else(|error| self.track(Err(error)))
+    }
+
+    pub(crate) async fn lookup(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        normalize: bool,
+    ) -> Result<Lookup, RegistryError> {
+        self.recorded(self.client.lookup_submission(subject, submission, normalize).await)
+    }
+
+    pub(crate) async fn check(
+        &self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        level: Level,
+    ) -> Result<Check, RegistryError> {
+        self.recorded(self.client.check_submission(subject, submission, level).await)
+    }
+
+    pub async fn latest_page(&self, offset: usize, limit: usize) -> Result<Vec<Stored>, RegistryError> {
+        self.client.latest_page(context_of(&self.resource.spec), offset, limit).await
+    }
+
+    /// Whether a subject has versions of its own, which an alias has not.
+    pub async fn has_versions(&self, subject: &Subject) -> Result<bool, RegistryFailure> {
+        match self.client.latest(subject).await {
+            Err(RegistryError::AnotherSubject { .. }) => Ok(false),
+            result => Ok(self.track(result)?.is_some()),
+        }
+    }
+
+    /// Redpanda with ACLs answers 403 for an unknown id.
+    pub async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>, RegistryFailure> {
+        Ok(self.permitted(self.client.text_by_id(subject, id).await)?.flatten())
+    }
+
+    /// A scope's effective settings; None if the account may not read them.
+    pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>, RegistryFailure> {
+        Ok(self.permitted(self.client.read_settings(section, scope, true).await)?.filter(|all| !all.is_empty()))
+    }
+
+    /// A subject's effective level; None if it inherits one that the account may not read.
+    pub async fn level(
+        &self,
+        subject: &Subject,
+        global: &GlobalSettings,
+    ) -> Result<Option<LevelInForce>, RegistryFailure> {
+        let level = self.track(self.client.level(subject, global).await)?;
+        Ok(Some(level).filter(|level| level.source != LevelSource::RegistryDefault))
+    }
+
+    /// The level and mode that this connection's subjects inherit.
+    pub async fn global(&self) -> Result<GlobalSettings, RegistryFailure> {
+        let product = self.cached_server().map(|server| server.implementation).unwrap_or_default();
+        self.track(async { self.of_context(self.client.global().await?, product).await }.await)
+    }
+
+    /// A context does not inherit from the global scope.
+    pub(super) async fn of_context(
+        &self,
+        global: GlobalSettings,
+        product: Implementation,
+    ) -> Result<GlobalSettings, RegistryError> {
+        let Some(context) = context_of(&self.resource.spec).filter(|_| product.has_settings()) else {
+            return Ok(global);
+        };
+        let read = async |section| match self.client.read_settings(section, Scope::Context(context), true).await {
+            Err(RegistryError::Forbidden { .. }) => Ok(None),
+            result => result.map(Some),
+        };
+        Ok(GlobalSettings {
+            level: read(Section::Config).await?.and_then(|config| level_of(&config).or(global.level)),
+            mode: read(Section::Mode).await?.and_then(|settings| mode_of(&settings)).unwrap_or(global.mode),
+        })
+    }
+
+    pub fn capabilities(&self) -> Capabilities {
+        self.client.capabilities()
+    }
+
+    pub fn has_settings(&self) -> bool {
+        self.client.has_settings()
+    }
+
+    /// Makes every further write depend on a gate.
+    pub fn require(&self, gate: WriteGate) {
+        self.client.require(gate);
+    }
+
+    /// The request counters by method, path and outcome.
+    pub fn counts(&self) -> Vec<(&'static str, &'static str, &'static str, u64)> {
+        self.client.labelled_counts()
+    }
+
+    pub fn latency(&self) -> prometheus_client::metrics::histogram::Histogram {
+        self.client.latency().clone()
+    }
+}

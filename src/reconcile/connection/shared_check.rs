@@ -1,0 +1,55 @@
+//! One data-loss check for writes that are in progress at the same time.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use tokio::sync::OnceCell;
+use tokio::time::Instant;
+
+use crate::reconcile::failure::RegistryFailure;
+
+/// As many as run at once by default, each of which could pass a check of its own just before a loss.
+const MAX_USERS: usize = 16;
+/// Far less than a registry needs to restart.
+const MAX_AGE: Duration = Duration::from_millis(500);
+
+/// It ends with the last reconcile that uses it, so a write that follows another never shares its check.
+#[derive(Debug)]
+pub struct SharedCheck {
+    started: Instant,
+    users: AtomicUsize,
+    pub result: OnceCell<Result<(), RegistryFailure>>,
+}
+
+impl SharedCheck {
+    /// Joins the current check, or replaces it with a new one.
+    pub fn join(current: &mut Weak<SharedCheck>) -> Arc<SharedCheck> {
+        let has_room = |check: &Arc<SharedCheck>| {
+            check.started.elapsed() < MAX_AGE && check.users.fetch_add(1, Ordering::Relaxed) < MAX_USERS
+        };
+        current.upgrade().filter(has_room).unwrap_or_else(|| {
+            let new = Arc::new(SharedCheck { started: Instant::now(), users: 1.into(), result: OnceCell::new() });
+            *current = Arc::downgrade(&new);
+            new
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_check_is_shared_by_at_most_sixteen_concurrent_writes_for_half_a_second() {
+        let mut current = Weak::new();
+        let all: Vec<_> = (0..17).map(|_| SharedCheck::join(&mut current)).collect();
+        assert_eq!(all.iter().filter(|check| Arc::ptr_eq(check, &all[0])).count(), 16);
+        tokio::time::advance(MAX_AGE).await;
+        let later = SharedCheck::join(&mut current);
+        assert!(!Arc::ptr_eq(&later, &all[16]));
+        later.result.set(Ok(())).unwrap();
+        drop(later);
+        assert_eq!(SharedCheck::join(&mut current).result.get(), None, "its last user has finished");
+    }
+}

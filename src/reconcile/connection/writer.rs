@@ -1,0 +1,106 @@
+//! Every write to a registry.
+//!
+//! Opening a session also yields its one [`Writer`], which a reconcile hands only to its apply step. The code that
+//! observes gets the session, from which neither a writer nor the client can be reached.
+
+use std::sync::Arc;
+
+use super::shared_check::SharedCheck;
+use super::{Connection, trust};
+use crate::api::{Management, Reason};
+use crate::reconcile::env::{Env, RunMode};
+use crate::reconcile::failure::RegistryFailure;
+use crate::registry::admin::{Scope, Section, Written};
+use crate::registry::settings::Settings;
+use crate::registry::{Placement, Register, RegistryError, Submission};
+use crate::schema::Subject;
+use crate::sync::lock;
+
+pub struct Writer {
+    connection: Arc<Connection>,
+    env: Arc<Env>,
+    check: Option<Arc<SharedCheck>>,
+}
+
+/// Whether a write needs proof that the registry still has the recorded versions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Guard {
+    Required,
+    /// It undoes a temporary write of ours, which nothing may prevent.
+    Waived,
+}
+
+impl Writer {
+    pub(super) fn new(connection: Arc<Connection>, env: Arc<Env>) -> Writer {
+        Writer { connection, env, check: None }
+    }
+
+    /// The last data-loss check. Other writes may share it for as long as it is held.
+    pub fn into_check(self) -> Option<Arc<SharedCheck>> {
+        self.check
+    }
+
+    async fn guard(&mut self, guard: Guard) -> Result<(), RegistryFailure> {
+        let connection = &self.connection;
+        if connection.management == Management::Observe || self.env.mode == RunMode::OneShot {
+            let message = format!("registry {:?} is only observed, so nothing is written", connection.registry.name);
+            return Err(RegistryFailure::permanent(Reason::RegistryReadOnly, message));
+        }
+        if guard == Guard::Waived {
+            return Ok(());
+        }
+        trust::check_ready(connection).await?;
+        self.check = None;
+        let check = self.check.insert(SharedCheck::join(&mut lock(&connection.shared_check)));
+        check.result.get_or_init(|| trust::check_intact(connection, &self.env)).await.clone()
+    }
+
+    /// The outer error means that nothing was sent.
+    pub async fn register(
+        &mut self,
+        subject: &Subject,
+        submission: Submission<'_>,
+        placement: Placement,
+    ) -> Result<Result<Register, RegistryError>, RegistryFailure> {
+        self.guard(Guard::Required).await?;
+        let result = self.connection.client.register_submission(subject, submission, placement).await;
+        self.connection.record(&result);
+        Ok(result)
+    }
+
+    /// Merges `settings` into a section, or removes the section if there are none.
+    pub async fn settings(
+        &mut self,
+        (section, scope): (Section, Scope<'_>),
+        settings: Option<&Settings>,
+        guard: Guard,
+    ) -> Result<Written, RegistryFailure> {
+        self.guard(guard).await?;
+        let result = match settings {
+            Some(settings) => self.connection.client.put_settings(section, scope, settings).await,
+            None => self.connection.client.delete_settings(section, scope).await,
+        };
+        self.answer(if let Scope::Subject(subject) = scope { Some(subject) } else { None }, result)
+    }
+
+    pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written, RegistryFailure> {
+        self.guard(Guard::Required).await?;
+        self.answer(Some(subject), self.connection.client.delete_subject(subject, is_permanent).await)
+    }
+
+    fn answer(
+        &self,
+        subject: Option<&Subject>,
+        result: Result<Written, RegistryError>,
+    ) -> Result<Written, RegistryFailure> {
+        self.connection.record(&result);
+        let written = match result {
+            Err(RegistryError::OutcomeUnknown { why, .. }) => Written::Failed(why.to_string()),
+            result => result.map_err(|error| self.connection.describe(&error))?,
+        };
+        if let (Written::Failed(_), Some(subject)) = (&written, subject) {
+            self.env.late_writes.expect(subject.as_str());
+        }
+        Ok(written)
+    }
+}

@@ -1,0 +1,103 @@
+//! The result of a dry run, as the command line and the webhook use it. Pure.
+
+use std::sync::Arc;
+
+use crate::api::{AdviceStatus, Reason, SchemaStatus, SubjectConfigStatus, ViolationStatus};
+use crate::reconcile::common::conditions::{Progress, Truth, Verdict};
+use crate::reconcile::schema::decision::Plan;
+use crate::reconcile::schema::evaluate::Work;
+use crate::reconcile::schema::report::status;
+use crate::reconcile::{schema, subject_config};
+
+/// What the operator would do with a resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Expected {
+    Unchanged,
+    /// It would register a subject's first version.
+    Create,
+    Update,
+    Incompatible,
+    /// The text or the subject is invalid.
+    Invalid,
+    /// Something else prevents the change.
+    Blocked,
+    /// The registry gave no answer about this resource.
+    Unknown,
+}
+
+#[derive(Clone)]
+pub struct Prediction {
+    pub expected: Expected,
+    /// The conditions that the resource would get.
+    pub verdict: Verdict,
+    /// The writes, in one line.
+    pub plan: Option<String>,
+    pub violations: Vec<ViolationStatus>,
+    /// The advice on a version that is not registered yet. None if there is no such version.
+    pub advice: Option<Vec<AdviceStatus>>,
+    /// Why the registry may still reject the change.
+    pub caveat: Option<&'static str>,
+    /// Whether neither the registry nor the engine gave a verdict.
+    pub is_unverified: bool,
+    /// The inputs of the comparison.
+    pub compared: Option<Arc<Work>>,
+}
+
+impl Prediction {
+    pub fn of(verdict: Verdict, plan: Option<String>) -> Prediction {
+        let expected = match verdict.reason {
+            _ if verdict.ready == Truth::True => Expected::Unchanged,
+            Reason::Planned | Reason::SubjectMissing | Reason::AwaitingReplication => Expected::Update,
+            Reason::Incompatible | Reason::RefusedByEngine => Expected::Incompatible,
+            Reason::InvalidSchema | Reason::InvalidSubject => Expected::Invalid,
+            Reason::RegistryUnavailable
+            | Reason::RegistryUnauthorized
+            | Reason::RegistryError
+            | Reason::AwaitingReadback
+            | Reason::WaitingForConfig => Expected::Unknown,
+            _ => Expected::Blocked,
+        };
+        Prediction {
+            expected,
+            verdict,
+            plan,
+            violations: Vec::new(),
+            advice: None,
+            caveat: None,
+            is_unverified: false,
+            compared: None,
+        }
+    }
+
+    fn unread() -> Prediction {
+        let message = "the registry could not be read".to_owned();
+        Prediction::of(Verdict::new(Truth::False, Progress::Reconciling, Reason::RegistryUnavailable, message), None)
+    }
+
+    /// `status` is the one that the outcome leads to.
+    pub fn of_schema(outcome: &schema::drive::Outcome, status: Option<&SchemaStatus>) -> Prediction {
+        let (Some(status), observed) = (status, &outcome.observed) else { return Prediction::unread() };
+        let is_planned = matches!(outcome.plan, Plan::Planned(_));
+        let base = Prediction::of(status::verdict(observed, &outcome.plan), status.plan.clone());
+        Prediction {
+            expected: if is_planned && observed.latest().is_none() { Expected::Create } else { base.expected },
+            violations: status.compatibility.iter().flat_map(|it| it.violations.clone()).collect(),
+            advice: status.candidate.as_ref().map(|_| status.advice.clone()),
+            caveat: observed.settings.caveat.filter(|_| is_planned),
+            is_unverified: is_planned && observed.is_unverified(),
+            compared: outcome.compared.clone(),
+            ..base
+        }
+    }
+
+    pub fn of_config(outcome: &subject_config::drive::Outcome, status: Option<&SubjectConfigStatus>) -> Prediction {
+        status.map_or_else(Prediction::unread, |status| {
+            Prediction::of(subject_config::status::verdict(outcome), status.plan.clone())
+        })
+    }
+
+    /// The message of the Compatible condition, which offers the override block.
+    pub fn compatibility(&self) -> &str {
+        self.verdict.compatible.as_ref().map_or("", |(.., message)| message)
+    }
+}

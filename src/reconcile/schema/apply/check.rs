@@ -1,0 +1,133 @@
+//! Asks the registry's compatibility endpoint, and explains its rejections. Reads only.
+
+use serde_json::json;
+use tokio::time::Instant;
+
+use super::Application;
+use crate::api::SchemaType;
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::schema::decision::Change;
+use crate::reconcile::schema::evaluate;
+use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed};
+use crate::reconcile::schema::target::{RESERVED, Target};
+use crate::reconcile::schema::update::Update;
+use crate::registry::contract::Contract;
+use crate::registry::{Candidate, Check, Comparison, Implementation, Rejection, Submission};
+use crate::schema::Version;
+
+impl Application<'_> {
+    pub(super) async fn check(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<(), RegistryFailure> {
+        let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
+        // Registries cannot check a first version, so only its text is validated.
+        let Some(reading) = observed.reading().filter(|_| change != Change::First) else {
+            let invalid = evaluate::why_invalid(target).await;
+            updates.push(self.answered(invalid.map_or(Answer::WouldTake, |message| Answer::Invalid { message })));
+            return Ok(());
+        };
+        // Unlike register, Confluent's check does not inherit metadata. It would compare with the wrong group, and miss
+        // the reserved fields.
+        let settings = connection.effective_settings(&target.subject).await.unwrap_or_default();
+        let check = if !reading.can_check || Comparison::of(&settings).group.is_some() {
+            updates.push(Update::NoCheck);
+            let unexplained = Check::Incompatible(Rejection { message: String::new(), violations: Vec::new() });
+            if observed.engine_refuses() { unexplained } else { Check::Unavailable }
+        } else {
+            let reserved = if settings.contains_key("validateFields") {
+                target.reserved_fields(observed, &target.planned).await?
+            } else {
+                None
+            };
+            let metadata = |names| ("metadata".to_owned(), json!({"properties": {RESERVED: names}}));
+            let contract: Contract = reserved.filter(|names| !names.is_empty()).map(metadata).into_iter().collect();
+            let submission = Submission { contract: Some(&contract), ..target.submission() };
+            let result = connection.check(&target.subject, submission, reading.level.level).await;
+            target.timed_out.record(&result);
+            result.map_err(|error| connection.describe(&error))?
+        };
+        let answer = match check {
+            // Without that endpoint, the register call decides.
+            Check::Compatible | Check::Unavailable => Answer::WouldTake,
+            Check::Incompatible(refusal) => {
+                Answer::Incompatible { refusal, compared: compared(observed, target).await }
+            }
+            Check::Invalid { message } => invalid(message, target).await,
+            Check::CandidateFailed { message } => {
+                self.state.fail(observed, failure(message, target), Instant::now());
+                return Ok(());
+            }
+        };
+        updates.push(self.answered(answer));
+        Ok(())
+    }
+
+    /// Any verdict on the candidate resets its failure count. If the engine disagrees, the cached global level may be
+    /// stale.
+    pub(super) fn answered(&mut self, answer: Answer) -> Update {
+        self.state.failures.forget();
+        let engine = self.observed.judged_like_registry().map(|evaluation| evaluation.answer);
+        let disagrees = matches!(
+            (&answer, engine),
+            (Answer::Incompatible { .. }, Some(EngineAnswer::Compatible))
+                | (Answer::WouldTake, Some(EngineAnswer::Incompatible))
+        );
+        if disagrees && self.observed.reading().is_some_and(|reading| reading.level.own.is_none()) {
+            self.target.session.connection.global_stale.notify_one();
+        }
+        Update::Answer(answer)
+    }
+}
+
+/// Prefers our parser's error, because the registry's is often unclear.
+pub async fn invalid(message: String, target: &Target) -> Answer {
+    let message = match evaluate::why_invalid(target).await {
+        Some(ours) => format!("{}; registry message: {message}", one_line(&ours, 400)),
+        None if is_unrecognised(target) => {
+            format!("it detects JSON Schema by \"$schema\", so add that keyword; registry message: {message}")
+        }
+        None => message,
+    };
+    Answer::Invalid { message }
+}
+
+/// Adds a known cause to the registry's error message.
+pub fn failure(message: String, target: &Target) -> String {
+    match target.has_unsupported_draft() {
+        true => format!("it compares JSON Schema only up to draft 7; registry message: {message}"),
+        false => message,
+    }
+}
+
+/// Whether the registry fails to detect the format. Apicurio detects the format itself and ignores `schemaType`.
+fn is_unrecognised(target: &Target) -> bool {
+    let Candidate { schema_type, text, .. } = &target.candidate;
+    let finds_out = target.session.server.implementation == Implementation::Apicurio;
+    finds_out && *schema_type == SchemaType::Json && !text.contains("\"$schema\"")
+}
+
+/// If a rejection has no details, gets them from a verbose check.
+pub async fn incompatible(mut rejection: Rejection, observed: &Observed, target: &Target) -> Answer {
+    let connection = &target.session.connection;
+    let level = observed.reading().map(|reading| reading.level.level);
+    if let (true, true, Some(level)) =
+        (rejection.violations.is_empty(), connection.capabilities().check_gives_reasons, level)
+        && let Ok(Check::Incompatible(explained)) = connection.check(&target.subject, target.submission(), level).await
+        && !explained.violations.is_empty()
+    {
+        rejection.violations = explained.violations;
+    }
+    Answer::Incompatible { refusal: rejection, compared: compared(observed, target).await }
+}
+
+/// The versions that the level compares with.
+async fn compared(observed: &Observed, target: &Target) -> Vec<Version> {
+    if let Some(evaluation) = observed.judged_like_registry().filter(|evaluation| !evaluation.compared.is_empty()) {
+        return evaluation.compared.clone();
+    }
+    let Some(reading) = observed.reading() else { return Vec::new() };
+    let latest = || reading.latest.iter().map(|latest| latest.version).collect();
+    if !reading.level.level.is_transitive() {
+        return latest();
+    }
+    target.versions().await.unwrap_or_else(|_| latest())
+}

@@ -1,0 +1,116 @@
+//! Runs one step of a plan, and returns what it found out.
+
+mod check;
+mod register;
+
+use super::decision::{Change, Plan, Step};
+use super::observe::{self, levels, normalize, subject};
+use super::observed::{Answer, Observed};
+use super::state::{Journal, SchemaState};
+use super::target::Target;
+use super::update::Update;
+use super::{evaluate, overrides};
+use crate::api::{Level, Schema, SchemaStatus};
+use crate::reconcile::connection::writer::Writer;
+use crate::reconcile::failure::RegistryFailure;
+use crate::registry::{Placement, Register};
+
+/// One step, with everything that it may use.
+pub struct Application<'a> {
+    pub schema: &'a Schema,
+    /// The status before this reconcile.
+    pub before: &'a SchemaStatus,
+    pub observed: &'a Observed,
+    pub target: &'a Target,
+    pub writer: &'a mut Writer,
+    pub state: &'a mut SchemaState,
+}
+
+impl Application<'_> {
+    pub async fn apply(mut self, plan: &Plan) -> Vec<Update> {
+        let (observed, target, mut updates) = (self.observed, self.target, Vec::new());
+        let result = match *plan {
+            Plan::Act(Step::Judge(_)) => evaluate::evaluate(observed, target, self.state)
+                .await
+                .map(|(evaluation, required)| updates.push(Update::Evaluation(evaluation, required))),
+            Plan::Act(Step::Check(change)) => self.check(change, &mut updates).await,
+            Plan::Act(Step::Register(change)) => match self.register(change, &mut updates).await {
+                Ok(true) => return self.read_back(updates).await,
+                result => result.map(drop),
+            },
+            Plan::Override(change) => return self.register_unchecked(change).await,
+            Plan::SetLevel(level) => return vec![self.set_level(level).await],
+            Plan::Normalize => self.normalize(&mut updates).await,
+            _ => Ok(()),
+        };
+        updates.extend(result.err().map(|failure| Update::Answer(Answer::Away(failure))));
+        updates
+    }
+
+    async fn read_back(&mut self, mut updates: Vec<Update>) -> Vec<Update> {
+        updates.push(match subject::read(self.observed, self.target, false, self.state).await {
+            Ok(update) => update,
+            Err(failure) => observe::unavailable(failure, self.target, self.state).await,
+        });
+        if self.state.shown.is_some() {
+            self.state.failures.forget();
+        }
+        updates
+    }
+
+    /// Sends one write of `spec.compatibility`, and reads the levels again.
+    async fn set_level(&mut self, level: Level) -> Update {
+        let result = async {
+            if let Some(step) = &self.observed.settings.level_step {
+                levels::task(self.target, level, None).apply(step, self.writer, &mut self.state.settings).await?;
+            }
+            levels::observe(self.schema, self.before, self.observed, self.target, self.state).await
+        };
+        result.await.unwrap_or_else(Update::LevelFailed)
+    }
+
+    /// Lowers the level, registers, and restores the level before it reads the version back.
+    async fn register_unchecked(&mut self, change: Change) -> Vec<Update> {
+        let (Target { session, subject, .. }, mut updates) = (self.target, Vec::new());
+        let Some(record) = &self.observed.settings.override_record else { return updates };
+        let _delays_shutdown = session.env.lowered.read().await;
+        (self.state.rejection, self.state.journal) = (None, Journal::Open);
+        let lowered = overrides::lower(session, subject, record, self.writer, &mut self.state.settings).await;
+        let is_lowered = matches!(lowered, Ok(true));
+        let sent = match lowered {
+            Ok(_) => self.register(change, &mut updates).await,
+            Err(failure) => Err(failure),
+        };
+        let restoring = overrides::restore(session, subject, record, is_lowered, self.writer, self.state).await.err();
+        let is_rejection = |it: &Update| {
+            matches!(it, Update::Answer(Answer::Incompatible { .. } | Answer::Invalid { .. } | Answer::Refused { .. }))
+        };
+        let has_failed = updates.iter().any(is_rejection);
+        self.state.override_failed = has_failed.then_some(self.observed.generation);
+        updates.insert(0, Update::Overridden { has_failed, restoring });
+        match sent {
+            Ok(true) => return self.read_back(updates).await,
+            Ok(false) => {}
+            Err(failure) => {
+                updates.push(Update::Answer(Answer::Away(RegistryFailure { is_of_subject: true, ..failure })))
+            }
+        }
+        updates
+    }
+
+    /// Registers the latest version again, normalized. If the registry rejects that, only the advice stays.
+    async fn normalize(&mut self, updates: &mut Vec<Update>) -> Result<(), RegistryFailure> {
+        let (observed, target) = (self.observed, self.target);
+        let result = self.writer.register(&target.subject, target.submission(), Placement::Append).await?;
+        match result.map_err(|error| target.session.connection.describe(&error))? {
+            Register::ReadOnly { message } => updates.push(Update::Answer(Answer::ReadOnly { message })),
+            Register::Accepted { id } => {
+                updates.push(normalize::observe(observed, target, false).await?);
+                self.record_write(Change::Next, Ok(id), updates);
+                *updates = self.read_back(std::mem::take(updates)).await;
+            }
+            _ => updates.push(Update::Normalization(observed.settings.normalize_advice.clone(), false)),
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,103 @@
+//! Registers the candidate, and records the write until it is read back.
+
+use tokio::time::Instant;
+
+use super::Application;
+use super::check::{failure, incompatible, invalid};
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::schema::decision::Change;
+use crate::reconcile::schema::observed::Answer;
+use crate::reconcile::schema::rejection::CachedRejection;
+use crate::reconcile::schema::state::UnreadWrite;
+use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::update::Update;
+use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
+use crate::schema::SchemaId;
+
+impl Application<'_> {
+    /// Returns whether the subject has to be read back.
+    pub(super) async fn register(
+        &mut self,
+        change: Change,
+        updates: &mut Vec<Update>,
+    ) -> Result<bool, RegistryFailure> {
+        let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
+        // The read-back timed out, so the write counts as failed and is retried with backoff.
+        if let Some(write) = self.state.unread_write.take() {
+            if write.timed_out {
+                target.timed_out.set();
+            }
+            let message = match write.said {
+                Some(said) => format!("{said}; the version was not stored"),
+                None => "it accepts the schema but does not return it".to_owned(),
+            };
+            self.state.fail(observed, message, Instant::now());
+            return Ok(false);
+        }
+        if let Some(rejection) = &self.state.rejection
+            && let Some(answer) = rejection.answer(observed, target).await
+        {
+            updates.push(self.answered(answer));
+            return Ok(false);
+        }
+        let contract = target.contract_to_send(observed).await?;
+        let submission = Submission { contract: Some(&contract), ..target.submission() };
+        let answer = match self.writer.register(&target.subject, submission, change.placement()).await? {
+            Ok(Register::Accepted { id }) if ignored_make_latest(change, id, target).await => {
+                connection.disable_make_latest();
+                return Ok(true);
+            }
+            Ok(Register::Accepted { id }) => {
+                self.record_write(change, Ok(id), updates);
+                return Ok(true);
+            }
+            Err(RegistryError::OutcomeUnknown { why, .. }) => {
+                self.record_write(change, Err(why), updates);
+                return Ok(true);
+            }
+            Ok(Register::Incompatible(rejection)) => incompatible(rejection, observed, target).await,
+            Ok(Register::Invalid { message }) => invalid(message, target).await,
+            Ok(Register::ReadOnly { message }) => match connection.mode(&target.subject).await {
+                Ok(mode) if !mode.takes_writes() => Answer::ReadOnly { message: format!("the mode is {mode}") },
+                _ => Answer::ReadOnly { message },
+            },
+            Ok(Register::Refused { message }) => Answer::Refused { message },
+            Ok(Register::CandidateFailed { message }) => {
+                self.state.fail(observed, failure(message, target), Instant::now());
+                return Ok(false);
+            }
+            Err(error) => return Err(connection.describe(&error)),
+        };
+        self.state.rejection = CachedRejection::of(&answer, observed, target).await.map(Box::new);
+        updates.push(self.answered(answer));
+        Ok(false)
+    }
+
+    /// Records a write that was or may have been accepted. Both count towards the revert limit.
+    pub(super) fn record_write(
+        &mut self,
+        change: Change,
+        answer: Result<SchemaId, Unknown>,
+        updates: &mut Vec<Update>,
+    ) {
+        if matches!(change, Change::Revert(_)) || self.observed.reading().is_some_and(|it| !it.applied_is_there) {
+            self.state.reverts.push(self.observed.now.clone());
+            updates.push(Update::Reverted);
+        }
+        let Ok(fingerprint) = self.observed.spec.fingerprint.clone() else { return };
+        let timed_out = answer == Err(Unknown::NoAnswer(Cause::Timeout));
+        let (id, said) = (answer.as_ref().ok().copied(), answer.err().map(|why| why.to_string()));
+        self.state.taken_as = id.map(|id| (fingerprint.clone(), id)).or(self.state.taken_as.take());
+        self.state.unread_write = Some(UnreadWrite { fingerprint, id, said, timed_out, change, absent_since: None });
+    }
+}
+
+/// Whether the registry ignored a request to make an old version the latest. Confluent Cloud and Confluent up to 7.1.1
+/// both hide their release. Only the latter answers with the old version's id.
+async fn ignored_make_latest(change: Change, id: SchemaId, target: &Target) -> bool {
+    let (Change::Rollback(version) | Change::Revert(version)) = change else { return false };
+    let has_id = |stored: Option<Stored>| stored.is_some_and(|stored| stored.id == id);
+    target.session.server.version.is_none()
+        && target.version(version).await.is_ok_and(has_id)
+        && target.session.connection.latest(&target.subject).await.is_ok_and(|latest| !has_id(latest))
+}

@@ -1,0 +1,210 @@
+//! Carries out a Schema's deletion policy: reads the subject, plans one delete at a time, and reads it back.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::state::{Delete, SchemaState};
+use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
+use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
+use crate::reconcile::common::messages::versions;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::connection::{Connection, data_loss};
+use crate::reconcile::env::Env;
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::index::dependencies::subject_of;
+use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::registry::admin::Written;
+use crate::registry::referrers::Referrers;
+use crate::schema::Subject;
+
+/// The input of the planner.
+#[derive(Clone, Debug, Default)]
+struct Observed {
+    is_hard: bool,
+    /// Whether the subject has live versions.
+    is_live: bool,
+    /// The latest version or, for a hard delete, else the highest soft-deleted one.
+    version: Option<i64>,
+    /// Whether that version is the one that the resource applied.
+    is_applied: bool,
+    /// None if the reads contradict each other.
+    referrers: Option<Referrers>,
+    /// The last delete that the registry accepted.
+    accepted: Option<Delete>,
+    /// For how long reads have not returned the subject.
+    absent_for: Duration,
+}
+
+#[derive(Debug, PartialEq)]
+enum Plan {
+    Deleted,
+    AlreadyDeleted,
+    Write(Delete),
+    /// A node that replays its storage does not return the subject either.
+    ConfirmAbsence,
+    Foreign(i64),
+    Referenced,
+}
+
+fn plan(observed: &Observed) -> Plan {
+    let Observed { is_hard, is_live, version, accepted, .. } = *observed;
+    let is_referenced = observed.referrers.as_ref().is_some_and(|it| *it != Referrers::default());
+    match (version, accepted) {
+        (Some(version), _) if !observed.is_applied => Plan::Foreign(version),
+        _ if is_referenced => Plan::Referenced,
+        _ if is_live && observed.referrers.is_none() => Plan::ConfirmAbsence,
+        _ if is_live => Plan::Write(Delete::Soft),
+        (Some(_), _) => Plan::Write(Delete::Permanent),
+        (None, Some(Delete::Soft)) if is_hard => Plan::Write(Delete::Permanent),
+        (None, Some(_)) => Plan::Deleted,
+        (None, None) if observed.absent_for < READBACK_TIMEOUT => Plan::ConfirmAbsence,
+        (None, None) => Plan::AlreadyDeleted,
+    }
+}
+
+/// Deletes the subject of a Schema that was read from the API server. Returns the event message.
+pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<SchemaState>) -> Result<String, Obstacle> {
+    let status = schema.status.as_ref().filter(|status| status.observed_uid == schema.metadata.uid);
+    let (Some(applied), Some(subject)) = (status.and_then(|it| it.last_applied.as_ref()), subject_of(schema)) else {
+        return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
+    };
+    let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
+    let waiting = |message: &str| Err(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()).into());
+    let mut sent = Vec::new();
+    loop {
+        let observed = observe(schema, applied, &subject, &session.connection, &mut state.own).await?;
+        let how = if observed.is_hard { "permanently deleted" } else { "soft-deleted" };
+        let step = match plan(&observed) {
+            // Karapace answers "not found" to an account that may not delete.
+            Plan::Write(step) if sent.contains(&step) => {
+                return waiting("the registry still returns it; check the account's permissions");
+            }
+            Plan::Write(step) => step,
+            Plan::Deleted => return Ok(format!("{how} subject {:?}", subject.as_str())),
+            Plan::AlreadyDeleted => return Ok(format!("subject {:?} is already deleted", subject.as_str())),
+            Plan::ConfirmAbsence => return waiting("the registry does not return it; confirming that it is deleted"),
+            Plan::Foreign(version) => {
+                return Err(Obstacle::Keep(format!(
+                    "its latest version ({version}) is not the one that this resource applied"
+                )));
+            }
+            Plan::Referenced => return Err(Obstacle::Blocked(referenced(&observed.referrers.unwrap_or_default()))),
+        };
+        sent.push(step);
+        let action =
+            if step == Delete::Permanent { "permanently delete the soft-deleted subject" } else { "delete it" };
+        let cannot = |why: &str| format!("registry {:?} cannot {action}: {why}", session.connection.registry.name);
+        match writer.delete(&subject, step == Delete::Permanent).await? {
+            Written::Done => state.own.deleted = Some(step),
+            Written::Absent => state.own.deleted = None,
+            Written::Referenced => {
+                return Err(Obstacle::Unable(cannot("another schema references it, possibly a soft-deleted one")));
+            }
+            Written::ReadOnly(why) | Written::Rejected(why) | Written::Failed(why) => {
+                return Err(RegistryFailure::transient(Reason::RegistryError, cannot(&why)).into());
+            }
+        }
+    }
+}
+
+async fn observe(
+    schema: &Schema,
+    applied: &LastApplied,
+    subject: &Subject,
+    connection: &Connection,
+    state: &mut SchemaState,
+) -> Result<Observed, RegistryFailure> {
+    let is_hard = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
+    let absent_since = state.absent_since.take();
+    // This read also fails for an alias, whose deletion would delete its target.
+    let latest = connection.latest(subject).await?;
+    let version = match &latest {
+        Some(latest) => Some(latest.version.number()),
+        None if is_hard => connection.highest_version(subject).await?,
+        None => None,
+    };
+    let is_applied = version == Some(applied.version)
+        && latest.as_ref().is_none_or(|it| it.id.0 == applied.id)
+        && ((latest.is_none() && state.deleted.is_some()) || data_loss::is_intact(schema, connection).await?);
+    let referrers = match &latest {
+        Some(latest) => connection.referrers(subject, latest.version).await?,
+        None => None,
+    };
+    state.absent_since = version.is_none().then(|| absent_since.unwrap_or_else(Instant::now));
+    let absent_for = state.absent_since.map(|since| since.elapsed()).unwrap_or_default();
+    Ok(Observed {
+        is_hard,
+        is_live: latest.is_some(),
+        version,
+        is_applied,
+        referrers,
+        accepted: state.deleted,
+        absent_for,
+    })
+}
+
+fn referenced(Referrers { live, hidden }: &Referrers) -> String {
+    let live = live.iter().map(|(subject, all)| {
+        let all: Vec<_> = all.iter().copied().collect();
+        format!("version{} {} of subject {subject:?}", if all.len() > 1 { "s" } else { "" }, versions(&all))
+    });
+    let hidden = hidden.iter().map(|id| format!("the schema with id {id}, which this account cannot read"));
+    format!(
+        "it is referenced by {}, and is deleted once no live version references it",
+        live.chain(hidden).collect::<Vec<_>>().join(" and ")
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    fn live() -> Observed {
+        Observed {
+            is_live: true,
+            version: Some(2),
+            is_applied: true,
+            referrers: Some(Referrers::default()),
+            ..Observed::default()
+        }
+    }
+
+    fn soft_deleted() -> Observed {
+        Observed { is_hard: true, is_live: false, ..live() }
+    }
+
+    fn absent(seconds: u64, is_hard: bool, accepted: Option<Delete>) -> Observed {
+        Observed { absent_for: Duration::from_secs(seconds), is_hard, accepted, ..Observed::default() }
+    }
+
+    fn referenced_by(live: &[&str], hidden: &[i64]) -> Observed {
+        let live = live.iter().map(|name| (name.to_string(), [crate::schema::Version::FIRST].into())).collect();
+        Observed { referrers: Some(Referrers { live, hidden: hidden.iter().copied().collect() }), ..self::live() }
+    }
+
+    #[rstest]
+    #[case::soft(live(), Plan::Write(Delete::Soft))]
+    #[case::hard_starts_soft(Observed { is_hard: true, ..live() }, Plan::Write(Delete::Soft))]
+    #[case::hard_continues_after_a_restart(soft_deleted(), Plan::Write(Delete::Permanent))]
+    #[case::hard_continues_where_deleted_versions_are_not_listed(
+        absent(0, true, Some(Delete::Soft)),
+        Plan::Write(Delete::Permanent)
+    )]
+    #[case::soft_read_back(absent(0, false, Some(Delete::Soft)), Plan::Deleted)]
+    #[case::hard_read_back(absent(0, true, Some(Delete::Permanent)), Plan::Deleted)]
+    #[case::accepted_but_still_live(Observed { accepted: Some(Delete::Soft), ..live() }, Plan::Write(Delete::Soft))]
+    #[case::absent_for_a_moment(absent(9, true, None), Plan::ConfirmAbsence)]
+    #[case::absent_from_a_later_read(Observed { referrers: None, ..live() }, Plan::ConfirmAbsence)]
+    #[case::absent_for_long(absent(10, true, None), Plan::AlreadyDeleted)]
+    #[case::foreign_version(Observed { is_applied: false, ..live() }, Plan::Foreign(2))]
+    #[case::foreign_soft_deleted_version(Observed { is_applied: false, ..soft_deleted() }, Plan::Foreign(2))]
+    #[case::live_referrer(referenced_by(&["user"], &[]), Plan::Referenced)]
+    #[case::hidden_referrer(referenced_by(&[], &[7]), Plan::Referenced)]
+    fn the_first_matching_guard_decides(#[case] observed: Observed, #[case] expected: Plan) {
+        assert_eq!(plan(&observed), expected);
+    }
+}

@@ -1,0 +1,133 @@
+//! The writes that would take a scope from its current settings to a goal. Pure.
+//!
+//! They depend only on what was read, so an interrupted sequence continues from wherever it stopped.
+
+use super::found::{Found, differing, only_level};
+use super::inheritance::{Copying, Inheritance, is_unchanged_copy};
+use crate::api::Level;
+use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
+use crate::registry::contract::normalized;
+use crate::registry::settings::Settings;
+
+/// The state that a scope should reach.
+#[derive(Clone, Debug)]
+pub enum Goal {
+    /// It has these settings, and every other effective setting is unchanged. With `Copying`, those follow the parent.
+    Declared(Settings, Option<Copying>),
+    /// It inherits each of these settings that still has this value. The list is `status.inheritedSettings`.
+    Reset(Settings, Vec<String>),
+    /// It has the level from before an override.
+    Restored { level: Level, was_inherited: bool },
+}
+
+/// One request.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Step {
+    /// Merges settings into a section. Null removes one.
+    Set(Section, Settings),
+    Remove(Section),
+}
+
+/// The pending writes of a scope.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Changes {
+    pub config: Option<Step>,
+    pub mode: Option<Step>,
+    /// The settings that the goal itself changes, as opposed to copies of inherited ones.
+    pub requested: Settings,
+    /// The declared settings that this registry does not apply.
+    pub unsupported: Vec<String>,
+    pub inheritance: Option<Inheritance>,
+}
+
+impl Goal {
+    pub fn has_mode(&self) -> bool {
+        matches!(self, Goal::Declared(settings, _) | Goal::Reset(settings, _) if settings.contains_key(MODE))
+    }
+
+    pub fn changes(&self, found: &Found) -> Changes {
+        match self {
+            Goal::Declared(settings, copying) => declare(settings, copying.as_ref(), found),
+            Goal::Reset(settings, copies) => reset(settings, copies, found),
+            Goal::Restored { level, was_inherited } => restore(*level, *was_inherited, found),
+        }
+    }
+}
+
+fn set(section: Section, settings: Settings) -> Option<Step> {
+    (!settings.is_empty()).then_some(Step::Set(section, settings))
+}
+
+/// The scope's own settings of both sections.
+fn own(found: &Found) -> Settings {
+    let mode = found.own_mode.map(|mode| (MODE.to_owned(), mode.to_string().into()));
+    found.own.clone().into_iter().flatten().chain(mode).collect()
+}
+
+fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Changes {
+    let (declared, mut unsupported): (Settings, Settings) =
+        settings.clone().into_iter().partition(|(name, _)| found.supports(name));
+    // A registry without a setting behaves as if it were off.
+    unsupported.retain(|_, value| !(normalized(value).is_null() || *value == false || *value == "READWRITE"));
+    let requested = differing(&declared, &own(found));
+    let (mode, mut config): (Settings, Settings) = requested.clone().into_iter().partition(|(name, _)| name == MODE);
+    let needs_config = declared.iter().any(|(name, value)| name != MODE && !normalized(value).is_null());
+    let inheritance = copying.filter(|_| needs_config).map(|copying| Inheritance::of(found, &declared, copying));
+    config.extend(inheritance.iter().flat_map(|it| it.changes.clone()));
+    // A scope's first config hides everything that it inherited, so the same request carries that.
+    if found.own.is_none() && found.has_settings && !config.is_empty() {
+        config.extend(found.effective().into_iter().filter(|(name, _)| !declared.contains_key(name)));
+    }
+    let (config, mode) = (set(Section::Config, config), set(Section::Mode, mode));
+    Changes { config, mode, requested, unsupported: unsupported.into_keys().collect(), inheritance }
+}
+
+fn reset(declared: &Settings, copies: &[String], found: &Found) -> Changes {
+    let (mut own, parent) = (own(found), found.next_parent());
+    let changed = differing(declared, &own);
+    let is_half_removed =
+        found.hides_unset && level_of(declared) == Some(Level::None) && level_of(&own) == level_of(&parent);
+    let is_ours = |name: &String| {
+        found.supports(name)
+            && declared.contains_key(name)
+            && (!changed.contains_key(name) || (name == LEVEL && is_half_removed))
+    };
+    let inherited = |name: &String| (name.clone(), parent.get(name).cloned().unwrap_or_default());
+    let requested: Settings = own.keys().filter(|name| is_ours(name)).map(inherited).collect();
+    let mode = mode_of(&own).filter(|_| requested.contains_key(MODE)).map(|_| Step::Remove(Section::Mode));
+    own.remove(MODE);
+    let ours: Settings = requested.clone().into_iter().filter(|(name, _)| name != MODE).collect();
+    let has_others =
+        own.iter().any(|(name, value)| !ours.contains_key(name) && !is_unchanged_copy(copies, name, value));
+    let config = match has_others {
+        _ if ours.is_empty() => None,
+        // Removing the config would take another client's settings with it.
+        true => set(Section::Config, differing(&ours, &own)),
+        false => Some(remove_config(found, Level::Backward)),
+    };
+    Changes { config, mode, requested, ..Changes::default() }
+}
+
+/// A level other than NONE and the saved one is another client's, and so is any setting that the parent does not have.
+fn restore(saved: Level, was_inherited: bool, found: &Found) -> Changes {
+    let (own, parent) = (found.own.clone().unwrap_or_default(), found.parent.as_ref());
+    let level = parent.and_then(level_of).filter(|_| was_inherited).unwrap_or(saved);
+    let has_others = parent.is_some_and(|parent| differing(&own, parent).keys().any(|name| name != LEVEL));
+    let config = match level_of(&own) {
+        Some(now) if was_inherited && !has_others && [Level::None, saved, level].contains(&now) => {
+            Some(remove_config(found, level))
+        }
+        Some(Level::None) if level != Level::None => set(Section::Config, only_level(level)),
+        _ => None,
+    };
+    Changes { config, requested: only_level(level), ..Changes::default() }
+}
+
+/// The next step towards having no config. `assumed` stands in for a parent that cannot be read.
+fn remove_config(found: &Found, assumed: Level) -> Step {
+    let inherited = found.parent.as_ref().and_then(level_of).unwrap_or(assumed);
+    match found.hides_unset && found.own.as_ref().and_then(level_of) == Some(Level::None) && inherited != Level::None {
+        true => Step::Set(Section::Config, only_level(inherited)),
+        false => Step::Remove(Section::Config),
+    }
+}

@@ -1,0 +1,193 @@
+//! Observes, plans and applies the settings of one scope. Every write of a level, mode or other setting passes here.
+
+use super::found::{self, Found};
+use super::goal::{Changes, Goal, Step};
+use super::plan::{Decision, plan};
+use super::tracker::Tracker;
+use crate::api::{Management, Reason};
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::naming::context_of;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::connection::session::Session;
+use crate::reconcile::connection::writer::{Guard, Writer};
+use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::retry::{FAILURE_TRIES, Failed};
+use crate::registry::LevelInForce;
+use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
+use crate::registry::settings::Settings;
+
+/// The most writes of one reconcile: a mode, and two to remove a config on Apicurio.
+pub const MAX_WRITES: usize = 3;
+
+/// A goal for one scope.
+pub struct Task<'a> {
+    pub session: &'a Session,
+    pub scope: Scope<'a>,
+    pub goal: Goal,
+}
+
+/// A scope as read, and the decision about it.
+#[derive(Clone, Debug)]
+pub struct Assessment {
+    pub found: Found,
+    pub changes: Changes,
+    pub decision: Decision,
+}
+
+impl Task<'_> {
+    /// Reads the scope and plans. This is also the read-back of earlier writes.
+    pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment, RegistryFailure> {
+        let connection = &self.session.connection;
+        let mut found = found::read(connection, self.scope).await?;
+        found.planned =
+            planned_parent(connection, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+        if found.has_modes && (self.goal.has_mode() || self.goal.changes(&found).config.is_some()) {
+            found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
+        }
+        let mut changes = self.goal.changes(&found);
+        tracker.confirm(&changes);
+        let decision = plan(&changes, &found, connection.management, |step| tracker.attempt(step));
+        if let (Decision::InSync(not_copied), Some(inheritance)) = (&decision, &mut changes.inheritance) {
+            inheritance.lost.extend(not_copied.iter().cloned());
+        }
+        Ok(Assessment { found, changes, decision })
+    }
+
+    /// Sends a step that [`Task::assess`] returned. Returns whether the registry accepted it.
+    pub async fn apply(
+        &self,
+        step: &Step,
+        writer: &mut Writer,
+        tracker: &mut Tracker,
+    ) -> Result<bool, RegistryFailure> {
+        let (section, settings) = match step {
+            Step::Set(section, settings) => (*section, Some(settings)),
+            Step::Remove(section) => (*section, None),
+        };
+        let guard = if matches!(self.goal, Goal::Restored { .. }) { Guard::Waived } else { Guard::Required };
+        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
+        match writer.settings((section, scope), settings, guard).await? {
+            Written::Absent if settings.is_some() => {
+                let message = format!(
+                    "registry {registry:?} accepts no level before the first version of {scope}; it is set as soon as there is one"
+                );
+                Err(RegistryFailure::transient(Reason::SubjectMissing, message))
+            }
+            Written::Done | Written::Absent | Written::Referenced => {
+                tracker.accept(step);
+                Ok(true)
+            }
+            Written::Failed(why) => {
+                tracker.fail(step, why);
+                Ok(false)
+            }
+            Written::ReadOnly(why) => Err(self.read_only(&one_line(&why, 300))),
+            Written::Rejected(why) => {
+                let what = if section == Section::Mode { "mode" } else { "configuration" };
+                let message = format!("registry {registry:?} rejected the {what} of {scope}: {}", one_line(&why, 300));
+                Err(RegistryFailure::permanent(Reason::RegistryError, message))
+            }
+        }
+    }
+
+    /// Writes until the goal is reached and read back, or there is an obstacle.
+    pub async fn converge(
+        &self,
+        mut assessment: Assessment,
+        writer: &mut Writer,
+        tracker: &mut Tracker,
+    ) -> Result<(), RegistryFailure> {
+        for _ in 0..MAX_WRITES {
+            let Decision::Write(step) = &assessment.decision else { break };
+            self.apply(step, writer, tracker).await?;
+            assessment = self.assess(tracker).await?;
+        }
+        self.obstacle(&assessment).map_or(Ok(()), Err)
+    }
+
+    /// The report of any decision but `InSync`.
+    pub fn obstacle(&self, Assessment { found, changes, decision }: &Assessment) -> Option<RegistryFailure> {
+        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
+        let level = level_of(&changes.requested);
+        let what = match changes.requested.keys().map(String::as_str).collect::<Vec<_>>()[..] {
+            [] => "the inherited settings".to_owned(),
+            [LEVEL] => "the level".to_owned(),
+            ref names => names.join(", "),
+        };
+        let (reason, passes, message) = match decision {
+            Decision::InSync(_) => return None,
+            Decision::ReadOnly(mode) => return Some(self.read_only(&format!("the mode is {mode}"))),
+            Decision::Write(_) => (Reason::Progressing, true, format!("setting {what} of {scope}")),
+            Decision::Planned if self.session.connection.is_replica() => {
+                (Reason::AwaitingReplication, true, format!("waiting for {what} of {scope} to be replicated"))
+            }
+            Decision::Planned => (
+                Reason::Planned,
+                false,
+                match level.filter(|_| changes.requested.len() == 1) {
+                    Some(level) => format!("would set the level of {scope} to {level}"),
+                    None => format!(
+                        "would set {what} of {scope}{}",
+                        level.map(|it| format!(", with the level {it}")).unwrap_or_default()
+                    ),
+                },
+            ),
+            Decision::Readback => (
+                Reason::AwaitingReadback,
+                true,
+                format!("registry {registry:?} accepted {what} for {scope} but does not return it yet"),
+            ),
+            Decision::Failing(Failed { times, message, .. }) if *times < FAILURE_TRIES => (
+                Reason::RegistryError,
+                true,
+                format!("registry {registry:?} did not confirm {what} of {scope} ({message})"),
+            ),
+            Decision::Failing(Failed { message, .. }) => (
+                Reason::RegistryError,
+                false,
+                format!(
+                    "registry {registry:?} repeatedly fails to set {what} of {scope} ({message}); see the registry's log"
+                ),
+            ),
+            Decision::NotHeld(names) => (
+                Reason::NotHeld,
+                false,
+                match found.level().filter(|_| names.iter().any(|name| name == LEVEL)) {
+                    Some(LevelInForce { level, .. }) => format!(
+                        "registry {registry:?} accepted the level for {scope} but still enforces {level}; change the global level or this spec"
+                    ),
+                    None => format!(
+                        "registry {registry:?} ({}) ignores {}; the other settings are applied, so remove these from the spec",
+                        self.session.server.implementation,
+                        names.join(", ")
+                    ),
+                },
+            ),
+        };
+        Some(RegistryFailure { reason, message, passes, is_of_subject: true })
+    }
+
+    fn read_only(&self, why: &str) -> RegistryFailure {
+        let remedy = match (&self.goal, self.scope) {
+            (Goal::Declared(..), Scope::Subject(_)) => {
+                "set mode: READWRITE in its SubjectConfig until this change is applied, or lift the mode"
+            }
+            (Goal::Declared(..), _) => "set spec.global.mode: READWRITE until this change is applied, or lift the mode",
+            _ => "this continues once the mode is READWRITE",
+        };
+        let message = format!(
+            "registry {:?} is read-only for {} ({why}); {remedy}",
+            self.session.connection.registry.name, self.scope
+        );
+        RegistryFailure::permanent(Reason::RegistryReadOnly, message)
+    }
+}
+
+/// `spec.global`, if it is only planned and the scope is a subject that inherits from it.
+pub fn planned_parent(connection: &Connection, scope: Scope<'_>) -> Settings {
+    let spec = &connection.resource.spec;
+    let inherits =
+        matches!(scope, Scope::Subject(subject) if !connection.has_settings() || subject.context() == context_of(spec));
+    let is_planned = spec.management == Management::Observe && !connection.is_replica();
+    found::declared(&spec.global.as_ref().filter(|_| inherits && is_planned))
+}

@@ -1,0 +1,115 @@
+//! Remembers the writes to one scope until they are read back.
+
+use std::sync::Arc;
+
+use tokio::time::Instant;
+
+use super::goal::{Changes, Step};
+use super::plan::Attempt;
+use crate::reconcile::connection::Connection;
+use crate::reconcile::retry::Failures;
+use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::registry::admin::LEVEL;
+
+#[derive(Debug, Default)]
+pub struct Tracker {
+    /// The accepted steps that reads do not show yet, each with its first and last time.
+    accepted: Vec<(Step, Instant, Instant)>,
+    failures: Failures<Step>,
+}
+
+impl Tracker {
+    /// Starts afresh if the connection was replaced or a user requested a reconcile.
+    pub fn begin(&mut self, connection: &Arc<Connection>, is_requested: bool) {
+        self.failures.begin(connection, is_requested);
+        self.accepted.retain(|_| !is_requested);
+    }
+
+    /// Forgets the writes that a read has confirmed, or that are no longer wanted.
+    pub fn confirm(&mut self, pending: &Changes) {
+        self.accepted.retain(|(sent, ..)| pending.config.iter().chain(&pending.mode).any(|step| covers(sent, step)));
+        if pending.config.is_none() && pending.mode.is_none() {
+            self.failures.forget();
+        }
+    }
+
+    pub fn has_unread(&self) -> bool {
+        !self.accepted.is_empty()
+    }
+
+    pub fn attempt(&self, step: &Step) -> Attempt {
+        if let Some(failed) = self.failures.of(step, Instant::now()).filter(|failed| failed.rest.is_some()) {
+            return Attempt::Failed(failed);
+        }
+        // A level protects data, so it is sent again in later reconciles. Anything else is sent once.
+        let is_repeated = !matches!(step, Step::Set(_, settings) if !settings.contains_key(LEVEL));
+        match self.accepted.iter().find(|(sent, ..)| covers(sent, step)) {
+            Some((_, first, _)) if first.elapsed() < READBACK_TIMEOUT => Attempt::Unread,
+            Some((.., last)) if !is_repeated || last.elapsed() < READBACK_TIMEOUT => Attempt::Ignored,
+            _ => Attempt::Due,
+        }
+    }
+
+    pub fn accept(&mut self, step: &Step) {
+        self.failures.forget();
+        match self.accepted.iter_mut().find(|(sent, ..)| covers(sent, step)) {
+            Some((.., last)) => *last = Instant::now(),
+            None => self.accepted.push((step.clone(), Instant::now(), Instant::now())),
+        }
+    }
+
+    pub fn fail(&mut self, step: &Step, message: String) {
+        self.failures.add(step.clone(), message, Instant::now(), fastrand::f64());
+    }
+}
+
+/// Whether `sent` contained everything in `step`.
+fn covers(sent: &Step, step: &Step) -> bool {
+    match (sent, step) {
+        (Step::Set(_, sent), Step::Set(_, step)) => step.iter().all(|(name, value)| sent.get(name) == Some(value)),
+        _ => sent == step,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use serde_json::{Value, from_value, json};
+    use tokio::time::advance;
+
+    use super::*;
+    use crate::registry::admin::Section;
+
+    fn step(settings: Value) -> Step {
+        Step::Set(Section::Config, from_value(settings).unwrap())
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_write_that_reads_do_not_show_is_awaited_for_ten_seconds_and_only_a_level_is_repeated() {
+        let (mut tracker, level, other) =
+            (Tracker::default(), step(json!({LEVEL: "FULL"})), step(json!({"normalize": true})));
+        tracker.accept(&step(json!({LEVEL: "FULL", "normalize": true})));
+        advance(Duration::from_secs(9)).await;
+        assert_eq!([&level, &other].map(|it| tracker.attempt(it)), [Attempt::Unread, Attempt::Unread]);
+        assert_eq!(tracker.attempt(&step(json!({LEVEL: "NONE"}))), Attempt::Due);
+        advance(Duration::from_secs(1)).await;
+        assert_eq!([&level, &other].map(|it| tracker.attempt(it)), [Attempt::Due, Attempt::Ignored]);
+        tracker.accept(&level);
+        assert_eq!(tracker.attempt(&level), Attempt::Ignored);
+        tracker.confirm(&Changes::default());
+        assert_eq!(tracker.attempt(&other), Attempt::Due, "a later difference is another client's change");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_failed_write_is_due_again_after_its_backoff() {
+        let (mut tracker, level) = (Tracker::default(), step(json!({LEVEL: "FULL"})));
+        for (times, seconds) in [(1, 1), (2, 2), (3, 4)] {
+            tracker.fail(&level, "500".into());
+            advance(Duration::from_millis(seconds * 700)).await;
+            assert!(matches!(tracker.attempt(&level), Attempt::Failed(failed) if failed.times == times));
+            advance(Duration::from_millis(seconds * 300)).await;
+            assert_eq!(tracker.attempt(&level), Attempt::Due);
+        }
+    }
+}

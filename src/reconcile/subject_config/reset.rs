@@ -1,0 +1,41 @@
+//! Carries out a SubjectConfig's deletion policy.
+
+use std::sync::Arc;
+
+use super::state::ConfigState;
+use crate::api::{SubjectConfig, condition, find_condition};
+use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::env::Env;
+use crate::reconcile::settings::found::declared;
+use crate::reconcile::settings::goal::Goal;
+use crate::reconcile::settings::task::Task;
+use crate::registry::admin::Scope;
+use crate::schema::Subject;
+
+/// Restores the inherited value of each setting that still has the declared one. Returns the event message.
+pub async fn drive(
+    config: &SubjectConfig,
+    env: &Arc<Env>,
+    state: &mut ObjectState<ConfigState>,
+) -> Result<String, Obstacle> {
+    let status = config.status.clone().unwrap_or_default();
+    let was_applied = status.compatibility.is_some()
+        || find_condition(&status.conditions, condition::READY).is_some_and(|it| it.status == "True");
+    let Some(subject) =
+        status.subject.filter(|_| was_applied || state.own.resetting.is_some()).and_then(|it| Subject::parse(&it).ok())
+    else {
+        return Err(Obstacle::Keep("this resource was never applied".into()));
+    };
+    let (session, mut writer, _guard) = open_as_owner(env, config, &subject, state.deleting_since).await?;
+    let goal = Goal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
+    let (task, state) = (Task { session: &session, scope: Scope::Subject(&subject), goal }, &mut state.own);
+    let assessment = task.assess(&mut state.settings).await?;
+    let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
+    let names = state.resetting.get_or_insert(names).clone();
+    if names.is_empty() {
+        return Err(Obstacle::Keep("no setting has the declared value".into()));
+    }
+    task.converge(assessment, &mut writer, &mut state.settings).await?;
+    Ok(format!("reset {names} of subject {:?}", subject.as_str()))
+}

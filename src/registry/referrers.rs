@@ -1,0 +1,91 @@
+//! Finds the versions that reference a subject.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Deserialize;
+
+use super::base_url::segment;
+use super::calls::Endpoint;
+use super::client::Client;
+use super::error::RegistryError;
+use super::server_info::Implementation;
+use super::transport::versions_path;
+use crate::schema::{Subject, Version};
+
+/// The search stops after this many subjects.
+const MAX_LISTED: usize = 5;
+
+/// The references to a subject that are not known to be deleted.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Referrers {
+    /// The live versions of other subjects.
+    pub live: BTreeMap<String, BTreeSet<Version>>,
+    /// The ids of schemas whose subjects this account cannot see.
+    pub hidden: BTreeSet<i64>,
+}
+
+#[derive(Deserialize)]
+struct Use {
+    subject: String,
+    version: i64,
+}
+
+impl Client {
+    /// None if a read does not find the subject or its `latest` version, as on a node that replays its storage.
+    pub(crate) async fn referrers(
+        &self,
+        subject: &Subject,
+        latest: Version,
+    ) -> Result<Option<Referrers>, RegistryError> {
+        let mut found = Referrers::default();
+        let versions = self.versions(subject).await?;
+        if versions.last() != Some(&latest) {
+            return Ok(None);
+        }
+        for version in versions {
+            let path = versions_path(subject, Some(&format!("{version}/referencedby")));
+            let reply = self
+                .request(Endpoint("GET", "/subjects/{subject}/versions/{version}/referencedby"), &path, "", None)
+                .await?;
+            let ids: Vec<i64> = match reply.status {
+                200 => reply.list()?,
+                _ if reply.is_missing_route() => break,
+                404 => return Ok(None),
+                // Redpanda needs a registry-wide right for this route. Only Karapace would delete a referenced subject.
+                403 if self.implementation() != Implementation::Karapace => break,
+                _ => return Err(reply.error()),
+            };
+            for id in ids {
+                match self.live_uses(subject, id).await {
+                    Ok(None) | Err(RegistryError::Forbidden { .. }) => _ = found.hidden.insert(id),
+                    Ok(Some(uses)) => uses
+                        .into_iter()
+                        .for_each(|(user, version)| _ = found.live.entry(user).or_default().insert(version)),
+                    Err(error) => return Err(error),
+                }
+                if found.live.len() + found.hidden.len() >= MAX_LISTED {
+                    return Ok(Some(found));
+                }
+            }
+        }
+        Ok(Some(found))
+    }
+
+    /// The live versions with this id, outside `subject`. None if no version has it, not even a soft-deleted one.
+    async fn live_uses(&self, subject: &Subject, id: i64) -> Result<Option<Vec<(String, Version)>>, RegistryError> {
+        let context =
+            subject.context().map(|it| format!("&subject={}", segment(&format!(":.{it}:")))).unwrap_or_default();
+        let (path, query) = (format!("/schemas/ids/{id}/versions"), format!("deleted=true{context}"));
+        let uses = self.list::<Use>("/schemas/ids/{id}/versions", &path, &query).await?;
+        let mut live = Vec::new();
+        for it in uses.iter().filter(|it| it.subject != subject.without_default_context()) {
+            let (Ok(user), Some(version)) = (Subject::parse(&it.subject), Version::new(it.version)) else {
+                return Ok(None);
+            };
+            if self.version(&user, version).await?.is_some_and(|stored| !stored.references.is_empty()) {
+                live.push((it.subject.clone(), version));
+            }
+        }
+        Ok((!uses.is_empty()).then_some(live))
+    }
+}
