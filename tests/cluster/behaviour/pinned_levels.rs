@@ -1,4 +1,4 @@
-//! A level that an earlier SubjectConfig copied from the parent scope is kept, and reported once it differs.
+//! A level that an earlier SubjectConfig copied from the parent scope follows it again, or is reported if it differs.
 
 use serde_json::json;
 
@@ -43,7 +43,7 @@ async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
+async fn a_recreated_config_follows_the_global_level_again() {
     let Some(stage) = Stage::with("pinned-global", Feature::Settings).await else { return };
     stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
     stage.watch_for_drift().await;
@@ -51,10 +51,12 @@ async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
     let writes = stage.writes().await;
     stage.apply_config("orders", json!({"normalize": true})).await;
     assert_eq!(stage.until_config_is("orders", "True", "InSync").await.advice("LevelPinned"), None);
+    assert_eq!(stage.writes().await, writes);
 
     stage.registry.put("/config", json!({"compatibility": "FULL_TRANSITIVE"})).await;
 
-    assert_pinned_at_none(&stage, &stage.subject("orders")).await;
-    assert_eq!(stage.writes().await, writes);
+    let follows = |it: &Snapshot| it.is("Ready") && it.text("/status/compatibility/level") == "FULL_TRANSITIVE";
+    assert_eq!(stage.until("SubjectConfig", "orders", "to follow", TIMEOUT, follows).await.advice("LevelPinned"), None);
+    assert_eq!(stage.registry.level(&stage.subject("orders")).await.as_deref(), Some("FULL_TRANSITIVE"));
     stage.end_without_vetting().await;
 }

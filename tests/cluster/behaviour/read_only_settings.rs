@@ -154,7 +154,7 @@ async fn a_global_setting_waits_for_the_mode() {
 #[case::setting("declared-frozen-setting", "FULL", true)]
 #[case::level("declared-frozen-level", "FORWARD", false)]
 #[tokio::test]
-async fn a_config_that_declares_read_only_can_be_edited(
+async fn a_config_that_declares_read_only_is_edited_by_following_the_message(
     #[case] namespace: &str,
     #[case] level: &str,
     #[case] normalize: bool,
@@ -162,7 +162,15 @@ async fn a_config_that_declares_read_only_can_be_edited(
     let Some((stage, subject)) = in_context(namespace).await else { return };
     converge(&stage, json!({"mode": "READONLY", "compatibility": "FULL", "normalize": false})).await;
 
-    converge(&stage, json!({"mode": "READONLY", "compatibility": level, "normalize": normalize})).await;
+    let edited = |mode| json!({"mode": mode, "compatibility": level, "normalize": normalize});
+    let writes = stage.writes().await;
+    stage.apply_config("orders", edited("READONLY")).await;
+    let blocked = stage.until_config_is("orders", "False", "RegistryReadOnly").await;
+    assert!(blocked.message().contains("set mode: READWRITE"), "{blocked}");
+    assert_eq!(stage.writes().await, writes, "the subject must not be opened to other clients");
+
+    converge(&stage, edited("READWRITE")).await;
+    converge(&stage, edited("READONLY")).await;
 
     let expected = json!({"compatibilityLevel": level, "normalize": normalize});
     assert_eq!(stage.registry.effective_config(&subject).await, expected);
@@ -171,15 +179,20 @@ async fn a_config_that_declares_read_only_can_be_edited(
 }
 
 #[tokio::test]
-async fn global_settings_that_declare_read_only_can_be_edited() {
+async fn global_settings_that_declare_read_only_are_edited_by_following_the_message() {
     let Some((stage, subject)) = in_context("declared-frozen-global").await else { return };
-    for level in ["FULL", "FORWARD"] {
-        stage.connect_in_context(json!({"global": {"mode": "READONLY", "compatibility": level}})).await;
+    for (mode, level, reason, in_force) in [
+        ("READONLY", "FULL", "Connected", "FULL"),
+        ("READONLY", "FORWARD", "RegistryReadOnly", "FULL"),
+        ("READWRITE", "FORWARD", "Connected", "FORWARD"),
+        ("READONLY", "FORWARD", "Connected", "FORWARD"),
+    ] {
+        stage.connect_in_context(json!({"global": {"mode": mode, "compatibility": level}})).await;
 
         let registry = stage.until_decided("SchemaRegistry", "default").await;
-        assert_eq!(registry.reason(), "Connected", "{registry}");
-        assert_eq!(stage.registry.effective_config(&subject).await["compatibilityLevel"], level);
-        assert_eq!(stage.registry.mode(&stage.context()).await.as_deref(), Some("READONLY"));
+        assert_eq!(registry.reason(), reason, "{registry}");
+        assert_eq!(stage.registry.effective_config(&subject).await["compatibilityLevel"], in_force);
+        assert_eq!(stage.registry.mode(&stage.context()).await.as_deref(), Some(mode));
     }
     stage.end_without_vetting().await;
 }
