@@ -95,10 +95,12 @@ servers:
 $(DENY):
 	env -u CARGO_TARGET_DIR cargo install cargo-deny --version $(DENY_VERSION) --locked --debug --root $(CACHE)/cargo-deny-$(DENY_VERSION)
 
-## bench: the compatibility engine, `check`, and the convergence of 1,000 Schemas against a plain HTTP loop
+## bench: the compatibility engine, `check`, and the convergence of 1,000 Schemas against a plain HTTP loop; with REGISTRY_URL only the last, on that registry
 bench:
+ifeq ($(REGISTRY_URL),)
 	cargo bench --locked --bench engine
 	cargo bench --locked --bench check
+endif
 	cargo bench --locked --bench converge
 
 ## bench-scale: memory, CPU, restart and handover with 1,000 and 10,000 Schemas

@@ -4,7 +4,7 @@
 pub struct Cost {
     /// From the start to the last Schema's status.
     pub seconds: f64,
-    /// Registry requests per Schema, from the access log.
+    /// Registry requests per Schema.
     pub registry_calls: f64,
     /// API server writes per Schema, from the audit log.
     pub api_writes: f64,

@@ -1,21 +1,26 @@
-//! Measures the time and cost for 1,000 new Schemas to become Ready on real servers. The baseline is a bare loop of
-//! register, lookup and status patch, 16 at a time. `make bench` prints medians of five interleaved runs.
+//! Measures the time and cost for 1,000 new Schemas of 4 KiB to become Ready on real servers, against a bare loop on
+//! 16 connections. `make bench` prints medians of five interleaved runs.
+//!
+//! By default the registry is Apicurio, and the loop registers, looks up and patches a status. With `REGISTRY_URL` it is
+//! that registry, which keeps the 12,000 new subjects, and the loop only registers.
 //!
 //! Each run's Schemas are created beforehand in a new namespace. The operator runs as a child process with the chart's
 //! ServiceAccount; the baseline runs in this process as an admin.
 
+mod calls;
 mod cost;
 #[path = "../../tests/harness/mod.rs"]
 mod harness;
 mod yardstick;
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
+use calls::Calls;
 use cost::{Cost, print_table};
 use futures::{StreamExt, stream};
-use harness::{ApiServer, Operator, Registry, Release, Request, Storage};
+use harness::{ApiServer, Operator, Registry, Release, Storage};
 use kube::api::PostParams;
 use kube::runtime::{WatchStreamExt, watcher};
 use kube::{Api, Client, ResourceExt};
@@ -25,11 +30,13 @@ use serde_json::json;
 const SCHEMAS: usize = 1000;
 const RUNS: usize = 5;
 const OPERATOR: &str = "system:serviceaccount:registrar:schema-registrar";
-const TIMEOUT: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 struct Servers {
     api: ApiServer,
-    registry: Registry,
+    /// None if `REGISTRY_URL` names the registry.
+    apicurio: Option<Registry>,
+    url: String,
     client: Client,
 }
 
@@ -43,7 +50,7 @@ async fn main() {
     println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after one warm-up of each, interleaved");
     let (mut operator, mut yardstick) = (Vec::new(), Vec::new());
     for run in 0..=RUNS {
-        let (ours, theirs) = (operator_run(&servers, run).await, yardstick::run(&servers, run).await);
+        let (ours, theirs) = (operator_run(&servers, run).await, yardstick::run(&servers).await);
         println!(
             "{} run {run}: operator {:.2} s, baseline {:.2} s",
             if run == 0 { "warm-up" } else { "measured" },
@@ -60,29 +67,37 @@ async fn main() {
 
 async fn start() -> Servers {
     let api = ApiServer::start("bench").await;
-    let registry = Registry::start("bench", Release::V3_3_3, Storage::Memory).await;
-    registry.set_global_level("BACKWARD").await;
+    let (apicurio, url) = match std::env::var("REGISTRY_URL").ok().filter(|url| !url.is_empty()) {
+        Some(url) => (None, url.trim_end_matches('/').to_owned()),
+        None => {
+            let registry = Registry::start("bench", Release::V3_3_3, Storage::Memory).await;
+            registry.set_global_level("BACKWARD").await;
+            let url = registry.url();
+            (Some(registry), url)
+        }
+    };
     let chart = concat!(env!("CARGO_MANIFEST_DIR"), "/charts/schema-registrar");
     api.helm(&["install", "schema-registrar", chart, "--namespace", "registrar", "--create-namespace"]).await.ok();
     api.kubectl(&["wait", "--for=condition=Established", "crd", "--all"], "").await.ok();
     let client = api.client().await;
-    Servers { api, registry, client }
+    Servers { api, apicurio, url, client }
 }
 
 async fn operator_run(servers: &Servers, run: usize) -> Cost {
-    let namespace = fill(servers, &format!("operator-{run}")).await;
-    let (calls, writes) = (servers.registry.requests().len(), api_writes(servers, OPERATOR));
+    let namespace = run_name("operator");
+    fill(servers, &namespace).await;
+    let writes = api_writes(servers, OPERATOR);
     let kubeconfig = servers.api.service_account("registrar", "schema-registrar").await;
     let started = Instant::now();
     let mut operator = Operator::start(&kubeconfig, &["--log=warn"], &servers.api.folder().join("operator.log"));
     let seconds = until_ready(servers, &namespace, started).await;
-    let requests = servers.registry.requests();
+    let calls = Calls::of(&operator.metrics().await);
     if run == RUNS {
-        print_calls(&requests[calls..]);
+        calls.print(SCHEMAS);
     }
     let cost = Cost {
         seconds,
-        registry_calls: (requests.len() - calls) as f64 / SCHEMAS as f64,
+        registry_calls: calls.total() as f64 / SCHEMAS as f64,
         api_writes: (api_writes(servers, OPERATOR) - writes) as f64 / SCHEMAS as f64,
         peak_mib: operator.peak_memory() as f64 / f64::from(1 << 20),
         cpu_seconds: operator.cpu().as_secs_f64(),
@@ -93,30 +108,19 @@ async fn operator_run(servers: &Servers, run: usize) -> Cost {
     cost
 }
 
-/// Prints the registry's request counts by route.
-fn print_calls(requests: &[Request]) {
-    let mut calls = BTreeMap::new();
-    for request in requests {
-        let path: Vec<&str> = request
-            .path
-            .split('/')
-            .map(|part| if part.starts_with("operator-") { "{subject}" } else { part })
-            .collect();
-        *calls.entry(format!("{} {} {}", request.method, path.join("/"), request.status)).or_insert(0) += 1;
-    }
-    for (call, times) in calls {
-        println!("{times:>6} {call}");
-    }
+/// A name that no earlier run has used, also on a registry that outlives this process.
+fn run_name(kind: &str) -> String {
+    format!("bench-{kind}-{:08x}", fastrand::u32(..))
 }
 
 /// Creates a namespace with a SchemaRegistry and unreconciled Schemas.
-async fn fill(servers: &Servers, namespace: &str) -> String {
+async fn fill(servers: &Servers, namespace: &str) {
     servers.api.kubectl(&["create", "namespace", namespace], "").await.ok();
     let registry = json!({
         "apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "SchemaRegistry",
         "metadata": { "name": "default", "namespace": namespace },
         "spec": {
-            "urls": [servers.registry.url()],
+            "urls": [servers.url],
             "limits": { "requestsPerSecond": 100_000, "maxInFlight": 16 },
         },
     });
@@ -125,14 +129,13 @@ async fn fill(servers: &Servers, namespace: &str) -> String {
     let creates = (0..SCHEMAS).map(|number| create(&api, namespace, number));
     let mut creates = stream::iter(creates).buffer_unordered(32);
     while creates.next().await.is_some() {}
-    namespace.to_owned()
 }
 
 async fn create(api: &Api<Schema>, namespace: &str, number: usize) {
     let schema = json!({
         "apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "Schema",
         "metadata": { "name": format!("s{number}") },
-        "spec": { "subject": subject(namespace, number), "schema": text(number) },
+        "spec": { "subject": subject(namespace, number), "schema": text(namespace, number) },
     });
     let schema = serde_json::from_value(schema).expect("the benchmark's Schema fits");
     api.create(&PostParams::default(), &schema).await.expect("a Schema is created");
@@ -142,12 +145,12 @@ fn subject(namespace: &str, number: usize) -> String {
     format!("{namespace}-s{number}-value")
 }
 
-/// The text of a Schema: about 600 bytes, no two alike.
-pub fn text(number: usize) -> String {
-    let fields: Vec<_> = (0..10)
-        .map(|field| json!({ "name": format!("field_{number}_{field}"), "type": ["null", "string"], "default": null }))
-        .collect();
-    json!({ "type": "record", "name": format!("Record{number}"), "namespace": "bench", "fields": fields }).to_string()
+/// The text of a Schema: about 4 KiB. It differs between runs, so that the registry never reuses an id.
+fn text(namespace: &str, number: usize) -> String {
+    let field =
+        |field| json!({ "name": format!("field_{number:03}_{field:02}"), "type": ["null", "string"], "default": null });
+    let (name, fields) = (format!("Record{number}"), Vec::from_iter((0..63).map(field)));
+    json!({ "type": "record", "name": name, "namespace": namespace.replace('-', "_"), "fields": fields }).to_string()
 }
 
 /// Uses a watch, which costs the API server only one message per status change.

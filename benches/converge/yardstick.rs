@@ -1,4 +1,4 @@
-//! The baseline: only register, lookup and status patch, for 16 Schemas at a time.
+//! The baselines: bare loops that handle 16 Schemas at a time.
 
 use std::time::Instant;
 
@@ -10,37 +10,53 @@ use schema_registrar::api::Schema;
 use serde_json::{Value, json};
 
 use super::cost::Cost;
-use super::{SCHEMAS, Servers, fill, harness, subject, text};
+use super::{SCHEMAS, Servers, fill, harness, run_name, subject, text};
 
 const AT_ONCE: usize = 16;
 
-/// One run of the bare loop.
-pub(crate) async fn run(servers: &Servers, run: usize) -> Cost {
-    let namespace = fill(servers, &format!("yardstick-{run}")).await;
-    let calls = servers.registry.requests().len();
-    let api: Api<Schema> = Api::namespaced(servers.client.clone(), &namespace);
-    let (http, url) = (harness::http(), servers.registry.url());
-    let started = Instant::now();
-    stream::iter(0..SCHEMAS)
-        .for_each_concurrent(AT_ONCE, |number| one(&http, &url, &api, subject(&namespace, number), number))
-        .await;
-    let seconds = started.elapsed().as_secs_f64();
-    // Otherwise the next run's operator would reconcile these too.
-    servers.api.kubectl(&["delete", "namespace", &namespace, "--timeout=300s"], "").await.ok();
-    Cost {
-        seconds,
-        registry_calls: (servers.registry.requests().len() - calls) as f64 / SCHEMAS as f64,
-        api_writes: 1.0,
-        // This process does other work too, so its memory and CPU time are not comparable.
-        peak_mib: f64::NAN,
-        cpu_seconds: f64::NAN,
-    }
+/// One run of the baseline for these servers.
+pub(crate) async fn run(servers: &Servers) -> Cost {
+    let name = run_name("baseline");
+    // Built before the clock starts, like the operator's Schemas.
+    let bodies: Vec<_> = (0..SCHEMAS).map(|number| json!({ "schema": text(&name, number) }).to_string()).collect();
+    let (seconds, registry_calls, api_writes) = match servers.apicurio {
+        Some(_) => (register_and_report(servers, &name, &bodies).await, 2.0, 1.0),
+        None => (register_only(servers, &name, &bodies).await, 1.0, 0.0),
+    };
+    // This process does other work too, so its memory and CPU time are not comparable.
+    Cost { seconds, registry_calls, api_writes, peak_mib: f64::NAN, cpu_seconds: f64::NAN }
 }
 
-async fn one(http: &reqwest::Client, url: &str, api: &Api<Schema>, subject: String, number: usize) {
-    let body = json!({ "schema": text(number) }).to_string();
-    let registered = post(http, format!("{url}/subjects/{subject}/versions"), &body).await;
-    let found = post(http, format!("{url}/subjects/{subject}"), &body).await;
+async fn register_only(servers: &Servers, name: &str, bodies: &[String]) -> f64 {
+    let http = harness::http();
+    time_each(async |number| {
+        post(&http, format!("{}/subjects/{}/versions", servers.url, subject(name, number)), &bodies[number]).await;
+    })
+    .await
+}
+
+async fn register_and_report(servers: &Servers, namespace: &str, bodies: &[String]) -> f64 {
+    fill(servers, namespace).await;
+    let (api, http) = (Api::namespaced(servers.client.clone(), namespace), harness::http());
+    let seconds = time_each(async |number| {
+        one(&http, &servers.url, &api, subject(namespace, number), number, &bodies[number]).await
+    })
+    .await;
+    // Otherwise the next run's operator would reconcile these too.
+    servers.api.kubectl(&["delete", "namespace", namespace, "--timeout=300s"], "").await.ok();
+    seconds
+}
+
+/// The seconds that it takes to handle every Schema.
+async fn time_each(handle: impl AsyncFn(usize)) -> f64 {
+    let started = Instant::now();
+    stream::iter(0..SCHEMAS).for_each_concurrent(AT_ONCE, |number| handle(number)).await;
+    started.elapsed().as_secs_f64()
+}
+
+async fn one(http: &reqwest::Client, url: &str, api: &Api<Schema>, subject: String, number: usize, body: &str) {
+    let registered = post(http, format!("{url}/subjects/{subject}/versions"), body).await;
+    let found = post(http, format!("{url}/subjects/{subject}"), body).await;
     let status = json!({ "status": {
         "observedGeneration": 1, "subject": subject, "id": registered["id"], "latestVersion": found["version"],
         "conditions": [{
