@@ -1,0 +1,168 @@
+//! The changes whose writes are interrupted. A scenario states its result, never its writes.
+
+use serde_json::{Value, json};
+
+use super::steps::Step::{self, *};
+
+#[derive(Clone, Debug)]
+pub struct Scenario {
+    pub name: &'static str,
+    /// The kind of the resource whose condition is compared.
+    pub kind: &'static str,
+    pub setup: Vec<Step>,
+    pub change: Step,
+    /// Patterns of the acceptable outcomes without a fault.
+    pub results: Vec<Value>,
+}
+
+impl Scenario {
+    pub fn is_global(&self) -> bool {
+        self.setup.iter().chain([&self.change]).any(Step::is_global)
+    }
+}
+
+/// The scenarios that `INTERRUPT_ONLY` selects, by default all.
+pub fn selected() -> Vec<Scenario> {
+    let only = std::env::var("INTERRUPT_ONLY").unwrap_or_default();
+    let mut all = [overrides(), resets(), inherited_settings(), read_only(), global_settings(), deletions()].concat();
+    all.retain(|scenario| only.split(',').any(|part| scenario.name.contains(part)));
+    assert!(!all.is_empty(), "INTERRUPT_ONLY={only} selects no scenario");
+    all
+}
+
+fn ready() -> Value {
+    json!({"observed": true, "ready": true, "hasJournal": false})
+}
+
+/// The pattern of a Schema whose override has registered version 2.
+pub fn overridden() -> Value {
+    json!({"observed": true, "ready": true, "hasJournal": false, "overriddenVersion": 2})
+}
+
+fn overriding(name: &'static str, settings: Option<Step>, own_config: Value) -> Scenario {
+    let setup = settings.into_iter().chain([Schema(json!({})), Incompatible]).collect();
+    let result = json!({"versions": [1, 2], "ownConfig": own_config, "resource": overridden()});
+    Scenario { name, kind: "Schema", setup, change: Override, results: vec![result] }
+}
+
+/// No SubjectConfig declares the level, because it would repair what an override leaves behind.
+pub fn override_own_level() -> Scenario {
+    let level = PutSubjectConfig(json!({"compatibility": "FULL"}));
+    overriding("override-own-level", Some(level), json!({"compatibilityLevel": "FULL"}))
+}
+
+pub fn override_inherited_level() -> Scenario {
+    overriding("override-inherited-level", None, Value::Null)
+}
+
+fn overrides() -> Vec<Scenario> {
+    let settings = json!({"compatibility": "FULL", "normalize": true, "validateFields": true});
+    let kept = json!({"compatibilityLevel": "FULL", "normalize": true, "validateFields": true});
+    vec![
+        override_own_level(),
+        override_inherited_level(),
+        overriding("override-own-settings", Some(PutSubjectConfig(settings.clone())), kept),
+        overriding("override-inherited-settings", Some(PutGlobalConfig(settings)), Value::Null),
+    ]
+}
+
+fn resets() -> Vec<Scenario> {
+    let config = |mut spec: Value| {
+        spec["deletionPolicy"] = json!("Reset");
+        Config(spec)
+    };
+    let reset = |name, steps: &[Step], own_config: Value| Scenario {
+        name,
+        kind: "SubjectConfig",
+        setup: [&[Schema(json!({}))], steps].concat(),
+        change: Delete("SubjectConfig"),
+        results: vec![json!({"ownConfig": own_config, "ownMode": null, "resource": null})],
+    };
+    vec![
+        reset("reset-level", &[config(json!({"compatibility": "NONE"}))], Value::Null),
+        reset("reset-settings", &[config(json!({"normalize": true, "validateFields": true}))], Value::Null),
+        reset(
+            "reset-beside-foreign-setting",
+            &[config(json!({"compatibility": "NONE"})), PutSubjectConfig(json!({"normalize": true}))],
+            json!({"compatibilityLevel": "BACKWARD", "normalize": true}),
+        ),
+        reset("reset-mode", &[config(json!({"compatibility": "FULL", "mode": "READONLY"}))], Value::Null),
+        reset(
+            "reset-under-inherited-readonly",
+            &[PutGlobalMode("READONLY"), config(json!({"compatibility": "NONE", "mode": "READWRITE"}))],
+            Value::Null,
+        ),
+    ]
+}
+
+/// On Confluent a subject's config hides its parent's, so a SubjectConfig without a level copies from the parent.
+fn inherited_settings() -> Vec<Scenario> {
+    let parent = PutGlobalConfig(json!({"compatibility": "FULL", "normalize": true}));
+    let config = Config(json!({"validateFields": true}));
+    let result = |level, normalize| {
+        let config = json!({"compatibilityLevel": level, "normalize": normalize, "validateFields": true});
+        vec![json!({"effectiveConfig": config, "resource": {"observed": true, "ready": true, "level": level}})]
+    };
+    vec![
+        Scenario {
+            name: "inherit-copy",
+            kind: "SubjectConfig",
+            setup: vec![parent.clone(), Schema(json!({}))],
+            change: config.clone(),
+            results: result("FULL", true),
+        },
+        Scenario {
+            name: "inherit-follow-parent",
+            kind: "SubjectConfig",
+            setup: vec![parent, Schema(json!({})), config],
+            change: PutGlobalConfig(json!({"compatibility": "FORWARD", "normalize": false})),
+            results: result("FORWARD", false),
+        },
+    ]
+}
+
+/// The operator may lift its own mode for the write, or report that the mode forbids it.
+fn read_only() -> Vec<Scenario> {
+    let config = |normalize| Config(json!({"compatibility": "FULL", "mode": "READONLY", "normalize": normalize}));
+    let result = |normalize, resource| {
+        let config = json!({"compatibilityLevel": "FULL", "normalize": normalize});
+        json!({"ownConfig": config, "ownMode": "READONLY", "resource": resource})
+    };
+    vec![Scenario {
+        name: "edit-under-declared-readonly",
+        kind: "SubjectConfig",
+        setup: vec![Schema(json!({})), config(false)],
+        change: config(true),
+        results: vec![result(true, ready()), result(false, json!({"observed": true, "reason": "RegistryReadOnly"}))],
+    }]
+}
+
+fn global_settings() -> Vec<Scenario> {
+    let global = |level, normalize, mode| Global(json!({"compatibility": level, "normalize": normalize, "mode": mode}));
+    let change = |name, setup, level, normalize, mode| Scenario {
+        name,
+        kind: "SchemaRegistry",
+        setup,
+        change: global(level, normalize, mode),
+        results: vec![json!({
+            "globalConfig": {"compatibilityLevel": level, "normalize": normalize},
+            "globalMode": mode,
+            "resource": {"observed": true, "ready": true, "level": level},
+        })],
+    };
+    vec![
+        change("global-set-readonly", vec![], "FULL", true, "READONLY"),
+        change("global-lift-readonly", vec![global("FULL", true, "READONLY")], "FORWARD", false, "READWRITE"),
+    ]
+}
+
+fn deletions() -> Vec<Scenario> {
+    let deletion = |name, policy, left: Value| Scenario {
+        name,
+        kind: "Schema",
+        setup: vec![Schema(json!({"deletionPolicy": policy})), PutSubjectConfig(json!({"compatibility": "FULL"}))],
+        change: Delete("Schema"),
+        results: vec![json!({"versions": null, "versionsWithDeleted": left, "resource": null})],
+    };
+    vec![deletion("soft-delete", "SoftDelete", json!([1])), deletion("hard-delete", "HardDelete", Value::Null)]
+}

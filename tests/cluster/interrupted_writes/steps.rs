@@ -1,0 +1,79 @@
+//! The actions that scenarios are made of.
+
+use kube::api::DeleteParams;
+use serde_json::{Value, json};
+
+use crate::behaviour::overrides::offered;
+use crate::orders::{V1, WITH_CURRENCY};
+use crate::snapshot::Snapshot;
+use crate::stage::{Stage, with_spec};
+use crate::world::TIMEOUT;
+
+/// The name of a case's Schema and SubjectConfig.
+pub const NAME: &str = "orders";
+
+#[derive(Clone, Debug)]
+pub enum Step {
+    /// Applies the Schema's first version, with these fields in its spec.
+    Schema(Value),
+    /// Applies the SubjectConfig with this spec.
+    Config(Value),
+    /// Sets `spec.global` of the SchemaRegistry.
+    Global(Value),
+    /// Applies an incompatible version, which is rejected.
+    Incompatible,
+    /// Adds the override that the rejection offers.
+    Override,
+    /// Deletes the resource of this kind.
+    Delete(&'static str),
+    /// Another client changes the subject's config.
+    PutSubjectConfig(Value),
+    /// Another client changes the global config.
+    PutGlobalConfig(Value),
+    /// Another client changes the global mode.
+    PutGlobalMode(&'static str),
+}
+
+impl Step {
+    pub fn is_global(&self) -> bool {
+        matches!(self, Step::Global(_) | Step::PutGlobalConfig(_) | Step::PutGlobalMode(_))
+    }
+
+    /// Takes the step without waiting for the operator.
+    pub async fn begin(&self, stage: &Stage<'_>) {
+        let subject = stage.subject(NAME);
+        match self.clone() {
+            Step::Schema(fields) => stage.apply_schema(NAME, V1, fields).await,
+            Step::Config(spec) => {
+                stage.apply(&with_spec(stage.resource("SubjectConfig", NAME, spec), json!({"subject": subject}))).await;
+            }
+            Step::Global(global) => stage.patch("SchemaRegistry", "default", json!({"spec": {"global": global}})).await,
+            Step::Incompatible => stage.apply(&stage.schema(NAME, WITH_CURRENCY)).await,
+            Step::Override => stage.apply_schema(NAME, WITH_CURRENCY, offered(stage).await).await,
+            Step::Delete(kind) => {
+                drop(stage.api(kind).delete(NAME, &DeleteParams::default()).await.expect("it exists"))
+            }
+            Step::PutSubjectConfig(config) => stage.registry.put(&format!("/config/{subject}"), config).await,
+            Step::PutGlobalConfig(config) => stage.registry.put("/config", config).await,
+            Step::PutGlobalMode(mode) => stage.registry.put("/mode", json!({"mode": mode})).await,
+        }
+    }
+
+    /// Takes the step, and waits until the operator has reported it.
+    pub async fn complete(&self, stage: &Stage<'_>) {
+        self.begin(stage).await;
+        match self {
+            Step::Schema(_) => drop(stage.until("Schema", NAME, "Ready", TIMEOUT, is_ready).await),
+            Step::Config(_) => drop(stage.until("SubjectConfig", NAME, "Ready", TIMEOUT, is_ready).await),
+            Step::Global(_) => drop(stage.until("SchemaRegistry", "default", "Ready", TIMEOUT, is_ready).await),
+            Step::Incompatible => drop(stage.until_schema_is(NAME, "False", "Incompatible").await),
+            _ => {}
+        }
+    }
+}
+
+/// Ready, and with the finalizer that its deletion policy needs.
+fn is_ready(it: &Snapshot) -> bool {
+    let needs_finalizer = !["", "Retain"].contains(&it.text("/spec/deletionPolicy"));
+    it.is("Ready") && (!needs_finalizer || it.object["metadata"]["finalizers"].is_array())
+}
