@@ -27,6 +27,11 @@ impl RegistryFailure {
         RegistryFailure { reason, message, passes: true, is_of_subject: true }
     }
 
+    /// An error that affects every resource of a registry.
+    pub(crate) fn of_registry(reason: Reason, message: String, is_transient: bool) -> RegistryFailure {
+        RegistryFailure { reason, message, passes: is_transient, is_of_subject: false }
+    }
+
     /// Whether a resource with nothing pending must report it too.
     pub(crate) fn affects_converged(&self) -> bool {
         self.is_of_subject || self.reason == Reason::RegistryIdentityChanged

@@ -7,6 +7,7 @@ pub mod config_plan;
 pub mod controller;
 pub mod findings;
 pub mod hint;
+pub mod ownership;
 pub mod registry;
 pub mod schema;
 pub mod schema_controller;

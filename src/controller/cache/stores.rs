@@ -78,11 +78,6 @@ where
         self.stores.iter().find_map(|store| store.get(&object))
     }
 
-    /// Applies a function to the object, if it exists and decodes.
-    pub fn with<T>(&self, key: &ObjectKey, read: impl FnOnce(&K) -> T) -> Option<T> {
-        self.get(key)?.0.as_ref().ok().map(read)
-    }
-
     pub fn all(&self) -> Vec<Arc<Guarded<K>>> {
         self.stores.iter().flat_map(Store::state).collect()
     }
@@ -179,13 +174,7 @@ pub fn watch_kind<K>(
     on_event: impl Fn(&watcher::Event<Guarded<K>>) + Send + 'static,
 ) -> BoxStream<'static, Result<Guarded<K>, watcher::Error>>
 where
-    K: Resource<DynamicType = (), Scope = kube::core::NamespaceResourceScope>
-        + Clone
-        + std::fmt::Debug
-        + DeserializeOwned
-        + Send
-        + Sync
-        + 'static,
+    K: Resource<DynamicType = ()> + Clone + Send + Sync + 'static,
 {
     let watched = events
         .modify(|object| {

@@ -93,12 +93,11 @@ impl<'a> CredentialLoader<'a> {
 
     fn fail(&mut self, why: &str, is_transient: bool) -> bool {
         self.loaded = None;
-        self.connection.set_credentials(Err(RegistryFailure {
-            reason: Reason::InvalidCredentials,
-            message: format!("registry {:?}: {why}", self.connection.registry.name),
-            passes: is_transient,
-            is_of_subject: false,
-        }))
+        self.connection.set_credentials(Err(RegistryFailure::of_registry(
+            Reason::InvalidCredentials,
+            format!("registry {:?}: {why}", self.connection.registry.name),
+            is_transient,
+        )))
     }
 
     async fn read(&self, kind: DataKind, name: &str) -> Result<Option<Object>, ReadError> {

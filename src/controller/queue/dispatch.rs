@@ -19,11 +19,12 @@ use tracing::Instrument;
 
 use super::invalid_object;
 use super::kind::Kind;
-use super::lanes::Lanes;
+use super::lanes::{Lane, Lanes};
 use super::triggers::{Queue, as_triggers};
 use crate::controller::cache::forbidden::{Forbidden, namespace_events};
 use crate::controller::cache::stores::{self, Scope, Stores, watch_kind};
 use crate::controller::context::Context;
+use crate::reconcile::cached::CachedSchema;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::resources::Guarded;
 use crate::sync::lock;
@@ -98,7 +99,9 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
         K::on_event(&shared, event);
         let was_synced = matches!(event, Event::InitDone) && synced.send_replace(true);
         if was_synced {
-            K::on_relist(&shared);
+            // Their triggers fired before the store contained them. Schemas may have waited for a SubjectConfig that is gone.
+            enqueue_unconverged::<K>(&shared);
+            enqueue_unconverged::<CachedSchema>(&shared);
         }
     });
     // Status writes must not trigger a reconcile.
@@ -116,6 +119,11 @@ async fn controller<K: Kind>(context: Arc<Context>, input: Inputs<K>, mut stop: 
         .await;
 }
 
+fn enqueue_unconverged<K: Kind>(context: &Context) {
+    let (store, queue) = K::parts(context);
+    queue.enqueue_all(store.keys_where(|it| it.lane().is_none_or(|(_, is_converged)| !is_converged)));
+}
+
 /// Starts a reconcile if this replica leads and the object's lane has room. Otherwise the object is enqueued later.
 async fn admit<K: Kind>(
     object: Arc<Guarded<K>>,
@@ -130,14 +138,18 @@ async fn admit<K: Kind>(
         return Ok(Action::requeue(WHILE_FORBIDDEN));
     }
     // A finalizer's deadline must not wait behind a dead registry.
-    let lane = object
-        .0
-        .as_ref()
-        .ok()
-        .filter(|it| kube::Resource::meta(*it).deletion_timestamp.is_none())
-        .and_then(|it| it.lane(&context));
+    let lane = object.0.as_ref().ok().filter(|it| it.meta().deletion_timestamp.is_none()).and_then(K::lane);
+    let lane = lane.and_then(|(registry, is_converged)| {
+        // Wider than the registry's limit, so that status writes overlap with registry requests.
+        let width = context.env.with_registry(&registry, |it| it.spec.limits.max_in_flight.unsigned_abs() + 32)?;
+        Some(Lane { registry, is_converged, width: width as usize })
+    });
     let later = context.clone();
-    match lane.map(|lane| lanes.enter(key_of(&*object), lane, move |key| K::enqueue(&later, key))) {
+    let enqueue = move |key: &ObjectKey| {
+        let (store, queue) = K::parts(&later);
+        store.get(key).inspect(|_| queue.enqueue(key.clone())).is_some()
+    };
+    match lane.map(|lane| lanes.enter(key_of(&*object), lane, enqueue)) {
         Some(None) => Ok(Action::await_change()),
         _permit => Box::pin(reconcile(object, context)).await,
     }

@@ -9,9 +9,10 @@ use kube::runtime::controller::Action;
 use kube::runtime::watcher::Event;
 use serde::de::DeserializeOwned;
 
-use super::lanes::Lane;
+use super::triggers::Queue;
 use super::watches;
 use crate::api::{SchemaRegistry, SubjectConfig};
+use crate::controller::cache::stores::Stores;
 use crate::controller::context::Context;
 use crate::controller::{schema, schema_registry, subject_config};
 use crate::reconcile::cached::CachedSchema;
@@ -24,36 +25,29 @@ use crate::reconcile::subject_config::readiness;
 pub trait Kind:
     Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned + Send + Sync + 'static
 {
-    /// None if its reconciles are not limited.
-    fn lane(&self, context: &Context) -> Option<Lane>;
+    /// Its registry resource, and whether it is converged. None if its reconciles are not limited.
+    fn lane(&self) -> Option<(ObjectKey, bool)>;
 
-    /// Enqueues an object if it exists.
-    fn enqueue(context: &Context, key: &ObjectKey) -> bool;
+    /// Its cache and its queue.
+    fn parts(context: &Context) -> (&Stores<Self>, &Queue);
 
     /// Updates indexes and enqueues related objects.
     fn on_event(context: &Context, event: &Event<Guarded<Self>>);
-
-    /// Enqueues objects after a relist: their triggers fired before the store contained them.
-    fn on_relist(context: &Context);
 
     fn reconcile(&self, context: &Arc<Context>) -> impl Future<Output = Action> + Send;
 }
 
 impl Kind for SchemaRegistry {
-    fn lane(&self, _: &Context) -> Option<Lane> {
+    fn lane(&self) -> Option<(ObjectKey, bool)> {
         None
     }
 
-    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
-        context.cluster.registries.get(key).inspect(|_| context.queues.registries.enqueue(key.clone())).is_some()
+    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+        (&context.cluster.registries, &context.queues.registries)
     }
 
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_registry(context, event);
-    }
-
-    fn on_relist(context: &Context) {
-        context.queues.registries.enqueue_all(context.cluster.registries.keys_where(|_| true));
     }
 
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
@@ -62,25 +56,16 @@ impl Kind for SchemaRegistry {
 }
 
 impl Kind for SubjectConfig {
-    fn lane(&self, context: &Context) -> Option<Lane> {
-        lane(context, key_of(self).registry(&self.spec.registry_ref), readiness::is_converged(self))
+    fn lane(&self) -> Option<(ObjectKey, bool)> {
+        Some((key_of(self).registry(&self.spec.registry_ref), readiness::is_converged(self)))
     }
 
-    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
-        context.cluster.configs.get(key).inspect(|_| context.queues.configs.enqueue(key.clone())).is_some()
+    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+        (&context.cluster.configs, &context.queues.configs)
     }
 
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_config(context, event);
-    }
-
-    fn on_relist(context: &Context) {
-        context
-            .queues
-            .configs
-            .enqueue_all(context.cluster.configs.keys_where(|config| !readiness::is_converged(config)));
-        // They may have waited for one that is gone.
-        context.queues.schemas.enqueue_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
     }
 
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
@@ -89,30 +74,19 @@ impl Kind for SubjectConfig {
 }
 
 impl Kind for CachedSchema {
-    fn lane(&self, context: &Context) -> Option<Lane> {
-        lane(context, key_of(self).registry(&self.spec.registry_ref), is_converged(self))
+    fn lane(&self) -> Option<(ObjectKey, bool)> {
+        Some((key_of(self).registry(&self.spec.registry_ref), is_converged(self)))
     }
 
-    fn enqueue(context: &Context, key: &ObjectKey) -> bool {
-        context.cluster.schemas.get(key).inspect(|_| context.queues.schemas.enqueue(key.clone())).is_some()
+    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+        (&context.cluster.schemas, &context.queues.schemas)
     }
 
     fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
         watches::on_schema(context, event);
     }
 
-    fn on_relist(context: &Context) {
-        context.queues.schemas.enqueue_all(context.cluster.schemas.keys_where(|schema| !is_converged(schema)));
-    }
-
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
         schema::reconcile(&self.unpack(), context).await
     }
-}
-
-/// The lane of a registry. It is wider than the registry's limit, so that status writes overlap with registry requests.
-fn lane(context: &Context, registry: ObjectKey, is_converged: bool) -> Option<Lane> {
-    let width =
-        context.cluster.registries.with(&registry, |it| it.spec.limits.max_in_flight.unsigned_abs() as usize + 32)?;
-    Some(Lane { registry, is_converged, width })
 }

@@ -84,7 +84,7 @@ fn enqueue_referenced(context: &Context, used: Vec<Dependency>, references: &[Re
         !status.broken_dependents.is_empty() || !(is_current || references.is_empty())
     };
     let affected =
-        |key: &ObjectKey| context.cluster.schemas.with(key, |schema| schema.status.as_ref().is_some_and(is_affected));
+        |key: &ObjectKey| context.env.with_schema(key, |schema| schema.status.as_ref().is_some_and(is_affected));
     context.queues.schemas.enqueue_all(keys.filter(|key| affected(key) == Some(true)));
 }
 

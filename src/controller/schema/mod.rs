@@ -1,8 +1,98 @@
-//! The controller of `Schema`: observe, plan, apply, report.
+//! Reconciles one Schema and reports the outcome.
 
-mod reconciler;
 mod report;
+
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::runtime::controller::Action;
+
+use crate::api::{DeletionPolicy, Reason, Schema};
+use crate::controller::context::Context;
+use crate::controller::report::finalizer::{self, Finalized};
+use crate::controller::report::outcome;
+use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::common::written::newest;
+use crate::reconcile::schema::decision::{Plan, Wait};
+use crate::reconcile::schema::drive::drive;
+use crate::reconcile::schema::observed::ConfigView;
+use crate::reconcile::schema::state::SchemaState;
+use crate::reconcile::schema::{deletion, overrides};
 
 #[doc(hidden)]
 pub use crate::released::schema_controller::*;
-pub use reconciler::reconcile;
+
+/// Reconciles one Schema and reports the outcome.
+pub async fn reconcile(schema: &Schema, context: &Arc<Context>) -> Action {
+    let key = key_of(schema);
+    let is_untouched = !context.states.schemas.contains(&key)
+        && finalizer::is_present(schema) == needs_finalizer(schema, &SchemaState::default());
+    if is_untouched && crate::reconcile::schema::bulk::verify(schema, &context.env).await.is_some() {
+        return Action::await_change();
+    }
+    let mut state = context.states.schemas.take(&key, &schema.metadata);
+    let action = if schema.metadata.deletion_timestamp.is_some() {
+        finalizer::finalize(schema, context, &mut state).await
+    } else if finalizer::set(schema, needs_finalizer(schema, &state.own), context).await {
+        converge(schema, context, &mut state).await
+    } else {
+        Action::requeue(finalizer::RETRY)
+    };
+    context.states.schemas.put(key, state, |key| context.cluster.schemas.get(key).is_some());
+    action
+}
+
+async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectState<SchemaState>) -> Action {
+    let mut outcome = drive(schema, &context.env, state).await;
+    // The SubjectConfig has to restore a level that was changed externally, and to audit a new version.
+    let is_overruled = outcome.observed.config == ConfigView::Overruled && outcome.plan == Plan::Wait(Wait::Config);
+    if is_overruled || outcome.registered.is_some() {
+        context.queues.configs.enqueue_all(context.env.config_of(&key_of(schema)));
+    }
+    let action = report::report(schema, &mut outcome, context, state).await;
+    match &outcome.observed.settings.restoring {
+        // A late write is undone within a second, even while the Schema is paused.
+        Some(failure) if failure.reason == Reason::AwaitingReadback => Action::requeue(finalizer::RETRY),
+        Some(_) if outcome.plan == Plan::Paused => outcome::with_backoff(&mut state.waits),
+        // The next reconcile removes the finalizer of a finished override.
+        _ if overrides::in_progress(&outcome.before).is_some() && !needs_finalizer(schema, &state.own) => {
+            Action::requeue(finalizer::RETRY)
+        }
+        _ => action,
+    }
+}
+
+fn needs_finalizer(schema: &Schema, state: &SchemaState) -> bool {
+    let status = newest(schema.status.as_ref(), schema.metadata.resource_version.as_deref(), state.written.as_ref());
+    schema.spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain
+        || status.and_then(overrides::in_progress).is_some()
+}
+
+impl Finalized for Schema {
+    type State = SchemaState;
+
+    fn reported(&self) -> Option<(&str, &[Condition])> {
+        self.status.as_ref().and_then(|it| Some((it.subject.as_deref()?, it.conditions.as_slice())))
+    }
+
+    async fn clean_up(
+        &self,
+        context: &Context,
+        state: &mut ObjectState<SchemaState>,
+    ) -> Result<Option<String>, Obstacle> {
+        if let Some(status) = &self.status {
+            overrides::recover(self, status, &context.env, &mut state.own)
+                .await
+                .map_err(|it| Obstacle::Restoring(it.message))?;
+        }
+        if self.spec.deletion_policy.unwrap_or_default() == DeletionPolicy::Retain {
+            return Ok(None);
+        }
+        let done = deletion::drive(self, &context.env, state).await?;
+        // Deleting a subject can delete its config too.
+        context.queues.configs.enqueue_all(context.env.config_of(&key_of(self)));
+        Ok(Some(done))
+    }
+}

@@ -1,8 +1,57 @@
-//! The controller of `SubjectConfig`: observe, plan, apply, report.
+//! Reconciles one SubjectConfig and reports the outcome.
 
-mod reconciler;
 mod report;
+
+use std::sync::Arc;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::runtime::controller::Action;
+
+use crate::api::{ConfigDeletionPolicy, SubjectConfig};
+use crate::controller::context::Context;
+use crate::controller::report::finalizer::{self, Finalized};
+use crate::reconcile::common::deletion::Obstacle;
+use crate::reconcile::common::object::key_of;
+use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::subject_config::drive::drive;
+use crate::reconcile::subject_config::reset;
+use crate::reconcile::subject_config::state::ConfigState;
 
 #[doc(hidden)]
 pub use crate::released::config_controller::*;
-pub use reconciler::reconcile;
+
+/// Reconciles one SubjectConfig and reports the outcome.
+pub async fn reconcile(config: &SubjectConfig, context: &Arc<Context>) -> Action {
+    let key = key_of(config);
+    let mut state = context.states.configs.take(&key, &config.metadata);
+    let action = if config.metadata.deletion_timestamp.is_some() {
+        finalizer::finalize(config, context, &mut state).await
+    } else if finalizer::set(config, resets(config), context).await {
+        let outcome = drive(config, &context.env, &mut state).await;
+        report::report(config, &outcome, context, &mut state).await
+    } else {
+        Action::requeue(finalizer::RETRY)
+    };
+    context.states.configs.put(key, state, |key| context.cluster.configs.get(key).is_some());
+    action
+}
+
+fn resets(config: &SubjectConfig) -> bool {
+    config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset)
+}
+
+impl Finalized for SubjectConfig {
+    type State = ConfigState;
+
+    fn reported(&self) -> Option<(&str, &[Condition])> {
+        self.status.as_ref().and_then(|it| Some((it.subject.as_deref()?, it.conditions.as_slice())))
+    }
+
+    async fn clean_up(
+        &self,
+        context: &Context,
+        state: &mut ObjectState<ConfigState>,
+    ) -> Result<Option<String>, Obstacle> {
+        if resets(self) { reset::drive(self, &context.env, state).await.map(Some) } else { Ok(None) }
+    }
+}

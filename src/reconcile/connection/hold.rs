@@ -50,7 +50,7 @@ impl Hold {
             ),
         };
         let message = format!("registry {registry:?} {problem}");
-        RegistryFailure { reason, message, passes: reason == Reason::RegistryUnavailable, is_of_subject: false }
+        RegistryFailure::of_registry(reason, message, reason == Reason::RegistryUnavailable)
     }
 
     /// The hold after new evidence from a registry that is ready.

@@ -102,11 +102,8 @@ impl Connection {
     /// Creates the connection without making a request.
     pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, RegistryFailure> {
         let (name, spec) = (registry_name(&key_of(resource)), &resource.spec);
-        let invalid = |field: &str, why: &dyn std::fmt::Display| RegistryFailure {
-            reason: Reason::InvalidUrl,
-            message: format!("{field} of {name}: {why}"),
-            passes: false,
-            is_of_subject: false,
+        let invalid = |field: &str, why: &dyn std::fmt::Display| {
+            RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), false)
         };
         let parse = |url: &str| BaseUrl::parse(url).map_err(|error| invalid("spec.urls", &error));
         let base = parse(spec.urls.first().map(String::as_str).unwrap_or_default())?;
@@ -316,7 +313,7 @@ impl Connection {
 
     fn not_probed(&self) -> RegistryFailure {
         let message = format!("registry {:?} has not been reached yet", self.registry.name);
-        RegistryFailure { reason: Reason::RegistryUnavailable, message, passes: true, is_of_subject: false }
+        RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true)
     }
 
     /// Detects the product and its capabilities.

@@ -89,9 +89,8 @@ pub async fn begin<K: Managed, M>(
     state: &mut ObjectState<M>,
 ) -> Result<(Session, Writer, SubjectGuard), NoSession> {
     let (key, name) = (key_of(object), &object.registry_ref().name);
-    let unavailable = |reason, message, passes| {
-        NoSession::Unavailable(RegistryFailure { reason, message, passes, is_of_subject: false })
-    };
+    let unavailable =
+        |reason, message, passes| NoSession::Unavailable(RegistryFailure::of_registry(reason, message, passes));
     let Some(resource) = env.registry(&key.namespace, object.registry_ref()) else {
         return Err(NoSession::NotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
     };

@@ -189,11 +189,12 @@ fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplica
 
 /// Probes a new connection once.
 fn probe(connection: Arc<Connection>, spec: &SchemaRegistrySpec, secrets: &Objects) -> BoxFuture<'static, ()> {
-    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| RegistryFailure {
-        reason: Reason::InvalidCredentials,
-        message: format!("registry {:?}: {error}", connection.registry.name),
-        passes: false,
-        is_of_subject: false,
+    connection.set_credentials(credentials::build(spec, secrets).map_err(|error| {
+        RegistryFailure::of_registry(
+            Reason::InvalidCredentials,
+            format!("registry {:?}: {error}", connection.registry.name),
+            false,
+        )
     }));
     Box::pin(async move { drop(connection.probe_once().await) })
 }

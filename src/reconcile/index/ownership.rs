@@ -79,29 +79,6 @@ impl Ownership {
         gone.iter().flat_map(|object| self.remove(object)).collect()
     }
 
-    /// The owner of a subject. `identity` maps a registry resource to its ownership key, if it exists.
-    pub fn owner(
-        &self,
-        subject: &str,
-        registry: &str,
-        identity: impl Fn(&ObjectKey) -> Option<String>,
-    ) -> Option<&Claimant> {
-        let objects = self.by_subject.get(subject)?.iter();
-        let claimants = objects.filter_map(|object| self.by_object.get(object));
-        let of_registry = claimants.filter(|claimant| identity(&claimant.registry).as_deref() == Some(registry));
-        of_registry.min_by(|a, b| (a.created, &a.uid).cmp(&(b.created, &b.uid)))
-    }
-
-    /// Whether a resource owns its subject.
-    pub fn claim(&self, object: &ObjectKey, identity: impl Fn(&ObjectKey) -> Option<String>) -> Claim {
-        let Some(claimant) = self.by_object.get(object) else { return Claim::Owner };
-        let Some(registry) = identity(&claimant.registry) else { return Claim::Owner };
-        match self.owner(&claimant.subject, &registry, identity) {
-            Some(owner) if owner.object != *object => Claim::Conflict { owner: name_for(&owner.object, object) },
-            _ => Claim::Owner,
-        }
-    }
-
     /// The claim of one resource, where it is known.
     pub fn claimant(&self, object: &ObjectKey) -> Option<&Claimant> {
         self.by_object.get(object)

@@ -2,14 +2,15 @@
 
 use std::collections::HashSet;
 
-use super::messages;
+use super::external::ignored_change;
+use super::verdicts::disagreement;
 use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
-use crate::reconcile::schema::decision::{InSync, Plan, Refused};
-use crate::reconcile::schema::observed::{Declarer, EngineAnswer, Observed};
+use crate::reconcile::schema::decision::{InSync, Plan};
+use crate::reconcile::schema::observed::{Declarer, Observed};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
 use crate::schema::Version;
 
@@ -53,10 +54,12 @@ const MAX_UNKNOWN: usize = 8;
 
 /// The advice to report. The last argument is the previous status, if it describes the same version.
 pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>) -> Vec<AdviceStatus> {
-    let mut all: Vec<AdviceStatus> = ignored_change(observed, plan).into_iter().collect();
+    let is_ignored = *plan == Plan::InSync(InSync::LatestToRegistry);
+    let mut all =
+        Vec::from_iter(is_ignored.then(|| plain(REGISTRY_IGNORED_CHANGE, one_line(&ignored_change(observed), 500))));
     match (&observed.judged, previous) {
         (Some(evaluation), _) => {
-            all.extend(verdicts_differ(observed, plan));
+            all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
             all.extend(evaluation.advice.iter().map(advice_status));
         }
         // No new comparison ran, so the previous advice still applies.
@@ -70,7 +73,8 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
     let more = all.len().saturating_sub(MAX_ADVICE);
     if more > 0 {
         all.truncate(MAX_ADVICE);
-        all.push(plain(MORE, format!("and {} more; schema-registrar compare lists all", counted(more))));
+        let pieces = if more == 1 { "piece" } else { "pieces" };
+        all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
     let settings = &observed.settings;
     let derived = settings.advice.iter().cloned().chain(settings.inheritance.iter().flat_map(|it| it.advice()));
@@ -118,27 +122,6 @@ fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
 }
 
-fn ignored_change(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
-    let ignored = matches!(plan, Plan::InSync(InSync::LatestToRegistry));
-    messages::registry_ignored_change(observed)
-        .filter(|_| ignored)
-        .map(|message| plain(REGISTRY_IGNORED_CHANGE, one_line(&message, 500)))
-}
-
-/// Reports that the registry decided alone, and the engine disagrees.
-fn verdicts_differ(observed: &Observed, plan: &Plan) -> Option<AdviceStatus> {
-    let evaluation = observed.judged_like_registry()?;
-    match (plan, evaluation.answer) {
-        (Plan::InSync(_), EngineAnswer::Incompatible) => {
-            Some(plain(VERDICTS_DIFFER, messages::only_registry_accepts(observed)))
-        }
-        (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => {
-            Some(plain(VERDICTS_DIFFER, messages::only_registry_rejects(observed)))
-        }
-        _ => None,
-    }
-}
-
 fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
     let is_undeclared = observed.settings.owner.is_none() && observed.settings.required.is_empty();
     let message =
@@ -165,10 +148,6 @@ fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {
 
 pub fn plain(code: &str, message: String) -> AdviceStatus {
     AdviceStatus { code: code.to_owned(), message, path: None }
-}
-
-fn counted(more: usize) -> String {
-    if more == 1 { "1 piece of advice".to_owned() } else { format!("{more} pieces of advice") }
 }
 
 #[cfg(test)]

@@ -1,5 +1,9 @@
 //! Turns an observation and a plan into status. Pure.
 
 pub mod advice;
+pub mod compatibility;
+pub mod external;
 pub mod messages;
+pub mod names;
 pub mod status;
+pub mod verdicts;

@@ -2,38 +2,30 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
-use super::{advice, messages};
+use super::compatibility::{MAX_VIOLATIONS, compatibility};
+use super::{advice, messages, verdicts};
 use crate::api::{
-    CompatibilityStatus, LastApplied, LevelVerdict, LevelVerdicts, Management, OverrideStatus, Reason, Schema,
-    SchemaStatus, ViolationStatus, condition, find_condition,
+    CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus, condition,
+    find_condition,
 };
 use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::schema::decision::{Blocked, InSync, Plan, Refused, Wait};
-use crate::reconcile::schema::observed::{Applied, Declarer, Explained, Observed, Provenance, RegistryView};
-use crate::reconcile::schema::report::status;
+use crate::reconcile::schema::observed::{Applied, Observed, Provenance, RegistryView};
 use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
 use crate::schema::{Fingerprint, SchemaId, Version};
 
-/// How many violations are listed; the summary counts them all.
-const MAX_VIOLATIONS: usize = 10;
 /// The CRD's limit for `status.plan`.
 const MAX_PLAN: usize = 1024;
 
 /// The status to write, or None to keep the current one.
 pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option<SchemaStatus> {
-    match plan {
-        Plan::Keep => None,
-        Plan::Wait(Wait::RegistryNotFound) if is_in_registry_grace(observed) => None,
-        // Nothing is reported during the grace period.
-        Plan::Wait(Wait::Grace { .. }) => None,
-        Plan::Paused => Some(paused(observed, before)),
+    match (plan, &observed.registry) {
+        (Plan::Keep | Plan::Wait(Wait::Grace { .. }), _) => None,
+        // A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
+        (Plan::Wait(_), RegistryView::NotFound { missed_for }) if *missed_for < MISSING_REGISTRY_GRACE => None,
+        (Plan::Paused, _) => Some(paused(observed, before)),
         _ => Some(reported(observed, plan, before)),
     }
-}
-
-/// A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
-fn is_in_registry_grace(observed: &Observed) -> bool {
-    matches!(observed.registry, RegistryView::NotFound { missed_for } if missed_for < MISSING_REGISTRY_GRACE)
 }
 
 /// Keeps the status and its generation, and sets Ready to Paused.
@@ -50,8 +42,9 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     let fingerprint = observed.spec.fingerprint.as_ref().ok();
     let is_applied = fingerprint == last_applied.as_ref().map(|applied| &applied.fingerprint);
     let is_confirmed = *plan != Plan::Wait(Wait::Confirmation);
-    let (latest_version, id) = if is_confirmed { latest(observed, before) } else { (before.latest_version, before.id) };
     let reading = observed.reading().filter(|_| is_confirmed);
+    let latest = observed.latest().map(|latest| (latest.version.number(), latest.id.0));
+    let (latest_version, id) = if reading.is_some() { latest.unzip() } else { (before.latest_version, before.id) };
     let provenance = &observed.provenance;
     let last_applied_status = last_applied.as_ref().map(|applied| applied_status(applied, provenance));
     // Earlier results stay valid while the schema and the versions are unchanged.
@@ -61,16 +54,19 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         && before.last_applied == last_applied_status
         && (is_applied || before.latest_version == latest_version);
     let previous = is_reported.then_some(before);
-    let compatibility = compatibility(observed, plan, before, previous);
-    let verdict = with_level(verdict(observed, plan), observed, plan, compatibility.as_ref());
+    let compatibility = compatibility(observed, plan, before.compatibility.as_ref(), is_reported);
+    let mut verdict = verdict(observed, plan);
+    if let (Plan::InSync(_), Some(CompatibilityStatus { compatible: Some(false), level: Some(level), .. })) =
+        (plan, &compatibility)
+    {
+        let message = format!("this schema is registered, but violates {level}, which applies to the next version");
+        verdict.compatible = Some((Truth::False, Reason::Incompatible, message));
+    }
     let (broken_dependents, broken_dependent_count) = match &observed.inputs.broken_dependents {
-        Some(all) => (
-            all.iter().take(MAX_VIOLATIONS).cloned().collect(),
-            i64::try_from(all.len()).ok().filter(|count| *count > 0),
-        ),
-        None => previous
-            .map(|previous| (previous.broken_dependents.clone(), previous.broken_dependent_count))
-            .unwrap_or_default(),
+        Some(all) => {
+            (all.iter().take(MAX_VIOLATIONS).cloned().collect(), all.len().try_into().ok().filter(|it| *it > 0))
+        }
+        None => previous.map(|it| (it.broken_dependents.clone(), it.broken_dependent_count)).unwrap_or_default(),
     };
     SchemaStatus {
         observed_generation: Some(observed.generation),
@@ -122,17 +118,6 @@ fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
     }
 }
 
-/// The latest version and id, from this read or else from the previous status.
-fn latest(observed: &Observed, before: &SchemaStatus) -> (Option<i64>, Option<i64>) {
-    match observed.reading() {
-        Some(reading) => {
-            let latest = reading.latest.as_ref();
-            (latest.map(|latest| latest.version.number()), latest.map(|latest| latest.id.0))
-        }
-        None => (before.latest_version, before.id),
-    }
-}
-
 /// Adds the version once it is registered, and drops an override that was withdrawn before that.
 fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) -> Option<OverrideStatus> {
     if matches!(plan, Plan::RecordOverride | Plan::Override(_)) {
@@ -153,125 +138,6 @@ fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) 
             || it.restore_level.is_some()
             || observed.settings.requested_override.as_ref() == Some(&it.request)
     })
-}
-
-fn compatibility(
-    observed: &Observed,
-    plan: &Plan,
-    before: &SchemaStatus,
-    previous: Option<&SchemaStatus>,
-) -> Option<CompatibilityStatus> {
-    let level = match observed.reading() {
-        Some(reading) if !reading.level_is_known => {
-            CompatibilityStatus { level_source: Some("Unknown".to_owned()), ..CompatibilityStatus::default() }
-        }
-        Some(reading) => CompatibilityStatus {
-            level: Some(reading.level.level),
-            level_source: Some(reading.level.source.to_string()),
-            ..CompatibilityStatus::default()
-        },
-        None => {
-            let before = before.compatibility.as_ref()?;
-            CompatibilityStatus {
-                level: before.level,
-                level_source: before.level_source.clone(),
-                ..CompatibilityStatus::default()
-            }
-        }
-    };
-    let level = with_evaluation(observed, plan, previous, level);
-    let declared = observed.unheld_level().filter(|_| matches!(plan, Plan::Refused(Refused::ByEngine)));
-    let level = match declared {
-        Some(declared) => {
-            let source =
-                if observed.settings.required_by == Some(Declarer::Schema) { "Schema" } else { "SubjectConfig" };
-            CompatibilityStatus { level: Some(declared), level_source: Some(source.to_owned()), ..level }
-        }
-        None => level,
-    };
-    Some(match plan {
-        Plan::InSync(_) => CompatibilityStatus { compatible: Some(!breaks_its_level(observed, &level)), ..level },
-        Plan::Refused(Refused::Incompatible { refusal: rejection, compared }) => CompatibilityStatus {
-            compatible: Some(false),
-            compared_versions: Some(messages::versions(compared)),
-            summary: Some(messages::incompatible(observed, rejection, compared)),
-            violations: violations(&messages::explained(observed, rejection), compared),
-            ..level
-        },
-        Plan::Refused(Refused::ByEngine) => CompatibilityStatus {
-            compatible: Some(false),
-            compared_versions: Some(messages::versions(messages::compared(observed)))
-                .filter(|versions| !versions.is_empty()),
-            summary: Some(messages::by_engine(observed)),
-            violations: violations(&messages::by_engine_violations(observed), &[]),
-            ..level
-        },
-        _ => level,
-    })
-}
-
-/// Adds the verdicts by level and the upgrade order, from this reconcile or the previous status.
-fn with_evaluation(
-    observed: &Observed,
-    plan: &Plan,
-    previous: Option<&SchemaStatus>,
-    level: CompatibilityStatus,
-) -> CompatibilityStatus {
-    let previous = previous.and_then(|previous| previous.compatibility.as_ref());
-    match &observed.judged {
-        Some(evaluation) => CompatibilityStatus {
-            levels: evaluation.levels.map(|levels| with_answer(levels, observed, plan)),
-            upgrade_order: evaluation.order.map(|order| order.as_str().to_owned()),
-            ..level
-        },
-        None => CompatibilityStatus {
-            levels: previous.and_then(|previous| previous.levels),
-            upgrade_order: previous.and_then(|previous| previous.upgrade_order.clone()),
-            ..level
-        },
-    }
-}
-
-/// Fills unknown verdicts from the registry's answer at the effective level.
-fn with_answer(levels: LevelVerdicts, observed: &Observed, plan: &Plan) -> LevelVerdicts {
-    let is_of_candidate = observed.judged.as_ref().is_some_and(|evaluation| evaluation.is_of_candidate);
-    let answer = match plan {
-        Plan::InSync(_) if is_of_candidate => LevelVerdict::Compatible,
-        Plan::Refused(Refused::Incompatible { .. }) => LevelVerdict::Incompatible,
-        _ => return levels,
-    };
-    observed.known_level().map_or(levels, |level| levels.or(level, answer))
-}
-
-/// Whether the registered version violates a level that was set later. Never true if the registry decides alone.
-fn breaks_its_level(observed: &Observed, previous: &CompatibilityStatus) -> bool {
-    let can_decide = observed.reading().is_some_and(|reading| reading.engine_binds);
-    let verdict = previous.levels.zip(previous.level).map(|(levels, level)| levels.of(level));
-    can_decide && verdict == Some(LevelVerdict::Incompatible)
-}
-
-/// Sets Compatible to False for an in-sync schema that violates the current level.
-fn with_level(verdict: Verdict, observed: &Observed, plan: &Plan, previous: Option<&CompatibilityStatus>) -> Verdict {
-    let breaks = matches!(plan, Plan::InSync(_)) && previous.is_some_and(|previous| previous.compatible == Some(false));
-    if !breaks {
-        return verdict;
-    }
-    Verdict { compatible: Some((Truth::False, Reason::Incompatible, messages::breaks_its_level(observed))), ..verdict }
-}
-
-fn violations(all: &[Explained], compared: &[Version]) -> Vec<ViolationStatus> {
-    // Not every registry names the version of a violation.
-    let only = compared.first().filter(|_| compared.len() == 1);
-    let listed = all.iter().take(MAX_VIOLATIONS);
-    listed
-        .map(|violation| ViolationStatus {
-            hint: violation.hint.as_deref().map(|hint| one_line(hint, 300)),
-            message: one_line(&violation.message, 300),
-            path: violation.path.as_deref().map(|path| one_line(path, 200)),
-            rule: violation.rule.as_deref().map(|rule| one_line(rule, 100)),
-            version: violation.version.or(only.copied()).map(Version::number),
-        })
-        .collect()
 }
 
 fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
@@ -354,7 +220,7 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         progress,
         reason,
         message: messages::message(observed, plan),
-        compatible: Some((compatible, reason, messages::compatible(observed, plan))),
+        compatible: Some((compatible, reason, verdicts::compatible(observed, plan))),
         drifted: matches!(plan, Plan::Blocked(Blocked::Drifted { .. })),
     }
 }
@@ -387,8 +253,5 @@ fn refused_reason(refused: &Refused) -> Reason {
 
 /// Whether the Schema is Ready at its current generation.
 pub fn is_converged(schema: &Schema) -> bool {
-    schema
-        .status
-        .as_ref()
-        .is_some_and(|status| status.observed_generation == schema.metadata.generation && status::is_ready(status))
+    schema.status.as_ref().is_some_and(|it| it.observed_generation == schema.metadata.generation && is_ready(it))
 }

@@ -1,0 +1,31 @@
+//! The names that a Schema's messages use. Each is empty where it is unknown.
+
+use crate::reconcile::schema::observed::Observed;
+
+pub struct Names {
+    /// Quoted, like the subject.
+    pub registry: String,
+    pub subject: String,
+    /// The number of the latest version.
+    pub latest: String,
+    /// That version with its id.
+    pub version: String,
+    pub level: String,
+    /// The level that the engine checks, and the resource that requires it.
+    pub judged: String,
+    pub declarer: String,
+}
+
+impl Names {
+    pub fn of(observed: &Observed) -> Names {
+        Names {
+            registry: format!("{:?}", observed.registry_name),
+            subject: observed.spec.subject.as_ref().map(|it| format!("{:?}", it.as_str())).unwrap_or_default(),
+            latest: observed.latest().map(|it| it.version.to_string()).unwrap_or_default(),
+            version: observed.latest().map(|it| format!("version {} (id {})", it.version, it.id)).unwrap_or_default(),
+            level: observed.known_level().map_or_else(|| "the subject's level".to_owned(), |level| level.to_string()),
+            judged: observed.judged_level().map(|level| level.to_string()).unwrap_or_default(),
+            declarer: observed.settings.required_by.as_ref().map(ToString::to_string).unwrap_or_default(),
+        }
+    }
+}

@@ -1,0 +1,154 @@
+//! The messages about compatibility: the Compatible condition, and the violations of the registry and the engine. Pure.
+
+use super::names::Names;
+use crate::api::Level;
+use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::common::messages::versions;
+use crate::reconcile::schema::decision::{InSync, Plan, Refused};
+use crate::reconcile::schema::observed::{EngineAnswer, Explained, Observed};
+use crate::registry::{Rejection, Violation};
+use crate::schema::Version;
+
+/// The message of Compatible: only the verdict, because Ready has the details.
+pub fn compatible(observed: &Observed, plan: &Plan) -> String {
+    let (Names { level, judged, .. }, offer) = (Names::of(observed), how_to_override(observed));
+    let is_unchecked =
+        observed.reading().is_some_and(|it| it.latest.is_some() && !it.can_check) && !is_known_to_pass(observed);
+    match plan {
+        Plan::InSync(InSync::Superseded) => "this schema is registered, but is not the latest version".to_owned(),
+        Plan::InSync(_) => "this schema is the latest version".to_owned(),
+        Plan::Refused(Refused::Incompatible { refusal, .. }) if is_about_reserved_fields(refusal) => {
+            "rejected by validateFields, which applies at every level; rename the field, or keep its name reserved"
+                .to_owned()
+        }
+        Plan::Refused(Refused::Incompatible { compared, .. }) => {
+            format!("not {level} compatible{}{offer}", against(compared))
+        }
+        Plan::Refused(Refused::ByEngine) => {
+            format!("not {judged} compatible, according to the operator's check{offer}")
+        }
+        Plan::Planned(_) if observed.has_planned_level() => {
+            format!("no known violation of {level}, which would be set first; nothing was written")
+        }
+        Plan::Planned(_) if is_unchecked => {
+            "not checked: the registry checks this schema only when it is registered".to_owned()
+        }
+        Plan::Planned(_) => "compatible with the effective level; nothing was written".to_owned(),
+        _ => "not checked; see Ready".to_owned(),
+    }
+}
+
+fn is_about_reserved_fields(rejection: &Rejection) -> bool {
+    let mut messages = rejection.violations.iter().map(|it| &it.message).chain([&rejection.message]);
+    messages.any(|message| message.contains("reserved field"))
+}
+
+fn how_to_override(observed: &Observed) -> String {
+    let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
+    let lead = match &observed.settings.requested_override {
+        None => "to register it anyway, add to spec:",
+        Some(_) if observed.is_overridden() => {
+            return "; this registry does not allow spec.override for this change".to_owned();
+        }
+        Some(_) => "spec.override is for another change; this one needs:",
+    };
+    format!("; {lead} override: {{fingerprint: {new:?}, replacesFingerprint: {old:?}, reason: \"WHY THIS IS SAFE\"}}")
+}
+
+/// The verdict in one line: the level, the versions, and the first violation with its hint.
+pub fn incompatible(observed: &Observed, rejection: &Rejection, compared: &[Version]) -> String {
+    let (level, against, all) = (Names::of(observed).level, against(compared), explained(observed, rejection));
+    let line = match all.as_slice() {
+        [theirs, ours, ..] if has_estimate(observed) => {
+            let hint = ours.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+            format!("not {level} compatible{against}: {}; {}{hint}", one_line(&theirs.message, 250), ours.message)
+        }
+        [] if rejection.message.is_empty() => format!("not {level} compatible{against}; the registry gives no reason"),
+        [] => format!("not {level} compatible{against}: {}", rejection.message),
+        all => format!("not {level} compatible{against}{}", first_violation(all)),
+    };
+    one_line(&line, 700)
+}
+
+/// Whether the operator has findings, but by rules that may not be this registry's.
+fn has_estimate(observed: &Observed) -> bool {
+    observed.judged.as_ref().is_some_and(|it| it.answer == EngineAnswer::Unknown && !it.violations.is_empty())
+}
+
+pub fn is_known_to_pass(observed: &Observed) -> bool {
+    observed.judged.as_ref().is_some_and(|evaluation| evaluation.answer == EngineAnswer::Compatible)
+}
+
+/// The operator's violations if it knows the registry's rules. Otherwise the registry's, with the operator's after the first.
+pub fn explained(observed: &Observed, rejection: &Rejection) -> Vec<Explained> {
+    let (ours, registry) = (findings(observed).0, &observed.registry_name);
+    if !ours.is_empty() && !has_estimate(observed) {
+        return ours.to_vec();
+    }
+    // In a forward check, the registry calls the older schema the new one.
+    let is_swapped = matches!(observed.known_level(), Some(Level::Forward | Level::ForwardTransitive));
+    let from = if is_swapped { " (with the old schema as the reader)" } else { "" };
+    let reported = |Violation { rule, path, version, message, .. }| Explained {
+        rule,
+        path,
+        version,
+        message: format!("registry {registry:?} reports{from}: {message}"),
+        hint: None,
+    };
+    let mut all: Vec<_> = rejection.violations.iter().cloned().map(reported).collect();
+    if !ours.is_empty() && all.is_empty() {
+        let reason = if rejection.message.is_empty() {
+            "gives no reason".into()
+        } else {
+            format!("reports: {}", rejection.message)
+        };
+        all.push(Explained { message: format!("registry {registry:?} {reason}"), ..Explained::default() });
+    }
+    let marked = |one: &Explained| Explained { message: format!("the operator finds: {}", one.message), ..one.clone() };
+    let at = all.len().min(1);
+    all.splice(at..at, ours.iter().map(marked));
+    all
+}
+
+/// The violations that the engine found, and the versions that it compared with.
+pub fn findings(observed: &Observed) -> (&[Explained], &[Version]) {
+    observed.judged.as_ref().map(|it| (&it.violations[..], &it.compared[..])).unwrap_or_default()
+}
+
+/// The engine's verdict in one line.
+pub fn by_engine(observed: &Observed) -> String {
+    let (level, (violations, compared)) = (Names::of(observed).judged, findings(observed));
+    one_line(&format!("not {level} compatible{}{}", against(compared), first_violation(violations)), 700)
+}
+
+/// Reports that the registry decided alone, and the engine disagrees.
+pub fn disagreement(observed: &Observed, plan: &Plan) -> Option<String> {
+    let (Names { registry, level, .. }, against) = (Names::of(observed), against(findings(observed).1));
+    match (plan, observed.judged_like_registry()?.answer) {
+        (Plan::InSync(_), EngineAnswer::Incompatible) => Some(format!(
+            "registry {registry} accepted this schema, but the operator finds it {}; set verdict: Both on \
+             SchemaRegistry {registry} to reject such changes",
+            by_engine(observed)
+        )),
+        (Plan::Refused(Refused::Incompatible { .. }), EngineAnswer::Compatible) => Some(format!(
+            "the operator finds this schema {level} compatible{against}; only registry {registry} rejects it"
+        )),
+        _ => None,
+    }
+}
+
+/// The first violation with its hint, and the number of others.
+fn first_violation(all: &[Explained]) -> String {
+    let Some(first) = all.first() else { return String::new() };
+    let hint = first.hint.as_ref().map(|hint| format!("; {hint}")).unwrap_or_default();
+    let more = if all.len() > 1 { format!(" (and {} more)", all.len() - 1) } else { String::new() };
+    format!(": {}{hint}{more}", first.message)
+}
+
+fn against(compared: &[Version]) -> String {
+    match compared {
+        [] => String::new(),
+        [one] => format!(" with version {one}"),
+        many => format!(" with versions {}", versions(many)),
+    }
+}
