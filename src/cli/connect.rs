@@ -9,11 +9,11 @@ use serde_json::json;
 use super::error::CliError;
 use super::input::source::read_text;
 use crate::api::{DataKind, SchemaRegistry, SchemaRegistrySpec};
-use crate::reconcile::connection::credentials::{Object, Objects};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::one_shot;
 use crate::registry::Priority;
+use crate::registry::credentials::{Object, Objects};
 
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Registry")]

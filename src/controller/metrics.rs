@@ -7,8 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::context::Context;
 use crate::api::{Reason, condition, find_condition};
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::connection::Connection;
+use crate::reconcile::{Connection, key_of};
 use crate::telemetry::RegistryFigures;
 use crate::telemetry::state::OperatorFigures;
 

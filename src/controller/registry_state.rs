@@ -1,8 +1,8 @@
 //! The in-memory state of one SchemaRegistry between reconciles.
 
 use crate::api::SchemaRegistryStatus;
-use crate::reconcile::common::written::Written;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::Written;
+use crate::reconcile::settings::Tracker;
 
 #[derive(Debug, Default)]
 pub struct RegistryState {

@@ -7,16 +7,13 @@ use k8s_openapi::jiff::Timestamp;
 use kube::{Resource, ResourceExt};
 use tokio::sync::Semaphore;
 
-use super::common::object::{ObjectKey, is_paused, key_of, registry_name};
-use super::connection::Connection;
 use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
 use super::connection::registry_id::{Address, RegistryId, Reported};
 use super::connection::subject_lock::SubjectLocks;
-use super::failure::RegistryFailure;
 use super::index::Index;
 use super::installation::Installation;
-use super::resources::{Guarded, Resources};
+use super::{Connection, Guarded, ObjectKey, Resources, Result, is_paused, key_of, registry_name};
 use crate::api::{ManagedKind, RegistryRef, Schema, SchemaRegistry, SubjectConfig};
 use crate::sync::lock;
 
@@ -98,7 +95,7 @@ impl Env {
     }
 
     /// Returns the connection of a SchemaRegistry, and opens it on first use.
-    pub fn connect(&self, registry: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
+    pub fn connect(&self, registry: &SchemaRegistry) -> Result<Arc<Connection>> {
         self.installation.allows(&key_of(registry))?;
         let connection = self.connections.get(registry)?;
         // The delete event may have been handled before the connection existed.

@@ -3,6 +3,8 @@
 use crate::api::Reason;
 use crate::registry::RegistryError;
 
+pub type Result<T, E = RegistryFailure> = std::result::Result<T, E>;
+
 /// A registry's failure, ready to be reported.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegistryFailure {

@@ -1,7 +1,6 @@
 //! The settings of an installation that affect its resources. Pure.
 
-use super::common::object::ObjectKey;
-use super::failure::RegistryFailure;
+use super::{ObjectKey, RegistryFailure, Result};
 use crate::api::{AdviceStatus, Reason};
 
 /// The advice code for a finalizer that may outlive the operator's Role.
@@ -17,7 +16,7 @@ pub struct Installation {
 
 impl Installation {
     /// Fails for a registry resource of a kind that may not be used.
-    pub fn allows(self, registry: &ObjectKey) -> Result<(), RegistryFailure> {
+    pub fn allows(self, registry: &ObjectKey) -> Result<()> {
         if registry.is_cluster_scoped() || !self.denies_namespaced_registries {
             return Ok(());
         }

@@ -10,8 +10,27 @@ pub mod history;
 pub mod index;
 pub mod installation;
 pub mod resources;
-pub mod retry;
 pub mod schema;
 pub mod settings;
 pub mod subject_config;
-pub mod timeouts;
+pub mod timing;
+
+pub use cached::CachedSchema;
+pub use common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+pub use common::input_error::InputError;
+pub use common::naming::context_of;
+pub use common::object::{ObjectKey, is_paused, key_of, registry_name};
+pub use common::state::{ObjectState, Written, newest, within_the_hour};
+pub use connection::Connection;
+pub use connection::session::{NoSession, Session};
+pub use connection::writer::Writer;
+pub use env::{Env, RunMode};
+pub use failure::{RegistryFailure, Result};
+pub use index::authorize::Managed;
+pub use index::dependencies::subject_of;
+pub use index::ownership::Claim;
+pub use resources::{Guarded, NamespaceInfo, Resources};
+pub use timing::{
+    FAILURE_TRIES, Failed, Failures, MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, READBACK_TIMEOUT, backoff,
+    until_next_report,
+};

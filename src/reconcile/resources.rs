@@ -7,9 +7,7 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::DeserializeGuard;
 
-use super::cached::CachedSchema;
-use super::common::input_error::InputError;
-use super::common::object::ObjectKey;
+use super::{CachedSchema, InputError, ObjectKey};
 use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 

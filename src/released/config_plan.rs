@@ -7,9 +7,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use crate::api::{HistoryStatus, Level, Management, Mode};
 use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::retry::{FAILURE_TRIES, Failed};
 use crate::reconcile::settings::inheritance::Inheritance;
-use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
+use crate::reconcile::timing::{FAILURE_TRIES, Failed};
+use crate::reconcile::timing::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 

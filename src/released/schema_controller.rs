@@ -40,10 +40,10 @@ pub mod observed {
 pub mod plan {
     pub use crate::reconcile::schema::plan::REVERTS_AN_HOUR;
     pub use crate::reconcile::schema::plan::plan;
-    pub use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE as MISSING_UNTOLD;
-    pub use crate::reconcile::timeouts::MISSING_TIMEOUT as MISSING_PATIENCE;
-    pub use crate::reconcile::timeouts::READBACK_TIMEOUT as READBACK_PATIENCE;
-    pub use crate::reconcile::timeouts::until_next_report as until_more_is_said;
+    pub use crate::reconcile::timing::MISSING_REGISTRY_GRACE as MISSING_UNTOLD;
+    pub use crate::reconcile::timing::MISSING_TIMEOUT as MISSING_PATIENCE;
+    pub use crate::reconcile::timing::READBACK_TIMEOUT as READBACK_PATIENCE;
+    pub use crate::reconcile::timing::until_next_report as until_more_is_said;
 }
 
 /// The status for a plan.

@@ -15,6 +15,8 @@ struct Module {
     /// The paths that it names outside tests, as written.
     paths: Vec<String>,
     children: Vec<String>,
+    /// The paths that it re-exports.
+    exports: Vec<String>,
 }
 
 impl Visit<'_> for Module {
@@ -25,10 +27,11 @@ impl Visit<'_> for Module {
         }
     }
 
-    /// A hidden re-export is a released alias, which the module itself does not use.
+    /// A re-export is no dependency; an import through it is one on the defining module.
     fn visit_item_use(&mut self, item: &syn::ItemUse) {
-        if !item.attrs.iter().any(|it| it.meta.require_list().is_ok_and(|it| it.tokens.to_string() == "hidden")) {
-            visit::visit_item_use(self, item);
+        match item.vis {
+            syn::Visibility::Inherited => visit::visit_item_use(self, item),
+            _ => self.exports.extend(flatten(&item.tree)),
         }
     }
 
@@ -62,7 +65,7 @@ fn modules() -> BTreeMap<String, Module> {
         let stem = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(name.replace("::", "/"));
         let file = Some(stem.with_extension("rs")).filter(|it| it.exists()).unwrap_or(stem.join("mod.rs"));
         let syntax = syn::parse_file(&std::fs::read_to_string(&file).expect(&name)).expect(&name);
-        let mut module = Module { file, paths: Vec::new(), children: Vec::new() };
+        let mut module = Module { file, paths: Vec::new(), children: Vec::new(), exports: Vec::new() };
         module.visit_file(&syntax);
         if name == "lib" {
             queue = module.children;
@@ -86,7 +89,11 @@ fn resolve<'a>(all: &'a BTreeMap<String, Module>, from: &str, path: &str) -> Opt
         }
     }
     let found = (1..=full.len()).rev().find_map(|length| all.get_key_value(&full[..length].join("::")));
-    found.map(|(name, _)| name.as_str()).filter(|name| *name != from)
+    let (name, module) = found?;
+    let item = full.get(name.split("::").count());
+    let export = module.exports.iter().find(|path| path.rsplit("::").next().as_ref() == item);
+    let defining = export.and_then(|path| resolve(all, name, path)).filter(|_| name.starts_with("reconcile"));
+    Some(defining.unwrap_or(name)).filter(|name| *name != from)
 }
 
 fn imports(all: &BTreeMap<String, Module>) -> BTreeMap<&str, BTreeSet<&str>> {

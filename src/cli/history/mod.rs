@@ -83,8 +83,7 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> 
     Ok((
         history,
         all.len(),
-        crate::reconcile::connection::profile::choose(session.server.implementation, session.server.version.as_deref())
-            .profile,
+        crate::registry::profile::choose(session.server.implementation, session.server.version.as_deref()).profile,
     ))
 }
 

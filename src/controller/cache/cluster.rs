@@ -9,10 +9,8 @@ use super::config_maps::ConfigMaps;
 use super::forbidden::Forbidden;
 use super::stores::Stores;
 use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText};
+use crate::reconcile::resources::SchemaText;
+use crate::reconcile::{CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources};
 use crate::sync::lock;
 
 pub struct Cluster {

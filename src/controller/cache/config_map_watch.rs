@@ -9,8 +9,8 @@ use kube::runtime::watcher::{Config, Event, watcher};
 
 use super::stores::{Scope, WATCH_SECONDS, WatchBackoff};
 use crate::controller::context::Context;
-use crate::reconcile::common::object::key_of;
 use crate::reconcile::index::dependencies::Dependency;
+use crate::reconcile::key_of;
 
 /// Small pages, because the last-applied annotation in the metadata can hold a copy of the data.
 const PAGE_SIZE: u32 = 50;

@@ -11,10 +11,9 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::api_reads::{self, ReadError};
 use crate::api::KeyRef;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::common::written::number;
+use crate::reconcile::common::state::number;
 use crate::reconcile::resources::schema_text;
+use crate::reconcile::{InputError, ObjectKey, key_of};
 use crate::sync::lock;
 
 /// Bounds concurrent reads: each needs a connection and up to 1 MiB.

@@ -11,7 +11,7 @@ use kube::{Api, ResourceExt};
 
 use super::stores::optional_events;
 use crate::controller::context::Context;
-use crate::reconcile::resources::NamespaceInfo;
+use crate::reconcile::NamespaceInfo;
 use crate::sync::lock;
 
 /// Keeps the namespace cache current. Never returns.

@@ -15,8 +15,7 @@ use tokio::sync::watch;
 
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry};
 use crate::backoff::Backoff;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::resources::Guarded;
+use crate::reconcile::{Guarded, ObjectKey, key_of};
 
 /// The namespaces that an installation watches.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,13 +10,12 @@ use futures::{StreamExt, stream};
 
 use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
 use crate::controller::context::Context;
-use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::connection::Connection;
 use crate::reconcile::schema::references::tracks_latest;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
-use crate::reconcile::settings::found::declared;
+use crate::reconcile::settings::declared;
 use crate::reconcile::subject_config::readiness::{has_history_findings, is_converged as config_is_converged};
 use crate::reconcile::subject_config::status::level_status;
+use crate::reconcile::{Connection, ObjectKey};
 use crate::registry::Priority;
 use crate::registry::admin::LEVEL;
 use crate::schema::{Subject, Version};

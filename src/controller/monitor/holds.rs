@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use crate::controller::context::Context;
-use crate::reconcile::common::object::is_paused;
-use crate::reconcile::connection::{Connection, data_loss};
+use crate::reconcile::connection::data_loss;
+use crate::reconcile::{Connection, is_paused};
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
 

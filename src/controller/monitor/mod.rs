@@ -13,10 +13,8 @@ use self::drift::Sweep;
 use self::secrets::CredentialLoader;
 use super::context::Context;
 use crate::api::{ManagedKind, SchemaRegistrySpec};
-use crate::reconcile::connection::Connection;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::retry::backoff;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
+use crate::reconcile::{Connection, Result, backoff};
 
 /// The interval for detecting the product and its capabilities again.
 const PROBE_EVERY: Duration = Duration::from_secs(3600);
@@ -166,7 +164,7 @@ async fn recover(connection: &Connection, context: &Context) {
 }
 
 /// A new release re-evaluates rejected Schemas; a new identity re-evaluates ownership.
-async fn probe_again(connection: &Connection, context: &Context) -> Result<(), RegistryFailure> {
+async fn probe_again(connection: &Connection, context: &Context) -> Result<()> {
     let (identity, before) = (context.env.registry_id(&connection.resource), connection.cached_server());
     let now = connection.probe().await?;
     context.queues.registries.enqueue(connection.registry.clone());

@@ -9,11 +9,9 @@ use tokio::time::Instant;
 use crate::api::{CREDENTIALS_LABEL, DataKind, Reason, SchemaRegistrySpec};
 use crate::controller::cache::api_reads::{self, ReadError};
 use crate::controller::cache::cluster::Cluster;
-use crate::reconcile::connection::Connection;
-use crate::reconcile::connection::credentials::{self, CredentialsError, Object, Objects};
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::resources::entries;
-use crate::reconcile::timeouts::MISSING_TIMEOUT;
+use crate::reconcile::{Connection, MISSING_TIMEOUT, RegistryFailure};
+use crate::registry::credentials::{self, CredentialsError, Object, Objects};
 use crate::sync::lock;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);

@@ -24,9 +24,7 @@ use super::triggers::{Queue, as_triggers};
 use crate::controller::cache::forbidden::{Forbidden, namespace_events};
 use crate::controller::cache::stores::{self, Scope, Stores, watch_kind};
 use crate::controller::context::Context;
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::resources::Guarded;
+use crate::reconcile::{CachedSchema, Guarded, ObjectKey, key_of};
 use crate::sync::lock;
 
 /// Bounds the burst at start-up. Far above the width of a lane, so that slow registries do not use it up.

@@ -10,9 +10,8 @@ use super::kind::Kind;
 use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::controller::context::Context;
 use crate::controller::report::status_write;
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, one_line};
 use crate::reconcile::common::messages::without_values;
-use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::{ObjectKey, Progress, Truth, Verdict, conditions, one_line};
 use crate::sync::lock;
 
 /// Sets `InvalidResource` on the object, once per generation.
@@ -46,7 +45,7 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
         Err(error) => {
             tracing::warn!(%error, "failed to write the status; retrying");
             lock(&context.states.unreadable).remove(&(kind, key));
-            return Action::requeue(crate::reconcile::retry::backoff(2, fastrand::f64()));
+            return Action::requeue(crate::reconcile::timing::backoff(2, fastrand::f64()));
         }
     }
     Action::await_change()

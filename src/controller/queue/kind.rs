@@ -15,11 +15,9 @@ use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::controller::cache::stores::Stores;
 use crate::controller::context::Context;
 use crate::controller::{schema, schema_registry, subject_config};
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::resources::Guarded;
 use crate::reconcile::schema::report::status::is_converged;
 use crate::reconcile::subject_config::readiness;
+use crate::reconcile::{CachedSchema, Guarded, ObjectKey, key_of};
 
 /// A kind that is reconciled.
 pub trait Kind:

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::ObjectKey;
 use crate::sync::lock;
 
 /// A permit that no reconcile has taken by then is released: its object was deleted.

@@ -6,8 +6,7 @@ use kube::runtime::reflector::ObjectRef;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use crate::controller::cache::stores::Scope;
-use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::resources::Guarded;
+use crate::reconcile::{Guarded, ObjectKey};
 
 /// The reconcile queue of one kind, with one channel per scope. The controller deduplicates entries.
 pub struct Queue(Vec<(Scope, UnboundedSender<ObjectKey>)>);

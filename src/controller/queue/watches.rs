@@ -5,12 +5,10 @@ use kube::{Resource, ResourceExt};
 
 use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 use crate::controller::context::{Context, KINDS};
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::object::{ObjectKey, is_paused, key_of};
 use crate::reconcile::index::dependencies::Dependency;
 use crate::reconcile::index::ownership::Claimant;
-use crate::reconcile::resources::Guarded;
 use crate::reconcile::subject_config::readiness::{is_unsettled, waits_for_history, waits_for_schema};
+use crate::reconcile::{CachedSchema, Guarded, ObjectKey, is_paused, key_of};
 use crate::sync::lock;
 
 pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {

@@ -10,7 +10,7 @@ use kube::{Api, Client};
 use tokio::sync::Semaphore;
 
 use crate::api::Reason;
-use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::one_line;
 
 /// The API server limits an event's note to 1 kB.
 const MAX_NOTE: usize = 1000;

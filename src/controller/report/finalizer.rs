@@ -17,11 +17,8 @@ use super::events::Transition;
 use super::status_write::{self, StatusError, with_timeout};
 use crate::api::Reason;
 use crate::controller::context::Context;
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions};
 use crate::reconcile::common::deletion::Obstacle;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{ObjectState, Progress, RegistryFailure, Truth, Verdict, conditions, key_of};
 
 const FINALIZER: &str = "schemaregistrar.dev/cleanup";
 pub const RETRY: Duration = Duration::from_secs(1);

@@ -10,9 +10,7 @@ use super::events::Transition;
 use super::status_write::{self, Importance};
 use crate::api::{condition, find_condition};
 use crate::controller::context::Context;
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict};
-use crate::reconcile::common::written::Written;
-use crate::reconcile::retry::backoff;
+use crate::reconcile::{Progress, Truth, Verdict, Written, backoff};
 
 /// Writes and remembers a status. Returns false if the object changed or was deleted meanwhile, and the retry after an error.
 pub async fn write<K, S>(

@@ -14,7 +14,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
-use crate::reconcile::common::written::{Written, number};
+use crate::reconcile::Written;
+use crate::reconcile::common::state::number;
 
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";

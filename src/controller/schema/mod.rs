@@ -7,19 +7,14 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::controller::Action;
 
+use super::context::Context;
+use super::report::finalizer::{self, Finalized};
+use super::report::outcome;
 use crate::api::{DeletionPolicy, Reason, Schema};
-use crate::controller::context::Context;
-use crate::controller::report::finalizer::{self, Finalized};
-use crate::controller::report::outcome;
 use crate::reconcile::common::deletion::Obstacle;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::common::written::newest;
-use crate::reconcile::schema::decision::{Plan, Wait};
 use crate::reconcile::schema::drive::drive;
-use crate::reconcile::schema::observed::ConfigView;
-use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::schema::{deletion, overrides};
+use crate::reconcile::schema::{ConfigView, Plan, SchemaState, Wait, deletion, overrides};
+use crate::reconcile::{ObjectState, key_of, newest};
 
 #[doc(hidden)]
 pub use crate::released::schema_controller::*;

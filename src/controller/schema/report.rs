@@ -11,16 +11,13 @@ use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::{self, Importance};
-use crate::reconcile::common::conditions::Progress;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::schema::decision::{Blocked, Change, Plan, Refused, Wait};
 use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed, RegistryView};
 use crate::reconcile::schema::report::messages;
 use crate::reconcile::schema::report::status::{self, applied_from};
-use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::timeouts::until_next_report;
+use crate::reconcile::schema::{
+    Answer, Blocked, Change, EngineAnswer, Observed, Plan, Refused, RegistryView, SchemaState, Wait,
+};
+use crate::reconcile::{InputError, ObjectState, Progress, until_next_report};
 use crate::telemetry::RefusedBy;
 
 /// The polling interval for a write that has not been read back.

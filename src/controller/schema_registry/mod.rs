@@ -11,13 +11,8 @@ use status::Observed;
 use super::context::Context;
 use super::registry_state::RegistryState;
 use crate::api::SchemaRegistry;
-use crate::reconcile::common::object::{is_paused, key_of};
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::common::written::newest;
-use crate::reconcile::connection::Connection;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::settings::global;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::settings::{Tracker, global};
+use crate::reconcile::{Connection, ObjectState, Result, is_paused, key_of, newest};
 
 pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Action {
     if registry.metadata.deletion_timestamp.is_some() {
@@ -35,11 +30,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
 }
 
 /// Applies `spec.global`, refreshes the cached settings, and releases the resources that wait for them.
-async fn apply_global(
-    connection: &Arc<Connection>,
-    context: &Context,
-    tracker: &mut Tracker,
-) -> Result<(), RegistryFailure> {
+async fn apply_global(connection: &Arc<Connection>, context: &Context, tracker: &mut Tracker) -> Result<()> {
     if connection.resource.spec.global.is_none() {
         return Ok(());
     }

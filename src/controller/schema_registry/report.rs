@@ -12,8 +12,7 @@ use crate::controller::registry_state::RegistryState;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
-use crate::reconcile::common::conditions::{Truth, Verdict};
-use crate::reconcile::common::state::ObjectState;
+use crate::reconcile::{ObjectState, Truth, Verdict};
 
 pub async fn report(
     registry: &SchemaRegistry,

@@ -7,10 +7,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 use crate::api::{
     ImplementationStatus, Management, Reason, Role, SchemaRegistry, SchemaRegistryStatus, condition, find_condition,
 };
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::connection::profile;
-use crate::reconcile::failure::RegistryFailure;
-use crate::registry::ServerInfo;
+use crate::reconcile::{Progress, RegistryFailure, Truth, Verdict, conditions, frozen, one_line};
+use crate::registry::{ServerInfo, profile};
 
 /// The CRD's limit. A longer release from the registry would make the status invalid.
 const MAX_VERSION: usize = 128;

@@ -7,15 +7,14 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::controller::Action;
 
+use super::context::Context;
+use super::report::finalizer::{self, Finalized};
 use crate::api::{ConfigDeletionPolicy, SubjectConfig};
-use crate::controller::context::Context;
-use crate::controller::report::finalizer::{self, Finalized};
 use crate::reconcile::common::deletion::Obstacle;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::subject_config::drive::drive;
 use crate::reconcile::subject_config::reset;
 use crate::reconcile::subject_config::state::ConfigState;
+use crate::reconcile::{ObjectState, key_of};
 
 #[doc(hidden)]
 pub use crate::released::config_controller::*;

@@ -8,16 +8,13 @@ use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
-use crate::reconcile::common::conditions::Progress;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::settings::plan::Decision;
+use crate::reconcile::settings::Decision;
 use crate::reconcile::subject_config::drive::Outcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
 use crate::reconcile::subject_config::readiness::is_missing_subject;
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
 use crate::reconcile::subject_config::status;
-use crate::reconcile::timeouts::{MISSING_TIMEOUT, until_next_report};
+use crate::reconcile::{MISSING_TIMEOUT, ObjectState, Progress, RegistryFailure, until_next_report};
 
 pub async fn report(
     config: &SubjectConfig,

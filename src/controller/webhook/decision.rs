@@ -4,15 +4,11 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use crate::api::{Schema, SchemaRegistry, SubjectConfig};
-use crate::reconcile::common::conditions::Progress;
 use crate::reconcile::common::naming::{NamingError, config_subject, schema_subject};
-use crate::reconcile::common::object::{key_of, registry_name};
-use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::dry_run::preview::preview;
-use crate::reconcile::env::Env;
-use crate::reconcile::index::authorize::Managed;
 use crate::reconcile::schema::canonical::form_of;
+use crate::reconcile::{Env, Managed, ObjectState, Progress, key_of, registry_name};
 use crate::schema::Subject;
 
 /// The fields of a Schema that decide whether its version is accepted.

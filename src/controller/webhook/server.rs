@@ -17,7 +17,7 @@ use tokio::time::timeout;
 
 use super::decision::{Decision, Request, decide};
 use crate::controller::run::Readiness;
-use crate::reconcile::common::conditions::one_line;
+use crate::reconcile::one_line;
 use crate::registry::tls;
 
 /// Room for an object and its predecessor at etcd's size limit.

@@ -3,7 +3,7 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::api::{Reason, condition, find_condition};
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::RegistryFailure;
 use crate::schema::sanitize::{self, Limit};
 
 /// The maximum length of a condition's message, in bytes.

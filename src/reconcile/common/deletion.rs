@@ -5,14 +5,9 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::object::{key_of, registry_name};
 use crate::api::Management;
-use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::subject_lock::SubjectGuard;
-use crate::reconcile::connection::writer::Writer;
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::authorize::Managed;
+use crate::reconcile::{Env, Managed, RegistryFailure, Session, Writer, key_of, registry_name};
 use crate::registry::Priority;
 use crate::schema::Subject;
 

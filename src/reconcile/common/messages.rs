@@ -1,8 +1,8 @@
 //! Message fragments that several kinds use. Pure.
 
-use super::conditions::one_line;
 use crate::api::AdviceStatus;
 use crate::compat::advice::Advice;
+use crate::reconcile::one_line;
 use crate::schema::Version;
 
 /// Versions in one line: `3`, `1, 2, 5`, or their range where there are many.

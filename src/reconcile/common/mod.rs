@@ -7,4 +7,3 @@ pub mod messages;
 pub mod naming;
 pub mod object;
 pub mod state;
-pub mod written;

@@ -9,9 +9,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::SignedDuration;
 use tokio::time::Instant;
 
-use super::object::ObjectKey;
 use crate::api::RECONCILE_ANNOTATION;
-use crate::reconcile::env::RunMode;
+use crate::reconcile::{ObjectKey, RunMode};
 use crate::sync::lock;
 
 /// The state of all objects of one kind. `M` is the kind-specific part.
@@ -118,10 +117,40 @@ pub fn within_the_hour<'a>(times: impl Iterator<Item = &'a Time>, now: &Time) ->
     recent
 }
 
+/// The last written status and its resourceVersion.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Written<S> {
+    pub(crate) version: u64,
+    pub(crate) status: S,
+}
+
+impl<S> Written<S> {
+    pub fn status(&self) -> &S {
+        &self.status
+    }
+}
+
+/// The cached status, unless this process wrote a newer one.
+pub fn newest<'a, S>(
+    cached: Option<&'a S>,
+    resource_version: Option<&str>,
+    written: Option<&'a Written<S>>,
+) -> Option<&'a S> {
+    match written {
+        Some(written) if number(resource_version) < written.version => Some(&written.status),
+        _ => cached,
+    }
+}
+
+/// Resource versions of one resource are ordered numbers (Kubernetes API concepts, resource versions).
+pub fn number(version: Option<&str>) -> u64 {
+    version.and_then(|version| version.parse().ok()).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::reconcile::retry::backoff;
+    use crate::reconcile::timing::backoff;
 
     #[test]
     fn waiting_grows_to_twenty_seconds() {

@@ -1,18 +1,15 @@
-//! Checks whether a registry still has the versions that Schemas recorded. Reads only.
+//! Checks whether a registry still has the versions that Schemas recorded, and suspends its connection if it has not, or
+//! is still loading them.
 
 use std::collections::HashMap;
 
 use kube::ResourceExt;
+use tokio::time::Instant;
 
-use super::Connection;
-use super::hold::Evidence;
+use super::hold::{Evidence, Hold, accept_command};
 use super::version_cache::PLANNED_ID;
-use crate::api::{ACCEPT_IDENTITY_ANNOTATION, RegistryKind, Schema, SchemaType};
-use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::common::object::{ObjectKey, is_paused};
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::dependencies::subject_of;
+use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason, RegistryKind, Schema, SchemaType};
+use crate::reconcile::{Connection, Env, ObjectKey, RegistryFailure, Result, is_paused, one_line, subject_of};
 use crate::schema::{CanonicalForm, SchemaId, Version};
 
 /// One lost version may have been deleted on purpose. The two newest together suggest lost storage.
@@ -27,7 +24,7 @@ pub fn epoch(env: &Env, registry: &ObjectKey) -> Option<String> {
 }
 
 /// Checks the highest ids recorded through any connection to the same storage. A restore from a backup loses those.
-pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, RegistryFailure> {
+pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence> {
     let is_accepted = epoch(env, &connection.registry).is_some();
     let id = env.registry_id(&connection.resource);
     let mut peers = env.connections.all();
@@ -74,7 +71,7 @@ pub async fn gather(connection: &Connection, env: &Env) -> Result<Evidence, Regi
 }
 
 /// Whether the recorded id still means the recorded schema.
-pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool, RegistryFailure> {
+pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool> {
     let (Some(subject), Some(status)) = (subject_of(schema), schema.status.clone()) else { return Ok(true) };
     let Some(applied) = status.last_applied else { return Ok(true) };
     let id = SchemaId(applied.id);
@@ -100,4 +97,37 @@ pub async fn is_intact(schema: &Schema, connection: &Connection) -> Result<bool,
         })
     };
     Ok(tokio::task::spawn_blocking(is_recorded).await.unwrap_or(true))
+}
+
+/// Fails, and suspends the connection, if the registry is loading.
+pub async fn check_ready(connection: &Connection) -> Result<()> {
+    if connection.is_loading().await? {
+        return Err(connection.suspend(Hold::Loading));
+    }
+    connection.hold().map_or(Ok(()), |hold| Err(hold.error(&connection.registry)))
+}
+
+/// Fails, and suspends the connection, if at least `threshold` recorded versions are lost.
+pub async fn check_identity(connection: &Connection, env: &Env, threshold: usize) -> Result<Evidence> {
+    let epoch = epoch(env, &connection.registry);
+    match gather(connection, env).await? {
+        Evidence::Lost(lost) if lost >= threshold => {
+            Err(connection.suspend(Hold::Suspect { since: Instant::now(), epoch }))
+        }
+        evidence => Ok(evidence),
+    }
+}
+
+/// Must pass before a write. Unlike a read, a write needs proof that the recorded versions are still there.
+pub async fn check_intact(connection: &Connection, env: &Env) -> Result<()> {
+    if check_identity(connection, env, 1).await? != Evidence::Unreadable {
+        return Ok(());
+    }
+    let message = format!(
+        "registry {:?} returns none of the versions that other Schemas recorded, so it may have lost its data; let its \
+         account read those subjects, or if nothing is lost, run: {}",
+        connection.registry.name,
+        accept_command(&connection.registry)
+    );
+    Err(RegistryFailure::transient(Reason::RegistryError, message))
 }

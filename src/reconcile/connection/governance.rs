@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use super::declared_implementation;
 use crate::api::{Reason, SchemaRegistry, VerdictChoice};
-use crate::reconcile::common::object::{key_of, registry_name};
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Env, RegistryFailure, Result, key_of, registry_name};
 use crate::registry::{Implementation, ServerInfo};
 
 /// The product and the verdict setting by which changes through `registry` are checked. `server` is its own probe.
@@ -14,7 +12,7 @@ pub fn terms(
     env: &Env,
     registry: &SchemaRegistry,
     mut server: Arc<ServerInfo>,
-) -> Result<(Arc<ServerInfo>, VerdictChoice), RegistryFailure> {
+) -> Result<(Arc<ServerInfo>, VerdictChoice)> {
     let mut verdict = registry.spec.verdict;
     for shared in env.registry_id(registry).governing().filter_map(|key| env.resources.registry(key)) {
         let Ok(shared) = &shared.0 else { continue };

@@ -3,9 +3,7 @@
 use tokio::time::Instant;
 
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
-use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::reconcile::{ObjectKey, READBACK_TIMEOUT, RegistryFailure};
 
 /// The result of checking the newest recorded versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

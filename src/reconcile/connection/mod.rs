@@ -1,18 +1,15 @@
 //! The connection of one registry resource: client, limits, circuit breaker and server info.
 
-pub mod credentials;
 pub mod data_loss;
 pub mod governance;
 pub mod hold;
 pub mod late_writes;
 pub mod pool;
-pub mod profile;
 pub mod reads;
 pub mod registry_id;
 pub mod session;
 pub mod shared_check;
 pub mod subject_lock;
-pub mod trust;
 pub mod version_cache;
 pub mod writer;
 
@@ -26,8 +23,7 @@ use self::hold::Hold;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
 use self::version_cache::VersionCache;
-use super::common::object::{ObjectKey, key_of, registry_name};
-use super::failure::RegistryFailure;
+use super::{ObjectKey, RegistryFailure, Result, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
 use crate::registry::auth::Credentials;
 use crate::registry::network::reject_link_local;
@@ -100,7 +96,7 @@ struct State {
 
 impl Connection {
     /// Creates the connection without making a request.
-    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection, RegistryFailure> {
+    pub fn new(resource: &SchemaRegistry, allow_link_local: bool) -> Result<Connection> {
         let (name, spec) = (registry_name(&key_of(resource)), &resource.spec);
         let invalid = |field: &str, why: &dyn std::fmt::Display| {
             RegistryFailure::of_registry(Reason::InvalidUrl, format!("{field} of {name}: {why}"), false)
@@ -158,7 +154,7 @@ impl Connection {
     }
 
     /// A connection in Observe mode that shares this one's client, rate limit and probe.
-    pub async fn read_only(&self) -> Result<Connection, RegistryFailure> {
+    pub async fn read_only(&self) -> Result<Connection> {
         let server = self.server().await?;
         let copy = Connection {
             client: self.client.clone(),
@@ -215,7 +211,7 @@ impl Connection {
     }
 
     /// Switches to new credentials, or stops all requests. Returns whether that is a change.
-    pub fn set_credentials(&self, credentials: Result<Credentials, RegistryFailure>) -> bool {
+    pub fn set_credentials(&self, credentials: Result<Credentials>) -> bool {
         let result =
             credentials.and_then(|new| self.client.set_credentials(new).map_err(|error| self.describe(&error)));
         let mut state = self.state();
@@ -230,7 +226,7 @@ impl Connection {
     }
 
     /// Records a request's result in the breaker, and converts its error for reporting.
-    fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T, RegistryFailure> {
+    fn track<T>(&self, result: Result<T, RegistryError>) -> Result<T> {
         self.record(&result);
         result.map_err(|error| self.describe(&error))
     }
@@ -296,7 +292,7 @@ impl Connection {
     }
 
     /// The server info. Waits for the monitor's first probe.
-    pub async fn server(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+    pub async fn server(&self) -> Result<Arc<ServerInfo>> {
         // The sender lives in self: waiting cannot fail.
         let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
         match (self.failure(), self.cached_server()) {
@@ -317,7 +313,7 @@ impl Connection {
     }
 
     /// Detects the product and its capabilities.
-    pub async fn probe(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+    pub async fn probe(&self) -> Result<Arc<ServerInfo>> {
         let keeps_failing = self.state().failed_probes >= DETECTION_TRIES;
         let is_declared = self.implementation != ImplementationChoice::Auto;
         let result =
@@ -330,7 +326,7 @@ impl Connection {
     }
 
     /// Like [`probe`](Self::probe), for a command, which cannot wait. If detection keeps failing, the product is unknown.
-    pub async fn probe_once(&self) -> Result<Arc<ServerInfo>, RegistryFailure> {
+    pub async fn probe_once(&self) -> Result<Arc<ServerInfo>> {
         let mut result = self.detect(Detection::Required).await;
         if is_server_error(&result) {
             result = self.detect(Detection::BestEffort).await;
@@ -339,11 +335,7 @@ impl Connection {
     }
 
     /// `is_hidden` says that only the detection routes fail.
-    fn take_probe(
-        &self,
-        result: Result<ServerInfo, RegistryError>,
-        is_hidden: bool,
-    ) -> Result<Arc<ServerInfo>, RegistryFailure> {
+    fn take_probe(&self, result: Result<ServerInfo, RegistryError>, is_hidden: bool) -> Result<Arc<ServerInfo>> {
         self.record(&result);
         let server = match result {
             Ok(server) => {

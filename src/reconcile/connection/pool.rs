@@ -7,10 +7,8 @@ use futures::future::BoxFuture;
 use kube::ResourceExt;
 use tokio::time::Instant;
 
-use super::Connection;
 use crate::api::{SchemaRegistry, SchemaRegistrySpec};
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, ObjectKey, Result, key_of};
 use crate::sync::lock;
 
 pub struct Connections {
@@ -61,7 +59,7 @@ impl Connections {
     }
 
     /// Returns the resource's connection. A caller with an older generation gets the newer connection.
-    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>, RegistryFailure> {
+    pub fn get(&self, resource: &SchemaRegistry) -> Result<Arc<Connection>> {
         let key = key_of(resource);
         let mut all = self.lock();
         let entry = all.get(&key);

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::Connection;
 use crate::api::{Level, Mode};
-use crate::reconcile::common::naming::context_of;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Result, context_of};
 use crate::registry::admin::{Scope, Section, level_of, mode_of};
 use crate::registry::contract::Contract;
 use crate::registry::gate::WriteGate;
@@ -20,7 +18,7 @@ use crate::schema::{SchemaId, Subject, Version};
 /// Defines methods that call the client's method of the same name.
 macro_rules! tracked {
     ($($name:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => {$(
-        pub async fn $name(&self, $($argument: $type),*) -> Result<$result, RegistryFailure> {
+        pub async fn $name(&self, $($argument: $type),*) -> Result<$result> {
             self.track(self.client.$name($($argument),*).await)
         }
     )*};
@@ -49,7 +47,7 @@ impl Connection {
     }
 
     /// None if the account may not read it.
-    fn permitted<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>, RegistryFailure> {
+    fn permitted<T>(&self, result: Result<T, RegistryError>) -> Result<Option<T>> {
         match result {
             Err(RegistryError::Forbidden { .. }) => Ok(None),
             result => self.track(result).map(Some),
@@ -61,7 +59,7 @@ impl Connection {
     }
 
     /// Makes no request for most products, so only errors are recorded.
-    pub async fn is_loading(&self) -> Result<bool, RegistryFailure> {
+    pub async fn is_loading(&self) -> Result<bool> {
         self.client.is_loading().await.or_else(|error| self.track(Err(error)))
     }
 
@@ -88,7 +86,7 @@ impl Connection {
     }
 
     /// Whether a subject has versions of its own, which an alias has not.
-    pub async fn has_versions(&self, subject: &Subject) -> Result<bool, RegistryFailure> {
+    pub async fn has_versions(&self, subject: &Subject) -> Result<bool> {
         match self.client.latest(subject).await {
             Err(RegistryError::AnotherSubject { .. }) => Ok(false),
             result => Ok(self.track(result)?.is_some()),
@@ -96,27 +94,23 @@ impl Connection {
     }
 
     /// Redpanda with ACLs answers 403 for an unknown id.
-    pub async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>, RegistryFailure> {
+    pub async fn text_by_id(&self, subject: &Subject, id: SchemaId) -> Result<Option<String>> {
         Ok(self.permitted(self.client.text_by_id(subject, id).await)?.flatten())
     }
 
     /// A scope's effective settings; None if the account may not read them.
-    pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>, RegistryFailure> {
+    pub async fn inherited(&self, section: Section, scope: Scope<'_>) -> Result<Option<Settings>> {
         Ok(self.permitted(self.client.read_settings(section, scope, true).await)?.filter(|all| !all.is_empty()))
     }
 
     /// A subject's effective level; None if it inherits one that the account may not read.
-    pub async fn level(
-        &self,
-        subject: &Subject,
-        global: &GlobalSettings,
-    ) -> Result<Option<LevelInForce>, RegistryFailure> {
+    pub async fn level(&self, subject: &Subject, global: &GlobalSettings) -> Result<Option<LevelInForce>> {
         let level = self.track(self.client.level(subject, global).await)?;
         Ok(Some(level).filter(|level| level.source != LevelSource::RegistryDefault))
     }
 
     /// The level and mode that this connection's subjects inherit.
-    pub async fn global(&self) -> Result<GlobalSettings, RegistryFailure> {
+    pub async fn global(&self) -> Result<GlobalSettings> {
         let product = self.cached_server().map(|server| server.implementation).unwrap_or_default();
         self.track(async { self.of_context(self.client.global().await?, product).await }.await)
     }

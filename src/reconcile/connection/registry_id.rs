@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use percent_encoding::percent_decode_str;
 
 use crate::api::{Role, SchemaRegistrySpec};
-use crate::reconcile::common::object::ObjectKey;
+use crate::reconcile::ObjectKey;
 use crate::registry::BaseUrl;
 use crate::registry::settings::GROUP_HEADER;
 

@@ -7,16 +7,12 @@ use tokio::time::Instant;
 
 use super::registry_id::RegistryId;
 use super::subject_lock::SubjectGuard;
-use super::writer::Writer;
-use super::{Connection, governance, trust};
+use super::{data_loss, governance};
 use crate::api::{Reason, VerdictChoice};
 use crate::reconcile::common::messages::without_values;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::authorize::Managed;
-use crate::reconcile::index::ownership::Claim;
+use crate::reconcile::{
+    Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, RunMode, Writer, key_of,
+};
 use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
 
@@ -32,15 +28,11 @@ pub struct Session {
 
 impl Session {
     /// Waits for a permit and the first probe.
-    pub async fn open(
-        env: &Arc<Env>,
-        connection: Arc<Connection>,
-        priority: Priority,
-    ) -> Result<(Session, Writer), RegistryFailure> {
+    pub async fn open(env: &Arc<Env>, connection: Arc<Connection>, priority: Priority) -> Result<(Session, Writer)> {
         let permit = connection.permits.acquire(priority).await;
         let server = connection.server().await?;
         let (server, verdict) = governance::terms(env, &connection.resource, server)?;
-        trust::check_ready(&connection).await?;
+        data_loss::check_ready(&connection).await?;
         let writer = Writer::new(connection.clone(), env.clone());
         Ok((Session { connection, server, verdict, env: env.clone(), _permit: permit }, writer))
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::Result;
 
 /// As many as run at once by default, each of which could pass a check of its own just before a loss.
 const MAX_USERS: usize = 16;
@@ -19,7 +19,7 @@ const MAX_AGE: Duration = Duration::from_millis(500);
 pub struct SharedCheck {
     started: Instant,
     users: AtomicUsize,
-    pub result: OnceCell<Result<(), RegistryFailure>>,
+    pub result: OnceCell<Result<()>>,
 }
 
 impl SharedCheck {

@@ -5,11 +5,10 @@
 
 use std::sync::Arc;
 
+use super::data_loss;
 use super::shared_check::SharedCheck;
-use super::{Connection, trust};
 use crate::api::{Management, Reason};
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Env, RegistryFailure, Result, RunMode};
 use crate::registry::admin::{Scope, Section, Written};
 use crate::registry::settings::Settings;
 use crate::registry::{Placement, Register, RegistryError, Submission};
@@ -40,7 +39,7 @@ impl Writer {
         self.check
     }
 
-    async fn guard(&mut self, guard: Guard) -> Result<(), RegistryFailure> {
+    async fn guard(&mut self, guard: Guard) -> Result<()> {
         let connection = &self.connection;
         if connection.management == Management::Observe || self.env.mode == RunMode::OneShot {
             let message = format!("registry {:?} is only observed, so nothing is written", connection.registry.name);
@@ -49,10 +48,10 @@ impl Writer {
         if guard == Guard::Waived {
             return Ok(());
         }
-        trust::check_ready(connection).await?;
+        data_loss::check_ready(connection).await?;
         self.check = None;
         let check = self.check.insert(SharedCheck::join(&mut lock(&connection.shared_check)));
-        check.result.get_or_init(|| trust::check_intact(connection, &self.env)).await.clone()
+        check.result.get_or_init(|| data_loss::check_intact(connection, &self.env)).await.clone()
     }
 
     /// The outer error means that nothing was sent.
@@ -61,7 +60,7 @@ impl Writer {
         subject: &Subject,
         submission: Submission<'_>,
         placement: Placement,
-    ) -> Result<Result<Register, RegistryError>, RegistryFailure> {
+    ) -> Result<Result<Register, RegistryError>> {
         self.guard(Guard::Required).await?;
         let result = self.connection.client.register_submission(subject, submission, placement).await;
         self.connection.record(&result);
@@ -74,7 +73,7 @@ impl Writer {
         (section, scope): (Section, Scope<'_>),
         settings: Option<&Settings>,
         guard: Guard,
-    ) -> Result<Written, RegistryFailure> {
+    ) -> Result<Written> {
         self.guard(guard).await?;
         let result = match settings {
             Some(settings) => self.connection.client.put_settings(section, scope, settings).await,
@@ -83,16 +82,12 @@ impl Writer {
         self.answer(if let Scope::Subject(subject) = scope { Some(subject) } else { None }, result)
     }
 
-    pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written, RegistryFailure> {
+    pub async fn delete(&mut self, subject: &Subject, is_permanent: bool) -> Result<Written> {
         self.guard(Guard::Required).await?;
         self.answer(Some(subject), self.connection.client.delete_subject(subject, is_permanent).await)
     }
 
-    fn answer(
-        &self,
-        subject: Option<&Subject>,
-        result: Result<Written, RegistryError>,
-    ) -> Result<Written, RegistryFailure> {
+    fn answer(&self, subject: Option<&Subject>, result: Result<Written, RegistryError>) -> Result<Written> {
         self.connection.record(&result);
         let written = match result {
             Err(RegistryError::OutcomeUnknown { why, .. }) => Written::Failed(why.to_string()),

@@ -9,10 +9,8 @@ use kube::Resource;
 use kube::core::DeserializeGuard;
 
 use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::resources::{Guarded, NamespaceInfo, Resources, SchemaText, schema_text};
+use crate::reconcile::resources::{SchemaText, schema_text};
+use crate::reconcile::{CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources, key_of};
 use crate::sync::lock;
 
 /// The input of a one-shot run.

@@ -11,20 +11,15 @@ use super::prediction::Prediction;
 use crate::api::{
     LastApplied, ManagedKind, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition,
 };
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::connection::Connection;
-use crate::reconcile::connection::credentials::{self, Objects};
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::index::ownership::Claimant;
-use crate::reconcile::schema::decision::Plan;
 use crate::reconcile::schema::drive::Outcome;
-use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::{schema, subject_config};
+use crate::reconcile::schema::{self, Plan, SchemaState};
+use crate::reconcile::{
+    Connection, Env, InputError, ObjectKey, ObjectState, RegistryFailure, RunMode, key_of, subject_config,
+};
+use crate::registry::credentials::{self, Objects};
 
 pub use super::manifests::Manifests;
 

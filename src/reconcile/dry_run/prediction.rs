@@ -3,11 +3,10 @@
 use std::sync::Arc;
 
 use crate::api::{AdviceStatus, Reason, SchemaStatus, SubjectConfigStatus, ViolationStatus};
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict};
-use crate::reconcile::schema::decision::Plan;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::status;
-use crate::reconcile::{schema, subject_config};
+use crate::reconcile::schema::{self, Plan};
+use crate::reconcile::{Progress, Truth, Verdict, subject_config};
 
 /// What the operator would do with a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,21 +4,14 @@ use std::sync::Arc;
 
 use super::prediction::Prediction;
 use crate::api::{ManagedKind, Schema, SchemaRegistry};
-use crate::reconcile::common::state::ObjectState;
 use crate::reconcile::connection::pool::Connections;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::schema::drive;
 use crate::reconcile::schema::report::status;
+use crate::reconcile::{Env, ObjectState, Result, RunMode};
 use crate::schema::Subject;
 
 /// What the operator would do with the Schema.
-pub async fn preview(
-    schema: &Schema,
-    subject: &Subject,
-    registry: &SchemaRegistry,
-    live: &Env,
-) -> Result<Prediction, RegistryFailure> {
+pub async fn preview(schema: &Schema, subject: &Subject, registry: &SchemaRegistry, live: &Env) -> Result<Prediction> {
     let connection = live.connect(registry)?.read_only().await?;
     let env = Arc::new(Env::new(live.resources.clone(), Connections::only(connection), RunMode::OneShot));
     for kind in [ManagedKind::Schema, ManagedKind::SubjectConfig] {

@@ -1,7 +1,6 @@
 //! Fetches one version, and separates permanent errors from transient ones.
 
-use crate::reconcile::connection::Connection;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Result};
 use crate::registry::Stored;
 use crate::schema::{Subject, Version};
 
@@ -10,15 +9,12 @@ pub(crate) async fn version_of(
     connection: &Connection,
     subject: &Subject,
     version: Version,
-) -> Result<Result<Option<Stored>, String>, RegistryFailure> {
+) -> Result<Result<Option<Stored>, String>> {
     readable(connection.version(subject, version).await, || format!("version {version} of subject {}", subject.shown()))
 }
 
 /// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
-pub(crate) fn readable<T>(
-    result: Result<T, RegistryFailure>,
-    what: impl Fn() -> String,
-) -> Result<Result<T, String>, RegistryFailure> {
+pub(crate) fn readable<T>(result: Result<T>, what: impl Fn() -> String) -> Result<Result<T, String>> {
     match result {
         Err(failure) if !failure.passes => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
         other => other.map(Ok),

@@ -8,9 +8,7 @@ use std::collections::BTreeMap;
 use fetch::version_of;
 use references::{Named, borrowed};
 
-use super::connection::Connection;
-use super::connection::session::Session;
-use super::failure::RegistryFailure;
+use super::{Connection, Result, Session};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
@@ -82,7 +80,7 @@ pub async fn read(
     subject: &Subject,
     selection: Selection<'_>,
     texts: &mut Texts,
-) -> Result<History, RegistryFailure> {
+) -> Result<History> {
     let live = session.connection.versions(subject).await?;
     read_listed(session, subject, selection, &live, texts).await
 }
@@ -94,7 +92,7 @@ pub async fn read_listed(
     selection: Selection<'_>,
     live: &[Version],
     texts: &mut Texts,
-) -> Result<History, RegistryFailure> {
+) -> Result<History> {
     let connection = &session.connection;
     let mut settings = connection.effective_settings(subject).await?;
     settings.extend(selection.planned.cloned().unwrap_or_default());
@@ -128,7 +126,7 @@ pub async fn stored(
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
-) -> Result<Option<Stored>, RegistryFailure> {
+) -> Result<Option<Stored>> {
     if let Some(known) = texts.versions.get(&version) {
         return Ok(Some(known.clone()));
     }
@@ -144,7 +142,7 @@ async fn resolved(
     subject: &Subject,
     version: Version,
     texts: &mut Texts,
-) -> Result<Result<Resolved, String>, RegistryFailure> {
+) -> Result<Result<Resolved, String>> {
     if !texts.versions.contains_key(&version) {
         let stored = match version_of(connection, subject, version).await? {
             Ok(stored) => stored,

@@ -3,8 +3,7 @@
 use std::collections::HashSet;
 
 use super::fetch::{readable, version_of};
-use crate::reconcile::connection::Connection;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Result};
 use crate::registry::{Stored, StoredReference};
 use crate::schema::{Reference, Subject};
 
@@ -47,7 +46,7 @@ pub async fn resolve(
     references: &[StoredReference],
     connection: &Connection,
     replacement: Option<&Stored>,
-) -> Result<Result<Vec<Named>, Unresolved>, RegistryFailure> {
+) -> Result<Result<Vec<Named>, Unresolved>> {
     let (mut found, mut names) = (Vec::new(), HashSet::new());
     let mut next: Vec<Step> = steps(subject, references);
     while let Some(step) = next.pop() {
@@ -90,7 +89,7 @@ async fn referent(
     reference: &StoredReference,
     connection: &Connection,
     replacement: Option<&Stored>,
-) -> Result<Result<Option<Stored>, String>, RegistryFailure> {
+) -> Result<Result<Option<Stored>, String>> {
     let subject = Subject::parse(parent).and_then(|parent| Subject::parse(&parent.qualify(&reference.subject)));
     let Ok(subject) = subject else { return Ok(Ok(None)) };
     if let Some(replacement) = replacement.filter(|it| it.subject == subject.as_str()) {

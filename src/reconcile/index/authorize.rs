@@ -9,11 +9,9 @@ use crate::api::{
     AnyDeletionPolicy, ConfigDeletionPolicy, DeletionPolicy, ManagedKind, Reason, RegistryRef, Schema, SchemaRegistry,
     SubjectConfig,
 };
-use crate::reconcile::common::naming::context_of;
-use crate::reconcile::common::object::{ObjectKey, is_paused, key_of, registry_name};
-use crate::reconcile::connection::Connection;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{
+    Connection, Env, ObjectKey, RegistryFailure, Result, RunMode, context_of, is_paused, key_of, registry_name,
+};
 use crate::schema::Subject;
 
 /// A resource that manages a subject.
@@ -106,12 +104,7 @@ impl Env {
     }
 
     /// Checks everything that a resource declares against the rules of `registry`.
-    pub fn authorize(
-        &self,
-        registry: &SchemaRegistry,
-        object: &impl Managed,
-        subject: &Subject,
-    ) -> Result<(), RegistryFailure> {
+    pub fn authorize(&self, registry: &SchemaRegistry, object: &impl Managed, subject: &Subject) -> Result<()> {
         self.installation.allows(&key_of(registry))?;
         let mut request = object.request(subject);
         request.subjects.insert(0, subject.without_default_context().to_owned());

@@ -1,13 +1,11 @@
 //! Builds the claims of resources, and finds the owner of a subject among those that have access to it.
 
 use super::access::Request;
-use super::ownership::{Claim, Claimant, FOREIGN_OWNER, claimant, name_for};
+use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
 use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SubjectConfig, condition, find_condition};
-use crate::reconcile::cached::CachedSchema;
-use crate::reconcile::common::naming::{config_subject, context_of, schema_subject};
-use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::common::naming::{config_subject, schema_subject};
 use crate::reconcile::connection::registry_id::RegistryId;
-use crate::reconcile::env::Env;
+use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};
 
 impl Env {
     /// The context of the registry that a resource uses.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use crate::api::Schema;
-use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::{ObjectKey, key_of};
 use crate::schema::Subject;
 
 /// Something that a Schema uses.

@@ -8,8 +8,8 @@ pub mod ownership;
 
 use self::dependencies::Dependencies;
 use self::ownership::Ownership;
+use super::ObjectKey;
 use crate::api::ManagedKind;
-use crate::reconcile::common::object::ObjectKey;
 
 /// Everything that is derived from the watched resources. `Env` holds it behind one lock.
 #[derive(Default)]

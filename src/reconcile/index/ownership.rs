@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use kube::ResourceExt;
 
 use crate::api::RegistryRef;
-use crate::reconcile::common::object::{ObjectKey, key_of};
+use crate::reconcile::{ObjectKey, key_of};
 use crate::schema::Subject;
 
 /// A resource's claim on a subject.

@@ -4,15 +4,12 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::canonical::{references_of, with_references};
 use super::report::status::is_converged;
+use super::{references_of, with_references};
 use crate::api::{Follow, ManagedKind, RECONCILE_ANNOTATION, Schema};
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::connection::{Connection, Listing};
-use crate::reconcile::env::Env;
-use crate::reconcile::index::dependencies::subject_of;
-use crate::reconcile::index::ownership::Claim;
+use crate::reconcile::connection::Listing;
 use crate::reconcile::subject_config::readiness;
+use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
 use crate::registry::{Implementation, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 

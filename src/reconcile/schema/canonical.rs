@@ -5,11 +5,10 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 
-use super::state::{ReadForm, SchemaState};
-use super::target::Target;
+use super::state::ReadForm;
+use super::{SchemaState, Target};
 use crate::api::{ReferenceStatus, SchemaSpec, SchemaType};
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::env::Env;
+use crate::reconcile::{Env, ObjectState};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Subject, TextError, Version, is_plainly_another_type};
 

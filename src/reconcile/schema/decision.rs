@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use crate::api::{Level, Reason, SchemaType};
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{InputError, RegistryFailure};
 use crate::registry::{Placement, Rejection};
 use crate::schema::Version;
 

@@ -5,16 +5,13 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::state::{Delete, SchemaState};
+use super::SchemaState;
+use super::state::Delete;
 use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::common::messages::versions;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::connection::{Connection, data_loss};
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::dependencies::subject_of;
-use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::reconcile::connection::data_loss;
+use crate::reconcile::{Connection, Env, ObjectState, READBACK_TIMEOUT, RegistryFailure, Result, subject_of};
 use crate::registry::admin::Written;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
@@ -115,7 +112,7 @@ async fn observe(
     subject: &Subject,
     connection: &Connection,
     state: &mut SchemaState,
-) -> Result<Observed, RegistryFailure> {
+) -> Result<Observed> {
     let is_hard = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
     let absent_since = state.absent_since.take();
     // This read also fails for an alias, whose deletion would delete its target.

@@ -1,16 +1,11 @@
 //! Finds the Schemas that could not move to this Schema's new version. Reads only, and never blocks a change.
 
-use super::evaluate;
 use super::observe::referents::share_registry;
-use super::observed::Observed;
 use super::state::{Cache, Query};
-use super::target::Target;
+use super::{Observed, Target, evaluate};
 use crate::api::{BrokenDependent, Schema};
-use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::{self, Texts, references};
-use crate::reconcile::index::dependencies::subject_of;
+use crate::reconcile::{Result, key_of, one_line, subject_of};
 use crate::schema::Version;
 
 /// Evaluates each direct dependent, at its own level, as if it referenced the schema in the spec.
@@ -19,7 +14,7 @@ pub async fn broken(
     observed: &Observed,
     target: &Target,
     cache: &mut Cache,
-) -> Result<Vec<BrokenDependent>, RegistryFailure> {
+) -> Result<Vec<BrokenDependent>> {
     let env = &target.session.env;
     let dependents = env.index().dependencies.dependents(schema);
     let (mut previous, mut broken) = (std::mem::take(cache), Vec::new());
@@ -57,7 +52,7 @@ fn query(dependent: &Schema, observed: &Observed, target: &Target) -> Option<Que
     })
 }
 
-async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>, RegistryFailure> {
+async fn evaluate(query: &Query, target: &Target) -> Result<Option<String>> {
     let session = &target.session;
     let history = if query.level.is_transitive() {
         history::read(session, &query.subject, Default::default(), &mut Texts::default()).await?

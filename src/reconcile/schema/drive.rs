@@ -5,20 +5,17 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use super::apply::Application;
-use super::decision::{Change, InSync, Plan, Step};
 use super::observe::{self, normalize};
-use super::observed::{Evaluation, Observed};
 use super::plan::plan;
 use super::report::status;
-use super::state::{Journal, SchemaState};
-use super::target::Target;
-use super::update::Update;
-use super::{dependents, evaluate, overrides, timeouts};
+use super::state::Journal;
+use super::{
+    Change, Evaluation, InSync, Observed, Plan, SchemaState, Step, Target, Update, dependents, evaluate, overrides,
+    timeouts,
+};
 use crate::api::{Schema, SchemaStatus};
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::common::written::newest;
 use crate::reconcile::connection::shared_check::SharedCheck;
-use crate::reconcile::env::{Env, RunMode};
+use crate::reconcile::{Env, ObjectState, RunMode, newest};
 use crate::registry::Stored;
 use crate::schema::Version;
 

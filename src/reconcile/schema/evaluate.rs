@@ -1,8 +1,7 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
-use super::observed::{Declarer, EngineAnswer, Evaluation, Explained, Observed};
-use super::state::{EvaluationKey, SchemaState};
-use super::target::Target;
+use super::state::EvaluationKey;
+use super::{Declarer, EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Detail, Request, Versions, assess};
@@ -11,10 +10,10 @@ use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
 use crate::compat::verdicts::Past;
-use crate::reconcile::connection::profile::choose;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::Result;
 use crate::reconcile::history::references::{Named, borrowed};
 use crate::reconcile::history::{self, History};
+use crate::registry::profile::choose;
 use crate::registry::{Implementation, Stored};
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
@@ -31,7 +30,7 @@ pub async fn evaluate(
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
-) -> Result<(Evaluation, Option<(Level, Declarer)>), RegistryFailure> {
+) -> Result<(Evaluation, Option<(Level, Declarer)>)> {
     let enforced = observed.known_level().unwrap_or(Level::None);
     for required in observed.settings.required.iter().filter(|(level, _)| !enforced.implies(*level)) {
         let evaluation = evaluate_at((required.0, true), observed, target, state).await?;
@@ -48,7 +47,7 @@ async fn evaluate_at(
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
-) -> Result<Evaluation, RegistryFailure> {
+) -> Result<Evaluation> {
     let history = history::read(&target.session, &target.subject, target.selection(), &mut state.texts).await?;
     let cache_key = EvaluationKey {
         candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
@@ -84,7 +83,7 @@ pub async fn evaluate_latest(
     target: &Target,
     state: &mut SchemaState,
     latest: Version,
-) -> Result<Evaluation, RegistryFailure> {
+) -> Result<Evaluation> {
     let history = if latest == Version::FIRST {
         History::default()
     } else {
@@ -100,7 +99,7 @@ async fn compare(
     target: &Target,
     history: History,
     reading: Reading,
-) -> Result<Evaluation, RegistryFailure> {
+) -> Result<Evaluation> {
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
@@ -165,7 +164,7 @@ pub async fn why_invalid(target: &Target) -> Option<String> {
 
 /// The first name that the candidate uses but does not define. A URL counts if the latest version has references, or on
 /// Apicurio, which never fetches one.
-pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>, RegistryFailure> {
+pub async fn undefined(target: &Target, refers: bool) -> Result<Option<String>> {
     let (schema_type, text) = (target.candidate.schema_type, target.candidate.text.clone());
     let profile = profile_or_confluent(target);
     let Ok(references) = target.referenced().await? else { return Ok(None) };

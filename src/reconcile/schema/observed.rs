@@ -13,12 +13,8 @@ use crate::api::{
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::retry::Failed;
-use crate::reconcile::settings::inheritance::Inheritance;
+use crate::reconcile::settings::Inheritance;
+use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
 use crate::schema::{Fingerprint, SchemaId, Subject, SubjectError, TextError, Version};
 
@@ -153,7 +149,7 @@ pub struct SettingsState {
 
 /// Where a level is declared.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Declarer {
+pub enum Declarer {
     Schema,
     Config(ObjectKey),
 }

@@ -6,19 +6,12 @@
 
 use std::sync::Arc;
 
-use super::state::{Journal, SchemaState};
+use super::SchemaState;
+use super::state::Journal;
 use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::common::deletion;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::connection::session::Session;
-use crate::reconcile::connection::writer::Writer;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::settings::found::only_level;
-use crate::reconcile::settings::goal::Goal;
-use crate::reconcile::settings::plan::Decision;
-use crate::reconcile::settings::task::Task;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::settings::{Decision, Goal, Task, Tracker, only_level};
+use crate::reconcile::{Env, RegistryFailure, Result, RunMode, Session, Writer, key_of};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
@@ -46,7 +39,7 @@ pub async fn lower(
     record: &OverrideStatus,
     writer: &mut Writer,
     tracker: &mut Tracker,
-) -> Result<bool, RegistryFailure> {
+) -> Result<bool> {
     if record.restore_level == Some(Level::None) {
         return Ok(false);
     }
@@ -66,7 +59,7 @@ pub async fn restore(
     was_lowered: bool,
     writer: &mut Writer,
     state: &mut SchemaState,
-) -> Result<(), RegistryFailure> {
+) -> Result<()> {
     if let Some(level) = record.restore_level.filter(|level| *level != Level::None) {
         let goal = Goal::Restored { level, was_inherited: record.inherited == Some(true) };
         let (task, late_writes) = (Task { session, scope: Scope::Subject(subject), goal }, &session.env.late_writes);
@@ -97,12 +90,7 @@ fn not_restored(level: Level, why: &dyn std::fmt::Display) -> RegistryFailure {
 }
 
 /// Restores a level that an earlier reconcile may have left at NONE, even if the resource is now paused, invalid or denied.
-pub async fn recover(
-    schema: &Schema,
-    status: &SchemaStatus,
-    env: &Arc<Env>,
-    state: &mut SchemaState,
-) -> Result<(), RegistryFailure> {
+pub async fn recover(schema: &Schema, status: &SchemaStatus, env: &Arc<Env>, state: &mut SchemaState) -> Result<()> {
     let is_open = state.journal != Journal::Closed
         && status.observed_uid == schema.metadata.uid
         && env.mode == RunMode::Continuous;

@@ -3,16 +3,14 @@
 //! A total function of [`Observed`], without IO or clock. The first matching rule wins. [`CHANGE_RULES`] apply only
 //! when a change is pending.
 
-use super::decision::{Blocked, Change, InSync, Plan, Refused, RevertHindrance, Step, Wait};
-use super::observed::{
-    Answer, ConfigView, EngineAnswer, Latest, Observed, RegistryView, Sameness, SubjectSnapshot, Unread,
+use super::decision::RevertHindrance;
+use super::observed::{Latest, Sameness, SubjectSnapshot, Unread};
+use super::{
+    Answer, Blocked, Change, ConfigView, EngineAnswer, InSync, Observed, Plan, Refused, RegistryView, Step, Wait,
 };
 use crate::api::{Adoption, DriftPolicy, Level, LevelVerdicts, Management};
 use crate::compat::diff::Changes;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::retry::{FAILURE_TRIES, Failed};
-use crate::reconcile::timeouts::{MISSING_TIMEOUT, READBACK_TIMEOUT};
+use crate::reconcile::{Claim, FAILURE_TRIES, Failed, MISSING_TIMEOUT, READBACK_TIMEOUT, RegistryFailure};
 use crate::registry::Rejection;
 use crate::schema::{SubjectError, Version};
 

@@ -13,7 +13,7 @@ use super::*;
 use crate::api::{LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
 use crate::reconcile::schema::report::status::status;
-use crate::reconcile::timeouts::until_next_report;
+use crate::reconcile::timing::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::{CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
 use Text::{A, B, C};

@@ -5,7 +5,7 @@ use std::collections::{HashMap, VecDeque};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 use crate::api::{Follow, ReferenceStatus, SchemaReference, SchemaSpec};
-use crate::reconcile::common::input_error::InputError;
+use crate::reconcile::InputError;
 use crate::schema::Subject;
 
 /// A reference from the spec, with what is known about its target.

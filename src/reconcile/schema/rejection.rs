@@ -1,7 +1,6 @@
 //! Caches the registry's rejection of a candidate, so that it is not posted again until something changes.
 
-use super::observed::{Answer, Observed};
-use super::target::Target;
+use super::{Answer, Observed, Target};
 use crate::api::Level;
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::registry::settings::Settings;

@@ -7,17 +7,13 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
-use super::decision::Change;
-use super::observed::{Applied, Evaluation, Observed, Sameness, SubjectSnapshot, Unread};
+use super::observed::{Sameness, SubjectSnapshot, Unread};
+use super::{Applied, Change, Evaluation, Observed};
 use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::written::Written;
-use crate::reconcile::env::RunMode;
 use crate::reconcile::history::Texts;
-use crate::reconcile::retry::{Failed, Failures};
-use crate::reconcile::settings::tracker::Tracker;
-use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::reconcile::settings::Tracker;
+use crate::reconcile::{Failed, Failures, InputError, READBACK_TIMEOUT, RunMode, Written};
 use crate::registry::{Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, SchemaId, Subject, TextError, Version};
 

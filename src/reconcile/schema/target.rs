@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
+use super::Observed;
 use super::contract::completed;
-use super::observed::Observed;
 use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
-use crate::reconcile::connection::session::Session;
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::Selection;
 use crate::reconcile::history::references::{self, Named, Unresolved};
+use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
 use crate::registry::settings::{Settings, next_property};
 use crate::registry::{Candidate, Implementation, Lookup, RegistryError, Stored, StoredReference, Submission};
@@ -45,22 +44,22 @@ pub struct Target {
 
 impl Target {
     /// The live versions of the subject.
-    pub async fn versions(&self) -> Result<Vec<Version>, RegistryFailure> {
+    pub async fn versions(&self) -> Result<Vec<Version>> {
         self.session.connection.versions(&self.subject).await
     }
 
     /// One version of the subject, if it is live.
-    pub async fn version(&self, version: Version) -> Result<Option<Stored>, RegistryFailure> {
+    pub async fn version(&self, version: Version) -> Result<Option<Stored>> {
         self.session.connection.version(&self.subject, version).await
     }
 
     /// The metadata and rule set of a version.
-    pub async fn stored_contract(&self, version: Version) -> Result<Contract, RegistryFailure> {
+    pub async fn stored_contract(&self, version: Version) -> Result<Contract> {
         self.session.connection.contract(&self.subject, version).await
     }
 
     /// The contract for a register request. Empty for registries without contracts, some of which reject the keys.
-    pub async fn contract_to_send(&self, observed: &Observed) -> Result<Contract, RegistryFailure> {
+    pub async fn contract_to_send(&self, observed: &Observed) -> Result<Contract> {
         Ok(match observed.latest() {
             _ if self.contract.is_empty() || !self.session.connection.has_settings() => Contract::new(),
             Some(latest) => {
@@ -71,11 +70,7 @@ impl Target {
     }
 
     /// The names that the next version would reserve, if the registry validates them and either version has any.
-    pub async fn reserved_fields(
-        &self,
-        observed: &Observed,
-        planned: &Settings,
-    ) -> Result<Option<String>, RegistryFailure> {
+    pub async fn reserved_fields(&self, observed: &Observed, planned: &Settings) -> Result<Option<String>> {
         let mut settings = self.session.connection.effective_settings(&self.subject).await?;
         settings.extend(planned.clone());
         if settings.get("validateFields") != Some(&true.into()) {
@@ -92,7 +87,7 @@ impl Target {
     }
 
     /// The version that the registry takes the candidate for, with these references.
-    pub async fn lookup(&self, references: &[ReferenceStatus]) -> Result<Option<Version>, RegistryFailure> {
+    pub async fn lookup(&self, references: &[ReferenceStatus]) -> Result<Option<Version>> {
         if !self.may_send {
             return Ok(None);
         }
@@ -157,7 +152,7 @@ impl Target {
     }
 
     /// Every version that the candidate references, directly or indirectly.
-    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>, RegistryFailure> {
+    pub async fn referenced(&self) -> Result<Result<Vec<Named>, Unresolved>> {
         references::resolve(self.subject.as_str(), &self.stored_references(), &self.session.connection, None).await
     }
 }

@@ -5,9 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::decision::{Blocked, Plan};
-use super::observed::Observed;
-use super::state::SchemaState;
+use super::{Blocked, Observed, Plan, SchemaState};
 use crate::api::SchemaType;
 use crate::registry::{Cause, Implementation, RegistryError};
 

@@ -3,17 +3,12 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{
-    Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView, SubjectSnapshot, Unread,
-};
+use super::observed::{SubjectSnapshot, Unread};
 use super::references::Declared;
+use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::connection::session::NoSession;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::retry::Failed;
-use crate::reconcile::settings::goal::Step;
-use crate::reconcile::settings::inheritance::Inheritance;
+use crate::reconcile::settings::{Inheritance, Step};
+use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;
 

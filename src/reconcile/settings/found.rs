@@ -6,8 +6,7 @@
 use serde_json::Value;
 
 use crate::api::{Level, Mode, Reason};
-use crate::reconcile::connection::Connection;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Result};
 use crate::registry::admin::{LEVEL, MODE, Scope, Section, level_of, mode_of};
 use crate::registry::contract::normalized;
 use crate::registry::settings::{INHERITABLE, Settings};
@@ -61,7 +60,7 @@ impl Found {
 }
 
 /// Reads a scope's config.
-pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found, RegistryFailure> {
+pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
     let capabilities = connection.capabilities();
     let (has_settings, hides_unset) = (connection.has_settings(), capabilities.unset_level_reads_none);
     let mut found = Found { has_settings, hides_unset, has_modes: capabilities.enforces_mode, ..Found::default() };
@@ -90,12 +89,7 @@ pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found, Re
 }
 
 /// Adds the scope's own and effective mode. Unless it `is_managed`, the account need not be able to read it.
-pub async fn with_modes(
-    connection: &Connection,
-    scope: Scope<'_>,
-    found: Found,
-    is_managed: bool,
-) -> Result<Found, RegistryFailure> {
+pub async fn with_modes(connection: &Connection, scope: Scope<'_>, found: Found, is_managed: bool) -> Result<Found> {
     let (own, inherited) = match own_or_inherited(connection, Section::Mode, scope).await {
         // The write itself then reports a read-only scope.
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && !is_managed => (None, None),
@@ -111,7 +105,7 @@ async fn own_or_inherited(
     connection: &Connection,
     section: Section,
     scope: Scope<'_>,
-) -> Result<(Option<Settings>, Option<Settings>), RegistryFailure> {
+) -> Result<(Option<Settings>, Option<Settings>)> {
     let own = connection.read_settings(section, scope, false).await?;
     let may_inherit = own.is_empty() || (matches!(scope, Scope::Global) && connection.has_settings());
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };

@@ -2,22 +2,14 @@
 
 use std::sync::Arc;
 
-use super::found::declared;
-use super::goal::Goal;
-use super::task::Task;
-use super::tracker::Tracker;
+use super::{Goal, Task, Tracker, declared};
 use crate::api::{Management, Reason, SchemaRegistry, SchemaRegistrySpec};
-use crate::reconcile::common::naming::context_of;
-use crate::reconcile::common::object::{key_of, registry_name};
-use crate::reconcile::connection::Connection;
-use crate::reconcile::connection::session::Session;
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{Connection, Env, RegistryFailure, Result, Session, context_of, key_of, registry_name};
 use crate::registry::Priority;
 use crate::registry::admin::Scope;
 
 /// The task of a registry resource's `spec.global`.
-pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>, RegistryFailure> {
+pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Task<'a>> {
     if spec.context.is_some() && !session.connection.has_settings() {
         let message = format!("{} has no settings per context; remove spec.global", session.server.implementation);
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
@@ -26,7 +18,7 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
     Ok(Task { session, scope, goal: Goal::Declared(declared(&spec.global), None) })
 }
 
-pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut Tracker) -> Result<(), RegistryFailure> {
+pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut Tracker) -> Result<()> {
     check_owner(&connection.resource, env)?;
     let (session, mut writer) = Session::open(env, connection.clone(), Priority::Change).await?;
     let task = task(&session, &connection.resource.spec)?;
@@ -34,7 +26,7 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
 }
 
 /// Only the oldest resource manages a scope, and never one that a ClusterSchemaRegistry governs.
-fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<(), RegistryFailure> {
+fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let (address, id) = (env.address(registry), env.registry_id(registry));
     let all = env.resources.registries();
     let all = all.iter().flat_map(|it| &it.0);

@@ -2,8 +2,8 @@
 //!
 //! They depend only on what was read, so an interrupted sequence continues from wherever it stopped.
 
-use super::found::{Found, differing, only_level};
-use super::inheritance::{Copying, Inheritance, is_unchanged_copy};
+use super::inheritance::is_unchanged_copy;
+use super::{Copying, Found, Inheritance, differing, only_level};
 use crate::api::Level;
 use crate::registry::admin::{LEVEL, MODE, Section, level_of, mode_of};
 use crate::registry::contract::normalized;

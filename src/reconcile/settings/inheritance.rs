@@ -3,7 +3,7 @@
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::found::{Found, differing};
+use super::{Found, differing};
 use crate::api::{AdviceStatus, Level};
 use crate::registry::admin::{LEVEL, MODE, level_of};
 use crate::registry::settings::Settings;

@@ -1,9 +1,9 @@
 //! Chooses the next write of a scope's settings, or says why there is none. Pure.
 
-use super::found::Found;
-use super::goal::{Changes, Step};
+use super::goal::Changes;
+use super::{Found, Step};
 use crate::api::{Management, Mode};
-use crate::reconcile::retry::Failed;
+use crate::reconcile::Failed;
 use crate::registry::admin::{MODE, Section, mode_of};
 
 /// What became of a step that is still pending.

@@ -1,17 +1,13 @@
 //! Observes, plans and applies the settings of one scope. Every write of a level, mode or other setting passes here.
 
-use super::found::{self, Found};
-use super::goal::{Changes, Goal, Step};
-use super::plan::{Decision, plan};
-use super::tracker::Tracker;
+use super::goal::Changes;
+use super::plan::plan;
+use super::{Decision, Found, Goal, Step, Tracker, found};
 use crate::api::{Management, Reason};
-use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::common::naming::context_of;
-use crate::reconcile::connection::Connection;
-use crate::reconcile::connection::session::Session;
-use crate::reconcile::connection::writer::{Guard, Writer};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::retry::{FAILURE_TRIES, Failed};
+use crate::reconcile::connection::writer::Guard;
+use crate::reconcile::{
+    Connection, FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line,
+};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
 use crate::registry::settings::Settings;
@@ -36,7 +32,7 @@ pub struct Assessment {
 
 impl Task<'_> {
     /// Reads the scope and plans. This is also the read-back of earlier writes.
-    pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment, RegistryFailure> {
+    pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;
         let mut found = found::read(connection, self.scope).await?;
         found.planned =
@@ -54,12 +50,7 @@ impl Task<'_> {
     }
 
     /// Sends a step that [`Task::assess`] returned. Returns whether the registry accepted it.
-    pub async fn apply(
-        &self,
-        step: &Step,
-        writer: &mut Writer,
-        tracker: &mut Tracker,
-    ) -> Result<bool, RegistryFailure> {
+    pub async fn apply(&self, step: &Step, writer: &mut Writer, tracker: &mut Tracker) -> Result<bool> {
         let (section, settings) = match step {
             Step::Set(section, settings) => (*section, Some(settings)),
             Step::Remove(section) => (*section, None),
@@ -91,12 +82,7 @@ impl Task<'_> {
     }
 
     /// Writes until the goal is reached and read back, or there is an obstacle.
-    pub async fn converge(
-        &self,
-        mut assessment: Assessment,
-        writer: &mut Writer,
-        tracker: &mut Tracker,
-    ) -> Result<(), RegistryFailure> {
+    pub async fn converge(&self, mut assessment: Assessment, writer: &mut Writer, tracker: &mut Tracker) -> Result<()> {
         for _ in 0..MAX_WRITES {
             let Decision::Write(step) = &assessment.decision else { break };
             self.apply(step, writer, tracker).await?;

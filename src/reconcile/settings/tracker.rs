@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use tokio::time::Instant;
 
-use super::goal::{Changes, Step};
+use super::Step;
+use super::goal::Changes;
 use super::plan::Attempt;
-use crate::reconcile::connection::Connection;
-use crate::reconcile::retry::Failures;
-use crate::reconcile::timeouts::READBACK_TIMEOUT;
+use crate::reconcile::{Connection, Failures, READBACK_TIMEOUT};
 use crate::registry::admin::LEVEL;
 
 #[derive(Debug, Default)]

@@ -7,11 +7,10 @@ use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::Profile;
 use crate::compat::verdicts::evaluate_history;
 use crate::compat::{advice, formats};
-use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::{advice_status, versions};
-use crate::reconcile::connection::profile::choose;
-use crate::reconcile::connection::session::Session;
 use crate::reconcile::history::{self, History, Texts};
+use crate::reconcile::{Session, one_line};
+use crate::registry::profile::choose;
 use crate::schema::Version;
 
 const MAX_LISTED: usize = 10;

@@ -7,15 +7,10 @@ use super::observe::{self, observed};
 use super::plan::{Observed, Plan, plan};
 use super::state::{ConfigState, LevelSet};
 use crate::api::{SubjectConfig, SubjectConfigStatus};
-use crate::reconcile::common::state::{ObjectState, within_the_hour};
-use crate::reconcile::common::written::newest;
-use crate::reconcile::connection::session::{self, NoSession};
-use crate::reconcile::connection::writer::Writer;
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::settings::goal::Step;
-use crate::reconcile::settings::task::{MAX_WRITES, Task};
+use crate::reconcile::connection::session;
+use crate::reconcile::settings::task::MAX_WRITES;
+use crate::reconcile::settings::{Step, Task};
+use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, newest, within_the_hour};
 use crate::registry::Priority;
 use crate::registry::admin::{Scope, Section};
 
@@ -101,7 +96,7 @@ async fn apply(
     observed: &Observed,
     writer: &mut Writer,
     state: &mut ConfigState,
-) -> Result<(), RegistryFailure> {
+) -> Result<()> {
     let is_accepted = task.apply(step, writer, &mut state.settings).await?;
     if let (Step::Set(Section::Config, _), Some(level), Some(replaced)) =
         (step, observed.wanted(), observed.replaced_level())

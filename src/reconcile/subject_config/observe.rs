@@ -5,17 +5,9 @@ use super::readiness::is_in_sync;
 use super::state::ConfigState;
 use crate::api::{ManagedKind, Schema, SubjectConfig, SubjectConfigStatus};
 use crate::reconcile::common::naming::config_subject;
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::within_the_hour;
-use crate::reconcile::connection::session::NoSession;
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::schema::overrides;
-use crate::reconcile::settings::found::{self, declared, only_level};
-use crate::reconcile::settings::goal::Goal;
-use crate::reconcile::settings::inheritance::Copying;
-use crate::reconcile::settings::task::Task;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::settings::{Copying, Goal, Task, Tracker, declared, found, only_level};
+use crate::reconcile::{Env, NoSession, Result, key_of, within_the_hour};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
@@ -65,7 +57,7 @@ pub async fn snapshot(
     subject: &Subject,
     before: &SubjectConfigStatus,
     tracker: &mut Tracker,
-) -> Result<Snapshot, RegistryFailure> {
+) -> Result<Snapshot> {
     let connection = &task.session.connection;
     let settings = task.assess(tracker).await?;
     let level = match settings.found.alias().map(|target| Subject::parse(&subject.qualify(target))) {

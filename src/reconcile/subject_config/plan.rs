@@ -6,12 +6,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{Level, RECONCILE_ANNOTATION, Reason};
 use crate::reconcile::common::messages::subject_conflict_message;
-use crate::reconcile::connection::session::NoSession;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::Claim;
-use crate::reconcile::settings::goal::Step;
-use crate::reconcile::settings::plan::Decision;
-use crate::reconcile::settings::task::Assessment;
+use crate::reconcile::settings::{Assessment, Decision, Step};
+use crate::reconcile::{Claim, NoSession, RegistryFailure};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::settings::Settings;

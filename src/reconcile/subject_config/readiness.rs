@@ -4,7 +4,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::ResourceExt;
 
 use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
-use crate::reconcile::env::Env;
+use crate::reconcile::Env;
 
 /// Whether the SubjectConfig is Ready at its current generation.
 pub fn is_converged(config: &SubjectConfig) -> bool {

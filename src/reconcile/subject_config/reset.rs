@@ -5,11 +5,8 @@ use std::sync::Arc;
 use super::state::ConfigState;
 use crate::api::{SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::env::Env;
-use crate::reconcile::settings::found::declared;
-use crate::reconcile::settings::goal::Goal;
-use crate::reconcile::settings::task::Task;
+use crate::reconcile::settings::{Goal, Task, declared};
+use crate::reconcile::{Env, ObjectState};
 use crate::registry::admin::Scope;
 use crate::schema::Subject;
 

@@ -3,8 +3,8 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::api::{Level, SubjectConfigStatus};
-use crate::reconcile::common::written::Written;
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::Written;
+use crate::reconcile::settings::Tracker;
 
 /// The in-memory state of one SubjectConfig between reconciles.
 #[derive(Debug, Default)]

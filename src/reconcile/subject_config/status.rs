@@ -5,10 +5,11 @@ use super::drive::Outcome;
 use super::plan::{Observed, Plan};
 use crate::api::{LevelStatus, Reason, SubjectConfigStatus};
 use crate::compat::advice::Code;
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::reconcile::common::messages::{paused_message, registry_not_found, waiting_for_registry};
-use crate::reconcile::settings::inheritance::Inheritance;
-use crate::reconcile::timeouts::{MISSING_REGISTRY_GRACE, MISSING_TIMEOUT};
+use crate::reconcile::settings::Inheritance;
+use crate::reconcile::{
+    MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, Progress, Truth, Verdict, conditions, frozen, one_line,
+};
 use crate::registry::LevelInForce;
 
 /// The CRD's limit for `status.plan`.

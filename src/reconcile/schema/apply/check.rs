@@ -5,19 +5,15 @@ use tokio::time::Instant;
 
 use super::Application;
 use crate::api::SchemaType;
-use crate::reconcile::common::conditions::one_line;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::decision::Change;
-use crate::reconcile::schema::evaluate;
-use crate::reconcile::schema::observed::{Answer, EngineAnswer, Observed};
-use crate::reconcile::schema::target::{RESERVED, Target};
-use crate::reconcile::schema::update::Update;
+use crate::reconcile::schema::target::RESERVED;
+use crate::reconcile::schema::{Answer, Change, EngineAnswer, Observed, Target, Update, evaluate};
+use crate::reconcile::{Result, one_line};
 use crate::registry::contract::Contract;
 use crate::registry::{Candidate, Check, Comparison, Implementation, Rejection, Submission};
 use crate::schema::Version;
 
 impl Application<'_> {
-    pub(super) async fn check(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<(), RegistryFailure> {
+    pub(super) async fn check(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<()> {
         let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
         // Registries cannot check a first version, so only its text is validated.
         let Some(reading) = observed.reading().filter(|_| change != Change::First) else {

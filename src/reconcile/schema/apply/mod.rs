@@ -3,16 +3,11 @@
 mod check;
 mod register;
 
-use super::decision::{Change, Plan, Step};
 use super::observe::{self, levels, normalize, subject};
-use super::observed::{Answer, Observed};
-use super::state::{Journal, SchemaState};
-use super::target::Target;
-use super::update::Update;
-use super::{evaluate, overrides};
+use super::state::Journal;
+use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, evaluate, overrides};
 use crate::api::{Level, Schema, SchemaStatus};
-use crate::reconcile::connection::writer::Writer;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
 
 /// One step, with everything that it may use.
@@ -99,7 +94,7 @@ impl Application<'_> {
     }
 
     /// Registers the latest version again, normalized. If the registry rejects that, only the advice stays.
-    async fn normalize(&mut self, updates: &mut Vec<Update>) -> Result<(), RegistryFailure> {
+    async fn normalize(&mut self, updates: &mut Vec<Update>) -> Result<()> {
         let (observed, target) = (self.observed, self.target);
         let result = self.writer.register(&target.subject, target.submission(), Placement::Append).await?;
         match result.map_err(|error| target.session.connection.describe(&error))? {

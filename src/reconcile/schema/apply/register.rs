@@ -4,23 +4,16 @@ use tokio::time::Instant;
 
 use super::Application;
 use super::check::{failure, incompatible, invalid};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::decision::Change;
-use crate::reconcile::schema::observed::Answer;
+use crate::reconcile::Result;
 use crate::reconcile::schema::rejection::CachedRejection;
 use crate::reconcile::schema::state::UnreadWrite;
-use crate::reconcile::schema::target::Target;
-use crate::reconcile::schema::update::Update;
+use crate::reconcile::schema::{Answer, Change, Target, Update};
 use crate::registry::{Cause, Register, RegistryError, Stored, Submission, Unknown};
 use crate::schema::SchemaId;
 
 impl Application<'_> {
     /// Returns whether the subject has to be read back.
-    pub(super) async fn register(
-        &mut self,
-        change: Change,
-        updates: &mut Vec<Update>,
-    ) -> Result<bool, RegistryFailure> {
+    pub(super) async fn register(&mut self, change: Change, updates: &mut Vec<Update>) -> Result<bool> {
         let (observed, target, connection) = (self.observed, self.target, &self.target.session.connection);
         // The read-back timed out, so the write counts as failed and is retried with backoff.
         if let Some(write) = self.state.unread_write.take() {

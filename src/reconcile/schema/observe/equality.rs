@@ -2,20 +2,19 @@
 //! Reads only, and never asks the registry's lookup.
 
 use crate::api::{Adoption, DriftPolicy};
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::Result;
 use crate::reconcile::history::references::{self, borrowed};
-use crate::reconcile::schema::canonical::form_in;
 use crate::reconcile::schema::contract::{self, Difference, Entry};
-use crate::reconcile::schema::observed::{Applied, Observed};
-use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
 use crate::registry::settings::Settings;
 use crate::schema::{CanonicalForm, Version};
 
-/// The observation so far, with the last applied version as corrected by the current read.
+/// One read of a subject: the observation so far, and the last applied version as this read has corrected it.
 pub struct Baseline<'a> {
     pub observed: &'a Observed,
+    pub target: &'a Target,
     pub applied: Option<Applied>,
 }
 
@@ -65,13 +64,13 @@ impl ContractMatch {
 }
 
 /// Compares a stored version with the spec.
-pub async fn compare(baseline: &Baseline<'_>, target: &Target, stored: &Stored) -> Result<Equality, RegistryFailure> {
+pub async fn compare(baseline: &Baseline<'_>, stored: &Stored) -> Result<Equality> {
+    let target = baseline.target;
     let has_schema = match form_in(target, stored).await {
         Some(form) => is_same_schema(target, &target.form, &form, stored).await?,
         None => false,
     };
-    let contract =
-        if has_schema { compare_contract(baseline, target, stored.version).await? } else { Default::default() };
+    let contract = if has_schema { compare_contract(baseline, stored.version).await? } else { Default::default() };
     Ok(Equality { has_schema, contract })
 }
 
@@ -81,7 +80,7 @@ pub async fn is_same_schema(
     ours: &CanonicalForm,
     theirs: &CanonicalForm,
     stored: &Stored,
-) -> Result<bool, RegistryFailure> {
+) -> Result<bool> {
     if !ours.may_equal_when_linked(theirs) {
         return Ok(ours == theirs);
     }
@@ -90,7 +89,7 @@ pub async fn is_same_schema(
 }
 
 /// A form with its imported names resolved among the references of `stored`. Unreadable references resolve nothing.
-pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Result<CanonicalForm, RegistryFailure> {
+pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Result<CanonicalForm> {
     if !form.has_imported_names() {
         return Ok(form);
     }
@@ -102,11 +101,8 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 /// Compares a version's contract with the declared one. Makes no request if the Schema declares none.
 ///
 /// An entry that the spec lacks counts if an edit removed it, or another client added it after the applied version.
-pub async fn compare_contract(
-    baseline: &Baseline<'_>,
-    target: &Target,
-    version: Version,
-) -> Result<ContractMatch, RegistryFailure> {
+pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Result<ContractMatch> {
+    let target = baseline.target;
     let (declared, connection) = (&target.contract, &target.session.connection);
     if declared.is_empty() || !connection.has_settings() {
         let difference = Difference::of(declared, &Contract::new(), &Settings::new());
@@ -118,7 +114,7 @@ pub async fn compare_contract(
     let is_new = baseline.applied.is_none() && !is_manifest;
     let undeclared = contract::undeclared(declared, &stored, &settings);
     let undeclared = match &baseline.applied {
-        Some(applied) if !undeclared.is_empty() => inherited(baseline, target, applied, undeclared).await?,
+        Some(applied) if !undeclared.is_empty() => inherited(baseline, applied, undeclared).await?,
         // Without a status, the manifest may just have been edited to remove them.
         None if is_manifest && baseline.observed.spec.drift_policy != DriftPolicy::Ignore => Vec::new(),
         _ => undeclared,
@@ -144,22 +140,21 @@ pub async fn compare_contract(
 }
 
 /// Those of `undeclared` that this resource has found in the subject, and never declared.
-async fn inherited(
-    baseline: &Baseline<'_>,
-    target: &Target,
-    applied: &Applied,
-    undeclared: Vec<Entry>,
-) -> Result<Vec<Entry>, RegistryFailure> {
+async fn inherited(baseline: &Baseline<'_>, applied: &Applied, undeclared: Vec<Entry>) -> Result<Vec<Entry>> {
     let record = baseline.observed.contract.recorded.as_deref();
-    let is_known = record.is_some() || !baseline.is_pending() || removes_nothing(target, applied).await?;
+    let is_known = record.is_some() || !baseline.is_pending() || removes_nothing(baseline.target, applied).await?;
     if !is_known {
         return Ok(Vec::new());
     }
-    Ok(contract::inherited(undeclared, &target.stored_contract(applied.version).await?, record.unwrap_or_default()))
+    Ok(contract::inherited(
+        undeclared,
+        &baseline.target.stored_contract(applied.version).await?,
+        record.unwrap_or_default(),
+    ))
 }
 
 /// Whether the applied spec had the same contract as the current one, or none.
-async fn removes_nothing(target: &Target, applied: &Applied) -> Result<bool, RegistryFailure> {
+async fn removes_nothing(target: &Target, applied: &Applied) -> Result<bool> {
     let Some(stored) = target.version(applied.version).await? else { return Ok(false) };
     let Some(form) = form_in(target, &stored).await else { return Ok(false) };
     let was = |contract| form.clone().with_contract(contract).has_fingerprint(applied.fingerprint.as_str());

@@ -2,22 +2,16 @@
 
 use super::equality::{self, Baseline};
 use crate::api::DriftPolicy;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::Result;
 use crate::reconcile::history::{self, MAX_VERSIONS};
-use crate::reconcile::schema::canonical::form_in;
-use crate::reconcile::schema::observed::Applied;
-use crate::reconcile::schema::state::{Found, SchemaState};
-use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::state::Found;
+use crate::reconcile::schema::{Applied, SchemaState, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Version};
 
 /// Searches the versions before the latest for the spec. Lookups miss versions with other metadata or comments.
-pub async fn find_in_history(
-    baseline: &Baseline<'_>,
-    target: &Target,
-    latest: &Stored,
-    state: &mut SchemaState,
-) -> Result<Found, RegistryFailure> {
+pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &mut SchemaState) -> Result<Found> {
+    let target = baseline.target;
     let mut found = Found::default();
     if latest.version == Version::FIRST {
         return Ok(found);
@@ -31,7 +25,7 @@ pub async fn find_in_history(
         let Some(stored) = history::stored(connection, &target.subject, version, &mut state.texts).await? else {
             continue;
         };
-        let equality = equality::compare(baseline, target, &stored).await?;
+        let equality = equality::compare(baseline, &stored).await?;
         found.schema = found.schema.or(equality.has_schema.then_some(version));
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
@@ -45,17 +39,16 @@ pub async fn find_in_history(
 /// Recognises a version that an earlier process registered, but did not record, before the spec was edited again.
 pub async fn recover_interrupted(
     baseline: &Baseline<'_>,
-    target: &Target,
     latest: &Stored,
     form: &CanonicalForm,
-) -> Result<Option<Applied>, RegistryFailure> {
+) -> Result<Option<Applied>> {
     let is_newer = baseline.applied.as_ref().is_none_or(|applied| latest.version > applied.version);
     let is_earlier_spec = |candidate: &_| is_newer && baseline.observed.spec.fingerprint.as_ref() != Ok(candidate);
     let Some(fingerprint) = baseline.observed.provenance.interrupted.clone().filter(is_earlier_spec) else {
         return Ok(None);
     };
-    let is_ours = form.clone().with_contract(target.contract.clone()).has_fingerprint(fingerprint.as_str())
-        && equality::compare_contract(baseline, target, latest.version).await?.holds();
+    let is_ours = form.clone().with_contract(baseline.target.contract.clone()).has_fingerprint(fingerprint.as_str())
+        && equality::compare_contract(baseline, latest.version).await?.holds();
     let stored = Some(form.fingerprint()).filter(|stored| *stored != fingerprint);
     Ok(is_ours.then_some(Applied { fingerprint, version: latest.version, id: latest.id, stored }))
 }
@@ -63,10 +56,10 @@ pub async fn recover_interrupted(
 /// The last applied version of a resource whose status may be restored or lost, and whose spec is not the latest version.
 pub async fn recover_applied(
     baseline: &Baseline<'_>,
-    target: &Target,
     latest: Version,
     spec_at: Option<Version>,
-) -> Result<Option<Applied>, RegistryFailure> {
+) -> Result<Option<Applied>> {
+    let target = baseline.target;
     // Newer versions may be this resource's own, so a restored status must not justify a rollback or revert.
     let is_outdated =
         |applied: &Applied| baseline.observed.provenance.is_restored && (spec_at.is_some() || latest > applied.version);

@@ -8,21 +8,14 @@ use tokio::time::Instant;
 
 use super::{migrate, referents, resolve};
 use crate::api::{DeletionPolicy, ManagedKind, Schema, SchemaStatus, SchemaType, condition, find_condition};
-use crate::reconcile::common::input_error::InputError;
 use crate::reconcile::common::naming::{NamingError, schema_subject};
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::common::state::{ObjectState, within_the_hour};
 use crate::reconcile::connection::data_loss;
-use crate::reconcile::env::{Env, RunMode};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::index::ownership::{Claim, claimant};
-use crate::reconcile::schema::canonical::{form_of, with_references};
-use crate::reconcile::schema::contract;
-use crate::reconcile::schema::observed::{
-    ConfigView, ContractState, Inputs, Observed, Provenance, RegistryView, SettingsState, Spec,
-};
+use crate::reconcile::index::ownership::claimant;
+use crate::reconcile::schema::canonical::form_of;
+use crate::reconcile::schema::observed::{ContractState, Inputs, Provenance, SettingsState, Spec};
 use crate::reconcile::schema::report::status::{applied_from, is_unsettled};
-use crate::reconcile::schema::state::SchemaState;
+use crate::reconcile::schema::{ConfigView, Observed, RegistryView, SchemaState, contract, with_references};
+use crate::reconcile::{Claim, Env, InputError, ObjectState, RegistryFailure, RunMode, key_of, within_the_hour};
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version, comment_hides_definitions};
 
 /// A rejection is not reported for this long after a change of spec or level.

@@ -5,19 +5,11 @@ use tokio::time::Instant;
 
 use super::inputs::GRACE;
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
-use crate::reconcile::common::object::key_of;
-use crate::reconcile::env::RunMode;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::observed::{ConfigView, Declarer, Observed};
-use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::schema::target::Target;
-use crate::reconcile::schema::update::{Levels, Update};
-use crate::reconcile::settings::found::{declared, only_level};
-use crate::reconcile::settings::goal::Goal;
-use crate::reconcile::settings::inheritance::Copying;
-use crate::reconcile::settings::plan::Decision;
-use crate::reconcile::settings::task::Task;
+use crate::reconcile::schema::update::Levels;
+use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
+use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
+use crate::reconcile::{Result, RunMode, key_of};
 use crate::registry::admin::Scope;
 use crate::registry::{LevelInForce, LevelSource};
 
@@ -28,7 +20,7 @@ pub async fn observe(
     observed: &Observed,
     target: &Target,
     state: &mut SchemaState,
-) -> Result<Update, RegistryFailure> {
+) -> Result<Update> {
     let (env, key, is_replica) = (&target.session.env, key_of(schema), observed.settings.is_replica);
     let level = observed.reading().filter(|it| it.level_is_known).map(|it| it.level);
     let mut levels = Levels {
@@ -119,7 +111,7 @@ async fn observe_config(
     observed: &Observed,
     level: Option<LevelInForce>,
     target: &Target,
-) -> Result<(ConfigView, Option<LevelInForce>), RegistryFailure> {
+) -> Result<(ConfigView, Option<LevelInForce>)> {
     let env = &target.session.env;
     if is_unsettled(config, env) {
         return Ok((ConfigView::Unsettled, level));

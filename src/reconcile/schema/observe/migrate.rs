@@ -1,10 +1,8 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
 
 use super::equality::Baseline;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::canonical::form_in;
-use crate::reconcile::schema::observed::{Applied, Observed};
-use crate::reconcile::schema::target::Target;
+use crate::reconcile::Result;
+use crate::reconcile::schema::{Applied, Observed, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
 
@@ -28,11 +26,7 @@ pub fn by_spec(
 }
 
 /// Hashes the last applied version again. Returns the record if that changes it.
-pub async fn by_stored(
-    baseline: &Baseline<'_>,
-    target: &Target,
-    latest: Option<&Stored>,
-) -> Result<Option<Applied>, RegistryFailure> {
+pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Result<Option<Applied>> {
     let Some(mut applied) = baseline.applied.clone() else { return Ok(None) };
     let recorded = applied.stored.clone().unwrap_or_else(|| applied.fingerprint.clone());
     if recorded.is_of_present_algorithm() {
@@ -40,12 +34,13 @@ pub async fn by_stored(
     }
     let stored = match latest.filter(|latest| latest.version == applied.version) {
         Some(latest) => Some(latest.clone()),
-        None => target.version(applied.version).await?,
+        None => baseline.target.version(applied.version).await?,
     };
     let Some(stored) = stored.filter(|stored| stored.id == applied.id) else { return Ok(None) };
     // Earlier algorithms can be verified. For one from a later release the id has to do.
     let is_recorded = |form: &CanonicalForm| recorded.algorithm() > Some(2) || form.has_fingerprint(recorded.as_str());
-    let Some(current) = form_in(target, &stored).await.filter(is_recorded).map(|form| form.fingerprint()) else {
+    let Some(current) = form_in(baseline.target, &stored).await.filter(is_recorded).map(|form| form.fingerprint())
+    else {
         return Ok(None);
     };
     let is_named_by_overrides = applied.fingerprint.algorithm() == Some(2) && applied.stored.is_some();

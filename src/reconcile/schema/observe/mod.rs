@@ -16,18 +16,12 @@ pub mod type_clash;
 use std::sync::Arc;
 
 use self::inputs::Source;
-use super::observed::Observed;
-use super::state::SchemaState;
-use super::target::Target;
-use super::update::{SessionFacts, Update};
-use super::{contract, overrides, timeouts};
+use super::update::SessionFacts;
+use super::{Observed, SchemaState, Target, Update, contract, overrides, timeouts};
 use crate::api::{Reason, RecordRole, Schema, SchemaStatus, condition, find_condition};
 use crate::compat::advice::names_a_key;
-use crate::reconcile::common::state::ObjectState;
-use crate::reconcile::connection::session::{self, NoSession};
-use crate::reconcile::connection::writer::Writer;
-use crate::reconcile::env::Env;
-use crate::reconcile::failure::RegistryFailure;
+use crate::reconcile::connection::session;
+use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer};
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Priority};
 

@@ -1,16 +1,14 @@
 //! Checks that the latest version is stored as `spec.normalize` and serializers need it. Confluent only.
 
 use crate::api::SchemaType;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::observed::Observed;
+use crate::reconcile::Result;
 use crate::reconcile::schema::report::advice::{NORMALIZE_IGNORED, NOT_NORMALIZED, plain};
-use crate::reconcile::schema::target::Target;
-use crate::reconcile::schema::update::Update;
+use crate::reconcile::schema::{Observed, Target, Update};
 use crate::registry::{Candidate, Implementation, Lookup};
 use crate::schema::needs_normalize;
 
 /// Derives advice, and requests a normalized version if the spec `was_edited`. Adoption and upgrades register nothing.
-pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update, RegistryFailure> {
+pub async fn observe(observed: &Observed, target: &Target, was_edited: bool) -> Result<Update> {
     let (latest, mut advice) =
         (observed.latest().filter(|it| it.is_spec() && !observed.settings.is_replica), Vec::new());
     let (Some(latest), Implementation::Confluent) = (latest.map(|it| it.version), target.session.server.implementation)

@@ -1,23 +1,17 @@
 //! A dry run evaluates a change under the settings that the same apply would write first. Reads only.
 
 use crate::api::{Level, ManagedKind, Management, SubjectConfig, VerdictChoice};
-use crate::reconcile::connection::session::Session;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::observed::Observed;
-use crate::reconcile::schema::target::Target;
 use crate::reconcile::schema::update::Assumed;
-use crate::reconcile::settings::found::{declared, differing};
-use crate::reconcile::settings::goal::{Goal, Step};
-use crate::reconcile::settings::inheritance::Copying;
-use crate::reconcile::settings::plan::Decision;
-use crate::reconcile::settings::task::{Assessment, Task, planned_parent};
-use crate::reconcile::settings::tracker::Tracker;
+use crate::reconcile::schema::{Observed, Target};
+use crate::reconcile::settings::task::planned_parent;
+use crate::reconcile::settings::{Assessment, Copying, Decision, Goal, Step, Task, Tracker, declared, differing};
+use crate::reconcile::{Result, Session};
 use crate::registry::admin::{LEVEL, MODE, Scope, level_of, mode_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
 
 /// Returns the subject's effective settings that would change, and their consequences.
-pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, Assumed), RegistryFailure> {
+pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
     let (session, connection) = (&target.session, &target.session.connection);
     if connection.management == Management::Full
         || connection.is_replica()
@@ -45,7 +39,7 @@ pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, 
     Ok((planned, assumed))
 }
 
-async fn changes(session: &Session, subject: &Subject) -> Result<Settings, RegistryFailure> {
+async fn changes(session: &Session, subject: &Subject) -> Result<Settings> {
     let (env, scope) = (&session.env, Scope::Subject(subject));
     let owners = env.claimants(ManagedKind::SubjectConfig, subject.without_default_context(), &session.registry_id());
     let read = |config: &SubjectConfig| {

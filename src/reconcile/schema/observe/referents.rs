@@ -1,11 +1,9 @@
 //! Looks up the targets of a Schema's references among the watched Schemas. Makes no request.
 
 use crate::api::{Follow, Reason, Schema, SchemaReference, condition, find_condition};
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::object::{ObjectKey, key_of};
-use crate::reconcile::env::Env;
-use crate::reconcile::index::dependencies::{config_map_of, subject_of};
+use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
+use crate::reconcile::{Env, InputError, ObjectKey, key_of, subject_of};
 use crate::schema::Subject;
 
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.

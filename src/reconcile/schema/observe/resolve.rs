@@ -5,15 +5,11 @@ use std::time::Duration;
 
 use super::equality::is_same_schema;
 use crate::api::{Follow, ReferenceStatus};
-use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::failure::RegistryFailure;
 use crate::reconcile::history::references::Named;
-use crate::reconcile::schema::canonical::{form_in, references_of, with_references};
-use crate::reconcile::schema::observed::Observed;
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
-use crate::reconcile::schema::state::SchemaState;
-use crate::reconcile::schema::target::Target;
 use crate::reconcile::schema::update::Resolution;
+use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, references_of, with_references};
+use crate::reconcile::{InputError, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 
@@ -61,7 +57,7 @@ pub async fn resolve(
     applied: &[ReferenceStatus],
     age: Option<Duration>,
     state: &mut SchemaState,
-) -> Result<Resolution, RegistryFailure> {
+) -> Result<Resolution> {
     let mut resolution = Resolution { declared: observed.inputs.declared.clone(), ..Resolution::default() };
     match choose_versions(&mut resolution, observed, target, applied, age).await {
         Ok(()) => state.input_error = None,
@@ -133,7 +129,7 @@ fn all_references<'a>(target: &'a Target, referenced: &'a [Named]) -> Vec<(&'a s
 
 /// The references of the subject's latest version, if that version is this spec. Without this, a recreated resource
 /// would differ from its own version as soon as a referenced subject has a newer one.
-async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>, RegistryFailure> {
+async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<ReferenceStatus>>> {
     let connection = &target.session.connection;
     let Some(latest) = connection.latest(&target.subject).await? else { return Ok(None) };
     let references = references_of(&latest);

@@ -2,11 +2,9 @@
 
 use super::equality::{self, Baseline};
 use crate::compat::diff::{Changes, Content};
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::canonical::form_in;
+use crate::reconcile::Result;
 use crate::reconcile::schema::contract::Difference;
-use crate::reconcile::schema::observed::Applied;
-use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::{Applied, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::CanonicalForm;
 
@@ -21,11 +19,11 @@ pub struct Review {
 /// The differences between the spec and an external latest version, and the external changes that would be lost.
 pub async fn review(
     baseline: &Baseline<'_>,
-    target: &Target,
     latest: &Stored,
     contract: &Difference,
     is_ignored: bool,
-) -> Result<Review, RegistryFailure> {
+) -> Result<Review> {
+    let target = baseline.target;
     let mut review = Review::default();
     let is_foreign = |applied: &Applied| latest.version > applied.version && baseline.is_pending();
     let base = match &baseline.applied {
@@ -56,7 +54,7 @@ pub async fn review(
     Ok(review)
 }
 
-async fn linked_form(target: &Target, stored: &Stored) -> Result<Option<CanonicalForm>, RegistryFailure> {
+async fn linked_form(target: &Target, stored: &Stored) -> Result<Option<CanonicalForm>> {
     match form_in(target, stored).await {
         Some(form) => equality::linked(target, form, stored).await.map(Some),
         None => Ok(None),

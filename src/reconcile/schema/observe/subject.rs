@@ -6,16 +6,15 @@ use super::equality::{self, Baseline, ContractMatch};
 use super::review::{Review, review};
 use super::{identify, migrate, type_clash};
 use crate::api::{Adoption, Level, Management, Mode, Reason, VerdictChoice};
-use crate::reconcile::connection::profile::choose;
-use crate::reconcile::connection::{data_loss, trust};
-use crate::reconcile::env::RunMode;
-use crate::reconcile::failure::RegistryFailure;
-use crate::reconcile::schema::canonical::{form_in, references_of, with_references};
-use crate::reconcile::schema::evaluate;
-use crate::reconcile::schema::observed::{Applied, Latest, Observed, Sameness, SubjectSnapshot};
-use crate::reconcile::schema::state::{Found, SchemaState};
-use crate::reconcile::schema::target::Target;
-use crate::reconcile::schema::update::{SubjectRead, Update};
+use crate::reconcile::connection::data_loss;
+use crate::reconcile::schema::observed::{Latest, Sameness, SubjectSnapshot};
+use crate::reconcile::schema::state::Found;
+use crate::reconcile::schema::update::SubjectRead;
+use crate::reconcile::schema::{
+    Applied, Observed, SchemaState, Target, Update, evaluate, form_in, references_of, with_references,
+};
+use crate::reconcile::{Result, RunMode};
+use crate::registry::profile::choose;
 use crate::registry::{Implementation, LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
@@ -29,7 +28,7 @@ pub async fn read(
     target: &Target,
     was_read_only: bool,
     state: &mut SchemaState,
-) -> Result<Update, RegistryFailure> {
+) -> Result<Update> {
     let Target { session, subject, .. } = target;
     let (connection, server) = (&session.connection, &session.server);
     let stored = connection.latest(subject).await?;
@@ -37,21 +36,21 @@ pub async fn read(
         Some(stored) => form_in(target, stored).await,
         None => None,
     };
-    let mut baseline = Baseline { observed, applied: observed.last_applied.clone() };
+    let mut baseline = Baseline { observed, target, applied: observed.last_applied.clone() };
     if let Some(stored) = stored.as_ref().filter(|_| state.has_earlier_write(observed)) {
         baseline.applied = state.confirm_earlier_write(stored, form.as_ref()).or(baseline.applied);
     }
-    baseline.applied = migrate::by_stored(&baseline, target, stored.as_ref()).await?.or(baseline.applied);
+    baseline.applied = migrate::by_stored(&baseline, stored.as_ref()).await?.or(baseline.applied);
     if let (Some(stored), Some(form)) = (&stored, &form)
-        && let Some(own) = identify::recover_interrupted(&baseline, target, stored, form).await?
+        && let Some(own) = identify::recover_interrupted(&baseline, stored, form).await?
     {
         (state.unreported, baseline.applied) = (Some(own.clone()), Some(own));
     }
     let (mut latest, mut spec_at, mut contract) = (None, None, ContractMatch::default());
     if let Some(stored) = &stored {
-        let located = locate(&baseline, target, stored, form.as_ref(), state).await?;
+        let located = locate(&baseline, stored, form.as_ref(), state).await?;
         if !located.latest.is_spec() {
-            baseline.applied = identify::recover_applied(&baseline, target, stored.version, located.older.spec).await?;
+            baseline.applied = identify::recover_applied(&baseline, stored.version, located.older.spec).await?;
         }
         // Another contract does not make the text of an older version new.
         let is_stale = baseline.applied.is_none() && !located.has_schema && !observed.settings.is_replica;
@@ -64,15 +63,15 @@ pub async fn read(
         state.judged = None;
     }
     let is_new_text = !is_spec && spec_at.is_none();
-    let applied_is_there = is_spec || applied_is_there(&baseline, target, stored.as_ref(), spec_at).await?;
+    let applied_is_there = is_spec || applied_is_there(&baseline, stored.as_ref(), spec_at).await?;
     // The registry may have restarted since the session began.
     if !is_spec {
-        trust::check_ready(connection).await?;
+        data_loss::check_ready(connection).await?;
     }
     let has_other_id =
         |(applied, latest): (&Applied, &Stored)| latest.version <= applied.version && latest.id != applied.id;
     if !applied_is_there || baseline.applied.as_ref().zip(stored.as_ref()).is_some_and(has_other_id) {
-        trust::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
+        data_loss::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
     }
     // A first version has no other obstacle, so the register request can report a read-only mode itself.
     let needs_mode = was_read_only || (!is_spec && (latest.is_some() || connection.management == Management::Observe));
@@ -83,7 +82,7 @@ pub async fn read(
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
     let review =
         match stored.as_ref().filter(|_| is_ignored || (is_new_text && observed.spec.adoption == Adoption::IfLatest)) {
-            Some(stored) => review(&baseline, target, stored, &contract.difference, is_ignored).await?,
+            Some(stored) => review(&baseline, stored, &contract.difference, is_ignored).await?,
             None => Review::default(),
         };
     let has_references = !target.references.is_empty() || latest.as_ref().is_some_and(|latest| latest.refers);
@@ -145,7 +144,7 @@ fn own_write(observed: &Observed, snapshot: &SubjectSnapshot, state: &mut Schema
 }
 
 /// Finds undefined names in a new text. Some registries accept them, but no client could use such a version.
-async fn undefined(latest: Option<&Latest>, target: &Target) -> Result<Option<String>, RegistryFailure> {
+async fn undefined(latest: Option<&Latest>, target: &Target) -> Result<Option<String>> {
     let referring = latest.filter(|latest| latest.refers && target.references.is_empty());
     if referring.is_none() && target.session.verdict == VerdictChoice::Registry {
         return Ok(None);
@@ -169,19 +168,20 @@ struct Located {
 /// Compares the spec with the latest version. If they differ, also searches the older ones.
 async fn locate(
     baseline: &Baseline<'_>,
-    target: &Target,
     stored: &Stored,
     form: Option<&CanonicalForm>,
     state: &mut SchemaState,
-) -> Result<Located, RegistryFailure> {
+) -> Result<Located> {
+    let target = baseline.target;
     let stored_as =
         form.map(CanonicalForm::fingerprint).filter(|it| baseline.observed.spec.fingerprint.as_ref() != Ok(it));
-    let was_registered = was_registered_as(baseline, stored, stored_as.as_ref());
+    let was_registered =
+        was_registered_as(baseline.applied.as_ref().filter(|_| !baseline.is_pending()), stored, stored_as.as_ref());
     let has_schema = match form {
         Some(form) => equality::is_same_schema(target, &target.form, form, stored).await?,
         None => false,
     };
-    let contract = equality::compare_contract(baseline, target, stored.version).await?;
+    let contract = equality::compare_contract(baseline, stored.version).await?;
     let is_known = has_schema || was_registered || target.has_planned_reference();
     let looked_up = if is_known { None } else { target.lookup(&target.references).await? };
     let is_taken_for_schema = has_schema || (looked_up == Some(stored.version) && may_be_taken_for(target, stored));
@@ -206,11 +206,11 @@ async fn locate(
     let mut found = Found { spec: None, schema: looked_up.filter(|version| *version != stored.version) };
     // The lookup ignores the contract.
     if let Some(version) = found.schema {
-        let contract = equality::compare_contract(baseline, target, version).await?;
+        let contract = equality::compare_contract(baseline, version).await?;
         found.spec = (contract.holds() || contract.lacks_only_rules()).then_some(version);
     }
     if found.spec.is_none() && (baseline.is_pending() || baseline.observed.provenance.is_restored) {
-        let Found { spec, schema } = identify::find_in_history(baseline, target, stored, state).await?;
+        let Found { spec, schema } = identify::find_in_history(baseline, stored, state).await?;
         found = Found { spec, schema: schema.or(found.schema) };
     }
     Ok(Located { latest, has_schema: is_taken_for_schema, contract, older: found })
@@ -224,7 +224,7 @@ fn may_be_taken_for(target: &Target, stored: &Stored) -> bool {
 }
 
 /// The effective level; None if the account may not read it.
-pub async fn level(target: &Target) -> Result<Option<LevelInForce>, RegistryFailure> {
+pub async fn level(target: &Target) -> Result<Option<LevelInForce>> {
     match target.session.connection.level(&target.subject, &target.session.server.global).await {
         Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
         result => result,
@@ -233,8 +233,7 @@ pub async fn level(target: &Target) -> Result<Option<LevelInForce>, RegistryFail
 
 /// Whether an earlier register call returned this version for the spec. Compares the text too, because a wiped registry
 /// reuses ids.
-fn was_registered_as(baseline: &Baseline<'_>, latest: &Stored, stored_as: Option<&Fingerprint>) -> bool {
-    let applied = baseline.applied.as_ref().filter(|_| !baseline.is_pending());
+fn was_registered_as(applied: Option<&Applied>, latest: &Stored, stored_as: Option<&Fingerprint>) -> bool {
     applied.is_some_and(|applied| {
         (applied.version, applied.id) == (latest.version, latest.id)
             && stored_as.is_some()
@@ -243,12 +242,8 @@ fn was_registered_as(baseline: &Baseline<'_>, latest: &Stored, stored_as: Option
 }
 
 /// Whether the last applied version still exists with the same content. Called if the latest version is not the spec.
-async fn applied_is_there(
-    baseline: &Baseline<'_>,
-    target: &Target,
-    latest: Option<&Stored>,
-    spec_at: Option<Version>,
-) -> Result<bool, RegistryFailure> {
+async fn applied_is_there(baseline: &Baseline<'_>, latest: Option<&Stored>, spec_at: Option<Version>) -> Result<bool> {
+    let target = baseline.target;
     let Some(applied) = &baseline.applied else { return Ok(true) };
     let Some(latest) = latest else { return Ok(false) };
     if latest.version <= applied.version {
@@ -301,16 +296,10 @@ mod tests {
                     id: SchemaId(7),
                     stored: applied.cloned(),
                 };
-                let observed = crate::reconcile::schema::state::tests::seen_with(spec.clone(), Some(applied));
-                was_registered_as(
-                    &Baseline { applied: observed.last_applied.clone(), observed: &observed },
-                    &latest,
-                    stored_as,
-                )
+                was_registered_as(Some(&applied).filter(|it| it.fingerprint == *spec), &latest, stored_as)
             };
         assert!(is_taken(&int, Some(&long), stored(2, 7), Some(&long)));
         assert!(!is_taken(&int, None, stored(2, 7), Some(&long)), "it was never taken for it");
-        assert!(!is_taken(&string, Some(&long), stored(2, 7), Some(&long)), "another spec");
         assert!(!is_taken(&int, Some(&long), stored(3, 7), Some(&long)), "another version");
         assert!(!is_taken(&int, Some(&long), stored(2, 8), Some(&long)), "another id");
         assert!(!is_taken(&int, Some(&long), stored(2, 7), Some(&string)), "another text, as after a wipe");

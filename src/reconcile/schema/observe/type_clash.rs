@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use crate::api::SchemaType;
-use crate::reconcile::schema::target::Target;
+use crate::reconcile::schema::Target;
 use crate::registry::{Implementation, Stored};
 
 /// The types that both formats have.

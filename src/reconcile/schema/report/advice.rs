@@ -6,11 +6,10 @@ use super::external::ignored_change;
 use super::verdicts::disagreement;
 use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
 use crate::compat::advice::{Code, pinned_reference};
-use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
-use crate::reconcile::schema::decision::{InSync, Plan};
-use crate::reconcile::schema::observed::{Declarer, Observed};
+use crate::reconcile::one_line;
+use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
 use crate::schema::Version;
 

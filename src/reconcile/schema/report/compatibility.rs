@@ -2,10 +2,9 @@
 
 use super::verdicts::{by_engine, explained, findings, incompatible};
 use crate::api::{CompatibilityStatus, LevelVerdict, LevelVerdicts, ViolationStatus};
-use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::versions;
-use crate::reconcile::schema::decision::{Plan, Refused};
-use crate::reconcile::schema::observed::{Declarer, Explained, Observed};
+use crate::reconcile::one_line;
+use crate::reconcile::schema::{Declarer, Explained, Observed, Plan, Refused};
 use crate::schema::Version;
 
 /// How many violations are listed; the summary counts them all.

@@ -2,9 +2,9 @@
 
 use super::names::Names;
 use crate::compat::diff::listed;
+use crate::reconcile::schema::Observed;
 use crate::reconcile::schema::contract::{Difference, Entry};
 use crate::reconcile::schema::decision::RevertHindrance;
-use crate::reconcile::schema::observed::Observed;
 use crate::schema::Version;
 
 pub fn not_adopted(observed: &Observed, Names { subject, latest, .. }: &Names) -> String {

@@ -4,12 +4,11 @@ use super::external;
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
 use crate::api::{Level, Reason, SchemaType};
-use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::{
     paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
 };
-use crate::reconcile::schema::decision::{Blocked, Change, InSync, Plan, Refused, Step, Wait};
-use crate::reconcile::schema::observed::Observed;
+use crate::reconcile::one_line;
+use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
 
 const OBSERVE: &str = "management is Observe, nothing was written";
 

@@ -1,6 +1,6 @@
 //! The names that a Schema's messages use. Each is empty where it is unknown.
 
-use crate::reconcile::schema::observed::Observed;
+use crate::reconcile::schema::Observed;
 
 pub struct Names {
     /// Quoted, like the subject.

@@ -8,10 +8,9 @@ use crate::api::{
     CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus, condition,
     find_condition,
 };
-use crate::reconcile::common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
-use crate::reconcile::schema::decision::{Blocked, InSync, Plan, Refused, Wait};
-use crate::reconcile::schema::observed::{Applied, Observed, Provenance, RegistryView};
-use crate::reconcile::timeouts::MISSING_REGISTRY_GRACE;
+use crate::reconcile::schema::observed::Provenance;
+use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
+use crate::reconcile::{MISSING_REGISTRY_GRACE, Progress, Truth, Verdict, conditions, frozen, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// The CRD's limit for `status.plan`.

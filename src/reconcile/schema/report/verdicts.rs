@@ -2,10 +2,9 @@
 
 use super::names::Names;
 use crate::api::Level;
-use crate::reconcile::common::conditions::one_line;
 use crate::reconcile::common::messages::versions;
-use crate::reconcile::schema::decision::{InSync, Plan, Refused};
-use crate::reconcile::schema::observed::{EngineAnswer, Explained, Observed};
+use crate::reconcile::one_line;
+use crate::reconcile::schema::{EngineAnswer, Explained, InSync, Observed, Plan, Refused};
 use crate::registry::{Rejection, Violation};
 use crate::schema::Version;
 

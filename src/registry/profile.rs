@@ -1,10 +1,11 @@
 //! Chooses the engine's profile from the registry's product and release. Pure.
 
+use super::server_info::Implementation;
+use super::server_info::Release;
 use crate::api::VerdictChoice;
 use crate::compat::model::profile::{
     APICURIO_3, CONFLUENT_7_9, CONFLUENT_8_3, CONFLUENT_NEXT, KARAPACE_6, Profile, REDPANDA_25,
 };
-use crate::registry::Implementation;
 
 /// The profile for a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +27,7 @@ impl Chosen {
 }
 
 pub fn choose(implementation: Implementation, version: Option<&str>) -> Chosen {
-    let release = version.and_then(release);
+    let release = version.and_then(Release::parse).map(|Release(major, minor, patch)| (major, minor, patch));
     match implementation {
         Implementation::Confluent => confluent(release),
         // Measured on Karapace 6.2.0 and Apicurio 3.3.3. Apicurio 3.0 parses more leniently, but compares alike.
@@ -50,13 +51,6 @@ fn confluent(release: Option<(u32, u32, u32)>) -> Chosen {
         None => (&CONFLUENT_8_3, false),
     };
     Chosen { profile, is_known }
-}
-
-/// Parses a release number: `8.3.1-ccs` is (8, 3, 1).
-fn release(version: &str) -> Option<(u32, u32, u32)> {
-    let numbers = version.split(|c: char| !c.is_ascii_digit()).map(|part| part.parse().ok());
-    let mut numbers = numbers.chain(std::iter::repeat(Some(0)));
-    Some((numbers.next()??, numbers.next()?.unwrap_or(0), numbers.next()?.unwrap_or(0)))
 }
 
 #[cfg(test)]

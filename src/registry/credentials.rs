@@ -7,10 +7,10 @@ use base64::prelude::BASE64_STANDARD;
 use http::header::{AUTHORIZATION, HeaderName, HeaderValue};
 use url::Url;
 
+use super::auth::Credentials;
+use super::oauth::ClientCredentials;
+use super::tls::{self, PemError};
 use crate::api::{BasicAuth, CREDENTIALS_LABEL, DataKind, Header, OAuth2, SchemaRegistrySpec, Tls};
-use crate::registry::auth::Credentials;
-use crate::registry::oauth::ClientCredentials;
-use crate::registry::tls::{self, PemError};
 
 /// Headers that frame the request.
 const RESERVED_HEADERS: [&str; 6] =
