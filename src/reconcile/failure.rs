@@ -8,7 +8,6 @@ pub type Result<T, E = RegistryFailure> = std::result::Result<T, E>;
 /// A registry's failure, ready to be reported.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RegistryFailure {
-    /// The condition reason.
     pub reason: Reason,
     /// One line that names the registry and the error.
     pub message: String,

@@ -1,5 +1,7 @@
 //! Reconcile decisions over plain data. May use `api`, `schema` and `registry`, but no Kubernetes client.
 
+#![allow(missing_docs, reason = "only `one_shot` is public outside the hidden, released aliases")]
+
 pub mod cached;
 pub mod common;
 pub mod connection;

@@ -33,9 +33,7 @@ struct Entry<T> {
 /// The last failure to write a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failed {
-    /// The number of consecutive failures.
     pub times: u32,
-    /// The last error message.
     pub message: String,
     /// The time until the next retry.
     pub rest: Option<Duration>,

@@ -5,6 +5,7 @@ use serde::Serialize;
 use crate::api::Level;
 use crate::cli::output::bounded;
 use crate::cli::review::details::structural_diff;
+use crate::compat::assess::Versions;
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::finding::Finding;
@@ -46,7 +47,7 @@ impl Matrix {
         let all = history.parse_all(profile);
         let row = |reader: &Past| Row {
             number: reader.version.number(),
-            label: history.label(reader.version),
+            label: history.name(reader.version),
             cells: all.iter().map(|writer| cell(history, reader, writer, profile)).collect(),
         };
         let rows: Vec<_> = all.iter().map(row).collect();
@@ -92,7 +93,7 @@ fn cell(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> C
         let causes = all.into_iter().filter(|it| it.breaks && !it.is_duplicate()).take(MAX_DIFFERENCES);
         causes
             .map(|it| {
-                bounded(&formats::render_against(&it.with_coverage(Coverage::Unknown), direction, &history.label(old)))
+                bounded(&formats::render_against(&it.with_coverage(Coverage::Unknown), direction, &history.name(old)))
             })
             .collect()
     };

@@ -5,7 +5,6 @@ mod matrix;
 use std::path::{Path, PathBuf};
 
 use self::matrix::Matrix;
-
 use super::connect::RegistryFlags;
 use super::error::CliError;
 use super::input::catalog::Catalog;
@@ -14,6 +13,7 @@ use super::input::project::Project;
 use super::input::tree::{Selection, Tree};
 use super::review::baseline::Baseline;
 use super::{files, output, values};
+use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy, Profile};
 use crate::reconcile::history::{self, History};
 use crate::schema::{Reading, Subject};

@@ -6,6 +6,7 @@ use crate::cli::input::catalog::{Catalog, Resource};
 use crate::cli::input::pinpoint::{self, Location};
 use crate::cli::report::model::{Action, Diagnostic, Entry, Severity};
 use crate::compat::advice::Code;
+use crate::compat::assess::Versions;
 use crate::compat::diff::Content;
 use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
@@ -110,7 +111,7 @@ impl Details<'_> {
             .stored(version.or(work.history.numbers().pop())?)
             .filter(|it| it.schema_type == SchemaType::Avro)?;
         let old =
-            Party::new(&work.history.label(old.version), &old.text, &borrowed(work.history.references(old.version)));
+            Party::new(&work.history.name(old.version), &old.text, &borrowed(work.history.references(old.version)));
         Some((old, Party::new("this schema", &work.text, &borrowed(&work.references))))
     }
 }

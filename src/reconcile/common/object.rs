@@ -7,9 +7,7 @@ use crate::api::{PAUSED_ANNOTATION, RegistryKind, RegistryRef};
 /// A resource: namespace and name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct ObjectKey {
-    /// Its namespace.
     pub namespace: String,
-    /// Its name.
     pub name: String,
 }
 

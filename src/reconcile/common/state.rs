@@ -31,7 +31,6 @@ pub struct ObjectState<M> {
     pub missed_since: Option<Instant>,
     /// When this process first tried to carry out the deletion policy.
     pub deleting_since: Option<Instant>,
-    /// The kind-specific state.
     pub own: M,
 }
 

@@ -13,6 +13,7 @@ use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{
     Claim, Connection, Env, Managed, ObjectState, RegistryFailure, Result, RunMode, Writer, key_of,
 };
+use crate::registry::profile::{Chosen, choose};
 use crate::registry::{Permit, Priority, ServerInfo};
 use crate::schema::Subject;
 
@@ -39,6 +40,10 @@ impl Session {
 
     pub fn registry_id(&self) -> RegistryId {
         self.env.registry_id(&self.connection.resource)
+    }
+
+    pub fn profile(&self) -> Chosen {
+        choose(self.server.implementation, self.server.version.as_deref())
     }
 
     pub async fn lock(&self, subject: &Subject) -> SubjectGuard {

@@ -9,6 +9,7 @@ use fetch::version_of;
 use references::{Named, borrowed};
 
 use super::{Connection, Result, Session};
+use crate::compat::assess::Versions;
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
@@ -203,11 +204,6 @@ impl History {
         History { policy, labels, versions }
     }
 
-    /// A version's name in messages.
-    pub(crate) fn label(&self, version: Version) -> String {
-        self.labels.get(&version).cloned().unwrap_or_else(|| format!("version {version}"))
-    }
-
     /// The direct and indirect references of a version.
     pub(crate) fn references(&self, version: Version) -> &[Named] {
         self.versions.iter().filter(|it| it.0 == version).flat_map(|it| &it.1).next().map_or(&[], |it| &it.references)
@@ -236,15 +232,6 @@ impl History {
         self.versions.iter().map(|(version, resolved)| (*version, id(resolved))).collect()
     }
 
-    pub fn numbers(&self) -> Vec<Version> {
-        self.versions.iter().map(|(version, _)| *version).collect()
-    }
-
-    /// The text of a version, where it was read.
-    pub fn text(&self, version: Version) -> Option<&str> {
-        self.stored(version).map(|stored| &*stored.text)
-    }
-
     /// The names among `references` that have another text in the newest version.
     pub fn changed_references<'a>(&self, references: &'a [Named]) -> Vec<&'a str> {
         let Some((_, Ok(newest))) = self.versions.last() else { return Vec::new() };
@@ -260,13 +247,6 @@ impl History {
         resolved.as_ref().ok().map(|resolved| &resolved.stored)
     }
 
-    /// Parses one version on demand, which bounds memory.
-    pub fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
-        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
-        let resolved = resolved.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
-        Some(Past { version, schema: resolved.and_then(|resolved| resolved.read(profile)) })
-    }
-
     /// Parses the newest versions that fit the memory limit, oldest first.
     pub fn parse_all(&self, profile: &Profile) -> Vec<Past> {
         let mut room = MAX_PARSED_BYTES;
@@ -280,6 +260,27 @@ impl History {
             });
         }
         newest_first.into_iter().rev().flatten().collect()
+    }
+}
+
+impl Versions for History {
+    fn numbers(&self) -> Vec<Version> {
+        self.versions.iter().map(|(version, _)| *version).collect()
+    }
+
+    fn text(&self, version: Version) -> Option<&str> {
+        self.stored(version).map(|stored| &*stored.text)
+    }
+
+    /// Parses one version on demand, which bounds memory.
+    fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
+        let (_, resolved) = self.versions.iter().find(|(number, _)| *number == version)?;
+        let resolved = resolved.as_ref().map_err(|why| Unreadable::Unsupported(why.clone()));
+        Some(Past { version, schema: resolved.and_then(|resolved| resolved.read(profile)) })
+    }
+
+    fn name(&self, version: Version) -> String {
+        self.labels.get(&version).cloned().unwrap_or_else(|| format!("version {version}"))
     }
 }
 

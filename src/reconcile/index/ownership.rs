@@ -14,7 +14,6 @@ use crate::schema::Subject;
 /// A resource's claim on a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Claimant {
-    /// The resource.
     pub object: ObjectKey,
     /// The registry resource that it names.
     pub registry: ObjectKey,
@@ -29,9 +28,7 @@ pub struct Claimant {
 /// Whether a resource owns its subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Claim {
-    /// It owns its subject.
     Owner,
-    /// Another resource owns it.
     Conflict {
         /// The owner's name, which is hidden if it is in another namespace.
         owner: String,

@@ -10,7 +10,6 @@ use crate::schema::Version;
 /// The decision for one Schema.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Plan {
-    /// The resource is paused.
     Paused,
     /// Leave the status unchanged. The registry resource reports any outage.
     Keep,
@@ -30,7 +29,6 @@ pub enum Plan {
     RecordOverride,
     /// Register an incompatible change under `spec.override`.
     Override(Change),
-    /// Retry later.
     Wait(Wait),
     /// The candidate is rejected.
     Refused(Refused),
@@ -56,16 +54,13 @@ pub enum Step {
     Judge(Change),
     /// Call the registry's compatibility endpoint.
     Check(Change),
-    /// Register the spec.
     Register(Change),
 }
 
 /// The kind of change to a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// The first version of the subject.
     First,
-    /// A further version.
     Next,
     /// An older version is made the latest again.
     Rollback(Version),
@@ -73,12 +68,10 @@ pub enum Change {
     Revert(Version),
 }
 
-/// The cause of a wait.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Wait {
     /// The registry resource does not exist yet.
     RegistryNotFound,
-    /// The registry is unavailable.
     RegistryAway(RegistryFailure),
     /// A write of the level, or its read-back.
     Level(RegistryFailure),
@@ -94,12 +87,10 @@ pub enum Wait {
     Config,
     /// The spec or level has just changed, and the rest of the same apply may follow.
     Grace {
-        /// The remaining grace period.
         left: Duration,
     },
     /// The registry returned an error for the candidate; a retry is scheduled.
     RegistryFailed {
-        /// The registry's message.
         message: String,
     },
 }
@@ -109,14 +100,11 @@ pub enum Wait {
 pub enum Refused {
     /// It violates the effective level.
     Incompatible {
-        /// The registry's reasons.
         refusal: Rejection,
-        /// The versions that it was compared with.
         compared: Vec<Version>,
     },
     /// The registry would accept it, but the engine finds a violation.
     ByEngine,
-    /// The subject name is invalid.
     Subject(String),
     /// The text does not parse.
     Text(String),
@@ -133,12 +121,10 @@ pub enum Refused {
 /// Why a user has to act.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Blocked {
-    /// Another resource owns the subject.
+    /// Another resource owns the subject. Its name is hidden if it is in another namespace.
     Conflict {
-        /// The owner's name, which is hidden if it is in another namespace.
         owner: String,
     },
-    /// The registry resource does not exist.
     RegistryNotFound,
     /// The registry returned a permanent error.
     RegistryTrouble(RegistryFailure),
@@ -146,47 +132,36 @@ pub enum Blocked {
     Input(InputError),
     /// The version last applied is gone.
     VersionMissing {
-        /// That version.
         applied: Version,
     },
     /// Another client registered a newer version.
     Drifted {
-        /// The newer version.
         latest: Version,
-        /// Why it is not reverted.
         revert: RevertHindrance,
     },
-    /// The spec is an older version.
+    /// The spec is the older version `spec_at`.
     NotLatest {
-        /// That version.
         spec_at: Version,
-        /// The latest.
         latest: Version,
-        /// Whether the registry could make it the latest.
         can_make_latest: bool,
     },
     /// The subject has versions that this resource did not register.
     NotAdopted {
-        /// The latest.
         latest: Version,
     },
     /// The change would undo part of an external version.
     OverwritesForeign {
-        /// The latest.
         latest: Version,
     },
     /// The registry does not enforce the declared level, and the engine cannot check the change.
     LevelNotHeld {
-        /// The declared level.
         demanded: Level,
     },
-    /// The mode forbids writes.
     ReadOnly(String),
     /// Requests with this candidate repeatedly time out.
     TimesOut,
     /// The registry repeatedly returns an error for this candidate.
     RegistryFails {
-        /// The registry's message.
         message: String,
     },
 }
@@ -220,7 +195,6 @@ impl Change {
 }
 
 impl Blocked {
-    /// The condition reason.
     pub fn reason(&self) -> Reason {
         match self {
             Blocked::Conflict { .. } => Reason::SubjectConflict,

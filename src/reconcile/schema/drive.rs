@@ -10,8 +10,7 @@ use super::plan::plan;
 use super::report::status;
 use super::state::Journal;
 use super::{
-    Change, Evaluation, InSync, Observed, Plan, SchemaState, Step, Target, Update, dependents, evaluate, overrides,
-    timeouts,
+    Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, dependents, evaluate, overrides, timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::shared_check::SharedCheck;
@@ -108,8 +107,7 @@ async fn review(
     if let Plan::InSync(why) = plan {
         state.has_pending_edit = false;
         if *why != InSync::Superseded {
-            updates
-                .extend(evaluate_in_sync(observed, before, target, state).await.map(|it| Update::Evaluation(it, None)));
+            updates.extend(evaluate_in_sync(observed, before, target, state).await);
         }
         if registered.is_some() {
             updates.extend(normalize::observe(observed, target, false).await);
@@ -129,7 +127,7 @@ async fn evaluate_in_sync(
     before: &SchemaStatus,
     target: &Target,
     state: &mut SchemaState,
-) -> Option<Evaluation> {
+) -> Option<Update> {
     let (latest, previous) = (observed.latest()?.version, before.compatibility.as_ref());
     let is_reported = before.observed_generation == Some(observed.generation)
         && status::has_applied(before, observed)
@@ -141,7 +139,7 @@ async fn evaluate_in_sync(
     if observed.judged.is_some() || (is_reported && is_same) {
         return None;
     }
-    evaluate::evaluate_latest(observed, target, state, latest).await.ok()
+    evaluate::evaluate_latest(observed, target, state).await.ok()
 }
 
 /// The number that a pending change is expected to get.

@@ -1,7 +1,8 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
 use super::state::EvaluationKey;
-use super::{Declarer, EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
+use super::update::Update;
+use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
 use crate::api::{Level, LevelVerdict, LevelVerdicts, SchemaType};
 use crate::compat::advice::{self, Code};
 use crate::compat::assess::{Assessed, Detail, Request, Versions, assess};
@@ -9,11 +10,9 @@ use crate::compat::formats::{self, Unreadable};
 use crate::compat::hint::model::{Candidate, Terms};
 use crate::compat::model::levels::{Violation, compared};
 use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3, Profile};
-use crate::compat::verdicts::Past;
 use crate::reconcile::Result;
+use crate::reconcile::history::History;
 use crate::reconcile::history::references::{Named, borrowed};
-use crate::reconcile::history::{self, History};
-use crate::registry::profile::choose;
 use crate::registry::{Implementation, Stored};
 use crate::schema::json::recursion::is_recursive_in_newer_draft;
 use crate::schema::{Reading, Version, is_plainly_another_type, json};
@@ -24,82 +23,54 @@ const MAX_HINTS: usize = 20;
 /// Advice that applies under any registry's rules.
 const ABOUT_DATA: [Code; 4] = [Code::RenameWithoutAlias, Code::FullNameChanged, Code::EnumGrew, Code::InvalidElsewhere];
 
+/// The level of one comparison, and whether only the operator enforces it.
+type Demand = (Level, bool);
+
 /// Evaluates the declared levels that the registry does not enforce, up to the first that fails; then the registry's.
-/// Also returns the one that fails.
-pub async fn evaluate(
-    observed: &Observed,
-    target: &Target,
-    state: &mut SchemaState,
-) -> Result<(Evaluation, Option<(Level, Declarer)>)> {
+pub async fn evaluate(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
     let enforced = observed.known_level().unwrap_or(Level::None);
-    for required in observed.settings.required.iter().filter(|(level, _)| !enforced.implies(*level)) {
-        let evaluation = evaluate_at((required.0, true), observed, target, state).await?;
+    for (level, declarer) in observed.settings.levels.required.iter().filter(|it| !enforced.implies(it.0)).cloned() {
+        let evaluation = cached((level, true), observed, target, state).await?;
         if evaluation.answer != EngineAnswer::Compatible {
-            return Ok((evaluation, Some(required.clone())));
+            return Ok(Update::Evaluation(evaluation, Some((level, declarer))));
         }
     }
-    Ok((evaluate_at((level(observed), false), observed, target, state).await?, None))
-}
-
-/// `is_required` says that the level is one that only the operator enforces.
-async fn evaluate_at(
-    (level, is_required): (Level, bool),
-    observed: &Observed,
-    target: &Target,
-    state: &mut SchemaState,
-) -> Result<Evaluation> {
-    let history = history::read(&target.session, &target.subject, target.selection(), &mut state.texts).await?;
-    let cache_key = EvaluationKey {
-        candidate: observed.spec.fingerprint.as_ref().ok().cloned(),
-        history: history.key(),
-        level,
-        policy: history.policy,
-        is_required,
-        profile: profile(target).name,
-    };
-    // A rejected change is reconciled on every drift tick, so its result is cached.
-    if let Some((asked, evaluation)) = &state.judged
-        && *asked == cache_key
-    {
-        return Ok(evaluation.clone());
-    }
-    let evaluation = compare((level, is_required), observed, target, history, Reading::New).await?;
-    state.judged = Some((cache_key, evaluation.clone()));
-    Ok(evaluation)
-}
-
-fn level(observed: &Observed) -> Level {
-    observed.judged_level().unwrap_or(Level::None)
-}
-
-fn profile(target: &Target) -> &'static Profile {
-    let server = &target.session.server;
-    choose(server.implementation, server.version.as_deref()).profile
+    Ok(Update::Evaluation(cached(effective(observed), observed, target, state).await?, None))
 }
 
 /// Evaluates the latest version, which is the spec, against its predecessors.
-pub async fn evaluate_latest(
-    observed: &Observed,
-    target: &Target,
-    state: &mut SchemaState,
-    latest: Version,
-) -> Result<Evaluation> {
-    let history = if latest == Version::FIRST {
-        History::default()
-    } else {
-        history::read(&target.session, &target.subject, target.selection(), &mut state.texts).await?.before(latest)
+pub async fn evaluate_latest(observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Update> {
+    let history = match observed.latest().map(|it| it.version).filter(|it| *it != Version::FIRST) {
+        Some(latest) => target.history(&mut state.texts).await?.before(latest),
+        None => History::default(),
     };
     state.texts.forget();
-    compare((level(observed), false), observed, target, history, Reading::Stored).await
+    Ok(Update::Evaluation(compare(effective(observed), observed, target, history).await?, None))
 }
 
-async fn compare(
-    (level, is_required): (Level, bool),
-    observed: &Observed,
-    target: &Target,
-    history: History,
-    reading: Reading,
-) -> Result<Evaluation> {
+fn effective(observed: &Observed) -> Demand {
+    (observed.judged_level().unwrap_or(Level::None), false)
+}
+
+/// A rejected change is reconciled on every drift tick, so its result is cached.
+async fn cached(demand: Demand, observed: &Observed, target: &Target, state: &mut SchemaState) -> Result<Evaluation> {
+    let history = target.history(&mut state.texts).await?;
+    let (candidate, profile) = (observed.spec.fingerprint.clone().ok(), profile(target).name);
+    let key = EvaluationKey { candidate, history: history.key(), demand, policy: history.policy, profile };
+    let evaluation = match state.judged.take().filter(|(known, _)| *known == key) {
+        Some((_, known)) => known,
+        None => compare(demand, observed, target, history).await?,
+    };
+    Ok(state.judged.insert((key, evaluation)).1.clone())
+}
+
+fn profile(target: &Target) -> &'static Profile {
+    target.session.profile().profile
+}
+
+async fn compare(demand: Demand, observed: &Observed, target: &Target, history: History) -> Result<Evaluation> {
+    let (level, is_required) = demand;
+    let reading = if observed.latest().is_some_and(|it| it.is_spec()) { Reading::Stored } else { Reading::New };
     let Ok(references) = target.referenced().await? else { return Ok(unknown()) };
     let changed = history.changed_references(&references);
     let has_same_text = observed.latest().is_some_and(|latest| latest.has_same_text);
@@ -193,24 +164,6 @@ pub struct Work {
     pub level: Level,
     pub profile: &'static Profile,
     pub is_key: bool,
-}
-
-impl Versions for History {
-    fn numbers(&self) -> Vec<Version> {
-        History::numbers(self)
-    }
-
-    fn text(&self, version: Version) -> Option<&str> {
-        History::text(self, version)
-    }
-
-    fn parse(&self, version: Version, profile: &Profile) -> Option<Past> {
-        History::parse(self, version, profile)
-    }
-
-    fn name(&self, version: Version) -> String {
-        self.label(version)
-    }
 }
 
 impl Work {

@@ -23,15 +23,11 @@ pub use crate::compat::verdicts::Answer as EngineAnswer;
 /// Everything that the planner may use.
 #[derive(Clone, Debug)]
 pub struct Observed {
-    /// The observed generation of the resource.
     pub generation: i64,
-    /// The time of the reconcile.
     pub now: Time,
     /// The paused object, if any: this resource or its registry resource.
     pub paused_by: Option<String>,
-    /// Whether this resource owns the subject.
     pub claim: Claim,
-    /// The desired state.
     pub spec: Spec,
     /// The version that the resource last registered or adopted.
     pub last_applied: Option<Applied>,
@@ -39,13 +35,10 @@ pub struct Observed {
     pub unsettled_before: bool,
     /// The times of reverts within the last hour.
     pub reverts: Vec<Time>,
-    /// The name of the registry resource.
     pub registry_name: String,
-    /// The result of reading the registry.
     pub registry: RegistryView,
     /// The time left for a stricter level of the same apply to arrive.
     pub may_be_tightened: Option<Duration>,
-    /// The state of the subject's SubjectConfig.
     pub config: ConfigView,
     /// The error for an undefined name in a spec that is not registered yet.
     pub undefined: Option<String>,
@@ -69,7 +62,6 @@ pub struct Observed {
     pub failed: Option<Failed>,
     /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Evaluation>,
-    /// The entries of `spec.acknowledge`.
     pub acknowledged: Vec<Acknowledgement>,
 }
 
@@ -116,19 +108,9 @@ pub struct ContractState {
 /// The declared levels and settings of a Schema's subject, and their state in the registry.
 #[derive(Clone, Debug, Default)]
 pub struct SettingsState {
-    /// The resource that sets the subject's level.
-    pub(crate) owner: Option<Declarer>,
-    /// Declared levels that the registry does not enforce. The operator does.
-    pub(crate) required: Vec<(Level, Declarer)>,
+    pub(crate) levels: Levels,
     /// The source of the required level that the change does not pass.
     pub(crate) required_by: Option<Declarer>,
-    /// `spec.compatibility`, if it has to be written.
-    pub(crate) level_due: Option<Level>,
-    /// The request that writes it.
-    pub(crate) level_step: Option<crate::reconcile::settings::goal::Step>,
-    /// Why it cannot be written.
-    pub(crate) level_error: Option<RegistryFailure>,
-    pub(crate) inheritance: Option<Inheritance>,
     /// Whether the latest version has to be registered again, normalized.
     pub(crate) normalize_due: bool,
     pub(crate) normalize_advice: Vec<AdviceStatus>,
@@ -145,6 +127,20 @@ pub struct SettingsState {
     /// Why a dry run cannot predict the registry's answer.
     pub(crate) caveat: Option<&'static str>,
     pub(crate) advice: Vec<AdviceStatus>,
+}
+
+/// The declared levels of a subject.
+#[derive(Clone, Debug, Default)]
+pub struct Levels {
+    /// The resource that sets the subject's level.
+    pub owner: Option<Declarer>,
+    /// Declared levels that the registry does not enforce. The operator does.
+    pub required: Vec<(Level, Declarer)>,
+    /// `spec.compatibility`, if it has to be written; the request that writes it; and why it cannot be written.
+    pub due: Option<Level>,
+    pub step: Option<crate::reconcile::settings::Step>,
+    pub error: Option<RegistryFailure>,
+    pub inheritance: Option<Inheritance>,
 }
 
 /// Where a level is declared.
@@ -211,9 +207,7 @@ pub struct Evaluation {
 pub struct Explained {
     /// The registry's name of the rule, where there is one.
     pub rule: Option<String>,
-    /// The location in the schema.
     pub path: Option<String>,
-    /// The version compared with.
     pub version: Option<Version>,
     /// The change and its consequence.
     pub message: String,
@@ -224,26 +218,19 @@ pub struct Explained {
 /// The desired state.
 #[derive(Clone, Debug)]
 pub struct Spec {
-    /// The subject.
     pub subject: Result<Subject, SubjectError>,
-    /// The format of the schema.
     pub schema_type: SchemaType,
     /// The fingerprint, or the parse error.
     pub fingerprint: Result<Fingerprint, TextError>,
-    /// The policy for existing versions.
     pub adoption: Adoption,
-    /// The policy for newer external versions.
     pub drift_policy: DriftPolicy,
 }
 
 /// The version that the resource last registered or adopted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// The fingerprint of the spec.
     pub fingerprint: Fingerprint,
-    /// Its version.
     pub version: Version,
-    /// Its id.
     pub id: SchemaId,
     /// The fingerprint of the text that the registry stored, if that differs.
     pub stored: Option<Fingerprint>,
@@ -256,12 +243,10 @@ pub enum RegistryView {
     NotLooked,
     /// The registry resource does not exist or may not be used.
     NotFound {
-        /// For how long it has been missing.
         missed_for: Duration,
     },
     /// The registry is unavailable or returned an error.
     Away(RegistryFailure),
-    /// The subject was read.
     Read(Box<SubjectSnapshot>),
 }
 
@@ -278,13 +263,11 @@ pub struct SubjectSnapshot {
     pub lags: bool,
     /// Whether the last applied version still exists with the same content.
     pub applied_is_there: bool,
-    /// The effective level.
     pub level: LevelInForce,
     /// False if the account may not read the level. `level` is then a placeholder, and the registry decides alone.
     pub level_is_known: bool,
     /// Whether the registry's compatibility endpoint works for this candidate. Apicurio's fails on any reference.
     pub can_check: bool,
-    /// The effective mode.
     pub mode: Mode,
     /// Whether the registry can make an older version the latest.
     pub can_make_latest: bool,
@@ -301,11 +284,8 @@ pub struct SubjectSnapshot {
 /// The latest version of the subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Latest {
-    /// Its number.
     pub version: Version,
-    /// Its id.
     pub id: SchemaId,
-    /// Its format.
     pub schema_type: SchemaType,
     /// Whether it equals the spec.
     pub sameness: Sameness,
@@ -324,7 +304,6 @@ pub enum Sameness {
     Same,
     /// The canonical forms differ, but the registry treats them as one schema.
     SameToRegistry,
-    /// Another schema.
     Other,
 }
 
@@ -338,10 +317,7 @@ pub enum ConfigView {
     /// Its level was changed externally, and must be restored first.
     Overruled,
     /// Its level cannot be applied, so the registry would accept violations of it.
-    NotHeld {
-        /// The declared level.
-        demanded: Level,
-    },
+    NotHeld { demanded: Level },
 }
 
 /// A write that has not been read back.
@@ -360,27 +336,20 @@ pub enum Answer {
     WouldTake,
     /// It violates the effective level.
     Incompatible {
-        /// The registry's reasons.
         refusal: Rejection,
-        /// The versions that it was compared with.
         compared: Vec<Version>,
     },
     /// It does not parse.
     Invalid {
-        /// The registry's message.
         message: String,
     },
-    /// The mode forbids writes.
     ReadOnly {
-        /// The registry's message.
         message: String,
     },
     /// It is rejected at any level, for example for its size or name.
     Refused {
-        /// The registry's message.
         message: String,
     },
-    /// The request failed.
     Away(RegistryFailure),
 }
 

@@ -12,7 +12,6 @@ use crate::api::{Level, OverrideStatus, Reason, Schema, SchemaStatus};
 use crate::reconcile::common::deletion;
 use crate::reconcile::settings::{Decision, Goal, Task, Tracker, only_level};
 use crate::reconcile::{Env, RegistryFailure, Result, RunMode, Session, Writer, key_of};
-use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
 /// The record of an override that may have lowered the level.
@@ -43,7 +42,7 @@ pub async fn lower(
     if record.restore_level == Some(Level::None) {
         return Ok(false);
     }
-    let task = Task { session, scope: Scope::Subject(subject), goal: Goal::Declared(only_level(Level::None), None) };
+    let task = Task::of(session, subject, Goal::Declared(only_level(Level::None), None));
     let assessment = task.assess(tracker).await?;
     match &assessment.decision {
         Decision::Write(step) if task.apply(step, writer, tracker).await? => Ok(true),
@@ -62,7 +61,7 @@ pub async fn restore(
 ) -> Result<()> {
     if let Some(level) = record.restore_level.filter(|level| *level != Level::None) {
         let goal = Goal::Restored { level, was_inherited: record.inherited == Some(true) };
-        let (task, late_writes) = (Task { session, scope: Scope::Subject(subject), goal }, &session.env.late_writes);
+        let (task, late_writes) = (Task::of(session, subject, goal), &session.env.late_writes);
         let result = async {
             let assessment = task.assess(&mut state.settings).await?;
             // A node that lags does not show NONE yet.

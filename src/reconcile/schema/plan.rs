@@ -190,8 +190,8 @@ fn went_backwards(observed: &Observed) -> Option<Plan> {
 
 /// `spec.compatibility` is not the subject's level yet. A looser level waits for a SubjectConfig in the same apply.
 fn set_level(observed: &Observed) -> Option<Plan> {
-    let (level, reading) = (observed.settings.level_due?, observed.reading()?);
-    Some(match (&observed.settings.level_error, observed.may_be_tightened) {
+    let (level, reading) = (observed.settings.levels.due?, observed.reading()?);
+    Some(match (&observed.settings.levels.error, observed.may_be_tightened) {
         (Some(error), _) if error.passes => Plan::Wait(Wait::Level(error.clone())),
         (Some(error), _) => Plan::Blocked(Blocked::RegistryTrouble(error.clone())),
         _ if reading.management == Management::Observe => Plan::PlannedLevel(level),

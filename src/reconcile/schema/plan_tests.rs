@@ -365,7 +365,7 @@ fn recorded(observed: &mut Observed) {
 }
 
 fn level_due(level: Level) -> impl FnOnce(&mut Observed) {
-    move |observed| observed.settings.level_due = Some(level)
+    move |observed| observed.settings.levels.due = Some(level)
 }
 
 fn normalize_due(observed: &mut Observed) {
@@ -413,10 +413,10 @@ fn regressed(seconds: u64) -> impl FnOnce(&mut Observed) {
 #[case::looser_level_waits(in_sync().with(level_due(Level::None)).with(passes_some_levels), GRACE)]
 #[case::planned_level(in_sync().with(level_due(Level::Full)).observe_only(), Plan::PlannedLevel(Level::Full))]
 #[case::level_write_is_retried(
-    changed().with(level_due(Level::Full)).with(|it| it.settings.level_error = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
+    changed().with(level_due(Level::Full)).with(|it| it.settings.levels.error = Some(failure(true))), Plan::Wait(Wait::Level(failure(true)))
 )]
 #[case::level_cannot_be_written(
-    in_sync().with(level_due(Level::Full)).observe_only().with(|it| it.settings.level_error = Some(of_subject())),
+    in_sync().with(level_due(Level::Full)).observe_only().with(|it| it.settings.levels.error = Some(of_subject())),
     blocked(Blocked::RegistryTrouble(of_subject()))
 )]
 #[case::normalize(in_sync().with(normalize_due), Plan::Normalize)]

@@ -103,11 +103,9 @@ pub struct UnreadWrite {
     pub fingerprint: Fingerprint,
     /// The id in the response, if there was one.
     pub id: Option<SchemaId>,
-    /// The request's error.
     pub said: Option<String>,
     /// Whether that error was a timeout.
     pub(crate) timed_out: bool,
-    /// The intended change.
     pub change: Change,
     /// The time of the first read that did not return it.
     pub absent_since: Option<Instant>,
@@ -254,9 +252,8 @@ fn asked(observed: &Observed) -> Option<(Fingerprint, Level)> {
 pub struct EvaluationKey {
     pub(crate) candidate: Option<Fingerprint>,
     pub(crate) history: Vec<(Version, Option<SchemaId>)>,
-    pub(crate) level: Level,
+    pub(crate) demand: (Level, bool),
     pub(crate) policy: Policy,
-    pub(crate) is_required: bool,
     pub(crate) profile: &'static str,
 }
 

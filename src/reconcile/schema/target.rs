@@ -8,8 +8,8 @@ use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
-use crate::reconcile::history::Selection;
 use crate::reconcile::history::references::{self, Named, Unresolved};
+use crate::reconcile::history::{self, History, Selection, Texts};
 use crate::reconcile::{Result, Session};
 use crate::registry::contract::Contract;
 use crate::registry::settings::{Settings, next_property};
@@ -123,8 +123,10 @@ impl Target {
         self.references.iter().any(|it| it.id == PLANNED_ID.0)
     }
 
-    pub fn selection(&self) -> Selection<'_> {
-        Selection { metadata: self.contract.get("metadata"), planned: Some(&self.planned) }
+    /// The versions that the candidate is compared with.
+    pub async fn history(&self, texts: &mut Texts) -> Result<History> {
+        let selection = Selection { metadata: self.contract.get("metadata"), planned: Some(&self.planned) };
+        history::read(&self.session, &self.subject, selection, texts).await
     }
 
     pub fn submission(&self) -> Submission<'_> {

@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{SubjectSnapshot, Unread};
+use super::observed::{Levels, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
-use crate::reconcile::settings::{Inheritance, Step};
 use crate::reconcile::{Failed, InputError, NoSession, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource};
 use crate::schema::Fingerprint;
@@ -21,7 +20,8 @@ pub enum Update {
     /// A read failed, possibly the read-back of this write.
     Unavailable(RegistryFailure, Option<Unread>),
     Assumed(Assumed),
-    Levels(Box<Levels>),
+    /// The declared levels, the effective one if it is known, and the time left after its change.
+    Levels(Box<Levels>, ConfigView, Option<LevelInForce>, Option<Duration>),
     /// `spec.compatibility` could not be written or read back.
     LevelFailed(RegistryFailure),
     /// The advice on normalization, and whether a normalized version is due.
@@ -36,10 +36,7 @@ pub enum Update {
     /// A revert was sent.
     Reverted,
     /// An override was tried. It has failed, or its level may not be restored yet.
-    Overridden {
-        has_failed: bool,
-        restoring: Option<RegistryFailure>,
-    },
+    Overridden(bool, Option<RegistryFailure>),
     Dependents(Vec<BrokenDependent>),
 }
 
@@ -88,19 +85,6 @@ pub struct Assumed {
     pub changes_check: bool,
     pub engine_binds: bool,
     pub caveat: Option<&'static str>,
-}
-
-/// The declared levels, and their state in the registry.
-pub struct Levels {
-    /// The effective level, if it is known.
-    pub level: Option<LevelInForce>,
-    pub grace_left: Option<Duration>,
-    pub config: ConfigView,
-    pub owner: Option<Declarer>,
-    pub required: Vec<(Level, Declarer)>,
-    /// `spec.compatibility` if it has to be written, with the step or else the obstacle.
-    pub due: Option<(Level, Option<Step>, Option<RegistryFailure>)>,
-    pub inheritance: Option<Inheritance>,
 }
 
 impl Observed {
@@ -152,16 +136,11 @@ impl Observed {
                 reading.engine_binds |= assumed.engine_binds;
                 settings.caveat = assumed.caveat;
             }
-            (Update::Levels(levels), Some(reading)) => {
-                (reading.level_is_known, reading.level) =
-                    (levels.level.is_some(), levels.level.unwrap_or(reading.level));
-                self.grace_left = self.grace_left.max(levels.grace_left);
-                (self.config, settings.owner, settings.required) = (levels.config, levels.owner, levels.required);
-                (settings.level_due, settings.level_step, settings.level_error) =
-                    levels.due.map(|(level, step, error)| (Some(level), step, error)).unwrap_or_default();
-                settings.inheritance = levels.inheritance;
+            (Update::Levels(levels, config, level, grace_left), Some(reading)) => {
+                (reading.level_is_known, reading.level) = (level.is_some(), level.unwrap_or(reading.level));
+                (settings.levels, self.config, self.grace_left) = (*levels, config, self.grace_left.max(grace_left));
             }
-            (Update::LevelFailed(failure), _) => settings.level_error = Some(failure),
+            (Update::LevelFailed(failure), _) => settings.levels.error = Some(failure),
             (Update::Normalization(advice, is_due), _) => {
                 (settings.normalize_advice, settings.normalize_due) = (advice, is_due)
             }
@@ -176,7 +155,7 @@ impl Observed {
                 (self.failed, self.unread_write) = (failed, self.unread_write.take().filter(|_| has_unread));
             }
             (Update::Reverted, _) => self.reverts.push(self.now.clone()),
-            (Update::Overridden { has_failed, restoring }, _) => {
+            (Update::Overridden(has_failed, restoring), _) => {
                 (settings.override_failed, settings.restoring) = (has_failed, restoring);
                 // The engine's rejection is expected, and not a disagreement with the registry.
                 self.judged.iter_mut().for_each(|evaluation| evaluation.is_of_candidate = false);

@@ -11,6 +11,7 @@ use crate::reconcile::{
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
 use crate::registry::settings::Settings;
+use crate::schema::Subject;
 
 /// The most writes of one reconcile: a mode, and two to remove a config on Apicurio.
 pub const MAX_WRITES: usize = 3;
@@ -30,7 +31,11 @@ pub struct Assessment {
     pub decision: Decision,
 }
 
-impl Task<'_> {
+impl<'a> Task<'a> {
+    pub fn of(session: &'a Session, subject: &'a Subject, goal: Goal) -> Task<'a> {
+        Task { session, scope: Scope::Subject(subject), goal }
+    }
+
     /// Reads the scope and plans. This is also the read-back of earlier writes.
     pub async fn assess(&self, tracker: &mut Tracker) -> Result<Assessment> {
         let connection = &self.session.connection;

@@ -2,6 +2,7 @@
 
 use super::plan::{Observed, Plan};
 use crate::api::{AdviceStatus, HistoryStatus, HistoryViolation, Level, SubjectConfigStatus};
+use crate::compat::assess::Versions;
 use crate::compat::model::impact::Coverage;
 use crate::compat::model::levels::{Verdict, Violation};
 use crate::compat::model::profile::Profile;
@@ -10,7 +11,6 @@ use crate::compat::{advice, formats};
 use crate::reconcile::common::messages::{advice_status, versions};
 use crate::reconcile::history::{self, History, Texts};
 use crate::reconcile::{Session, one_line};
-use crate::registry::profile::choose;
 use crate::schema::Version;
 
 const MAX_LISTED: usize = 10;
@@ -46,8 +46,7 @@ pub async fn audit(observed: &Observed, plan: &Plan, before: &SubjectConfigStatu
     else {
         return Audit::NotRead;
     };
-    let server = &session.server;
-    let profile = choose(server.implementation, server.version.as_deref()).profile;
+    let profile = session.profile().profile;
     session.blocking(move || evaluate(&history, level, profile)).await.map_or(Audit::NotRead, Audit::Done)
 }
 

@@ -12,7 +12,7 @@ use crate::reconcile::settings::task::MAX_WRITES;
 use crate::reconcile::settings::{Step, Task};
 use crate::reconcile::{Claim, Env, NoSession, ObjectState, Result, Writer, newest, within_the_hour};
 use crate::registry::Priority;
-use crate::registry::admin::{Scope, Section};
+use crate::registry::admin::Section;
 
 /// The result of one reconcile, ready to be reported.
 pub struct Outcome {
@@ -62,7 +62,7 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
     let (state, mut copies, mut writes) = (&mut state.own, before.inherited_settings.clone(), 0);
     let (observed, plan) = loop {
         let goal = observe::goal(config, copies.clone(), before.compatibility.is_none() && writes == 0, env);
-        let task = Task { session: &session, scope: Scope::Subject(subject), goal };
+        let task = Task::of(&session, subject, goal);
         let snapshot = match observe::snapshot(&task, config, subject, &before, &mut state.settings).await {
             Ok(snapshot) => Ok(snapshot),
             Err(failure) => Err(NoSession::Unavailable(session.connection.classify(failure).await)),

@@ -7,7 +7,6 @@ use crate::api::{SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::settings::{Goal, Task, declared};
 use crate::reconcile::{Env, ObjectState};
-use crate::registry::admin::Scope;
 use crate::schema::Subject;
 
 /// Restores the inherited value of each setting that still has the declared one. Returns the event message.
@@ -26,7 +25,7 @@ pub async fn drive(
     };
     let (session, mut writer, _guard) = open_as_owner(env, config, &subject, state.deleting_since).await?;
     let goal = Goal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
-    let (task, state) = (Task { session: &session, scope: Scope::Subject(&subject), goal }, &mut state.own);
+    let (task, state) = (Task::of(&session, &subject, goal), &mut state.own);
     let assessment = task.assess(&mut state.settings).await?;
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
     let names = state.resetting.get_or_insert(names).clone();

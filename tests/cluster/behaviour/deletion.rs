@@ -25,7 +25,9 @@ async fn dependents_are_deleted_first(#[values("SoftDelete", "HardDelete")] poli
     let stage = Stage::new(&format!("delete-{}", policy.to_lowercase())).await;
     register_pair(&stage, policy).await;
     stage.kubectl("delete rschema orders --wait=false").await;
-    stage.until_message("Schema", "orders", &format!("referenced by {:?}", stage.subject("list"))).await;
+    stage
+        .until_message("Schema", "orders", &format!("referenced by version 1 of subject {:?}", stage.subject("list")))
+        .await;
     stage.delete("Schema", "list").await;
     stage.until_event("Schema", "orders", "Normal CleanedUp").await;
     stage.kubectl("wait --for=delete rschema/orders --timeout=90s").await;

@@ -25,9 +25,9 @@ impl Application<'_> {
     pub async fn apply(mut self, plan: &Plan) -> Vec<Update> {
         let (observed, target, mut updates) = (self.observed, self.target, Vec::new());
         let result = match *plan {
-            Plan::Act(Step::Judge(_)) => evaluate::evaluate(observed, target, self.state)
-                .await
-                .map(|(evaluation, required)| updates.push(Update::Evaluation(evaluation, required))),
+            Plan::Act(Step::Judge(_)) => {
+                evaluate::evaluate(observed, target, self.state).await.map(|it| updates.push(it))
+            }
             Plan::Act(Step::Check(change)) => self.check(change, &mut updates).await,
             Plan::Act(Step::Register(change)) => match self.register(change, &mut updates).await {
                 Ok(true) => return self.read_back(updates).await,
@@ -56,7 +56,7 @@ impl Application<'_> {
     /// Sends one write of `spec.compatibility`, and reads the levels again.
     async fn set_level(&mut self, level: Level) -> Update {
         let result = async {
-            if let Some(step) = &self.observed.settings.level_step {
+            if let Some(step) = &self.observed.settings.levels.step {
                 levels::task(self.target, level, None).apply(step, self.writer, &mut self.state.settings).await?;
             }
             levels::observe(self.schema, self.before, self.observed, self.target, self.state).await
@@ -82,7 +82,7 @@ impl Application<'_> {
         };
         let has_failed = updates.iter().any(is_rejection);
         self.state.override_failed = has_failed.then_some(self.observed.generation);
-        updates.insert(0, Update::Overridden { has_failed, restoring });
+        updates.insert(0, Update::Overridden(has_failed, restoring));
         match sent {
             Ok(true) => return self.read_back(updates).await,
             Ok(false) => {}

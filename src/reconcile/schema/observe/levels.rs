@@ -5,12 +5,11 @@ use tokio::time::Instant;
 
 use super::inputs::GRACE;
 use crate::api::{Level, Management, Reason, Schema, SchemaStatus, SubjectConfig};
-use crate::reconcile::schema::update::Levels;
+use crate::reconcile::schema::observed::Levels;
 use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Target, Update};
 use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::reconcile::{Result, RunMode, key_of};
-use crate::registry::admin::Scope;
 use crate::registry::{LevelInForce, LevelSource};
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
@@ -22,25 +21,17 @@ pub async fn observe(
     state: &mut SchemaState,
 ) -> Result<Update> {
     let (env, key, is_replica) = (&target.session.env, key_of(schema), observed.settings.is_replica);
-    let level = observed.reading().filter(|it| it.level_is_known).map(|it| it.level);
-    let mut levels = Levels {
-        level,
-        grace_left: None,
-        config: ConfigView::Settled,
-        owner: None,
-        required: Vec::new(),
-        due: None,
-        inheritance: None,
-    };
+    let mut level = observed.reading().filter(|it| it.level_is_known).map(|it| it.level);
+    let (mut levels, mut view) = (Levels::default(), ConfigView::Settled);
     // Read last, to get the freshest status.
     let owner = env.config_of(&key);
     let config = owner.as_ref().filter(|_| !is_replica).and_then(|key| env.with_config(key, Clone::clone));
     if let Some(config) = &config {
-        (levels.config, levels.level) = observe_config(config, observed, level, target).await?;
+        (view, level) = observe_config(config, observed, level, target).await?;
         levels.owner = config.spec.compatibility.map(|_| Declarer::Config(key_of(config)));
     }
     if let Some(declared_level) = schema.spec.compatibility.filter(|_| levels.owner.is_none() && !is_replica) {
-        let known = observed.settings.inheritance.as_ref();
+        let known = observed.settings.levels.inheritance.as_ref();
         let copying = Copying {
             recorded: known.map_or(&before.inherited_settings, |it| &it.copies).clone(),
             is_new: known.is_none() && before.observed_generation != Some(observed.generation),
@@ -51,16 +42,13 @@ pub async fn observe(
             Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
             Err(failure) => return Err(failure),
             Ok(assessment) => {
-                levels.level = assessment.found.level();
-                levels.due = match &assessment.decision {
-                    Decision::InSync(_) => None,
-                    Decision::Write(step) => Some((declared_level, Some(step.clone()), None)),
-                    Decision::Planned => Some((declared_level, None, None)),
-                    _ => Some((declared_level, None, task.obstacle(&assessment))),
-                };
-                if assessment.decision == Decision::Planned {
-                    levels.level = planned(declared_level, levels.level, observed);
+                level = assessment.found.level();
+                match &assessment.decision {
+                    Decision::Write(step) => levels.step = Some(step.clone()),
+                    Decision::Planned => level = planned(declared_level, level, observed),
+                    _ => levels.error = task.obstacle(&assessment),
                 }
+                levels.due = Some(declared_level).filter(|_| !matches!(assessment.decision, Decision::InSync(_)));
                 (levels.owner, levels.inheritance) = (Some(Declarer::Schema), assessment.changes.inheritance);
             }
         }
@@ -78,31 +66,20 @@ pub async fn observe(
         levels.required.extend(rivals.filter_map(|it| Some((env.with_config(&it, declared)??, Declarer::Config(it)))));
     }
     // A spec change may follow a level change.
-    let age = levels
-        .level
-        .and_then(|level| state.level_age(level.level, Instant::now()))
-        .filter(|_| env.mode == RunMode::Continuous);
-    levels.grace_left = age.and_then(|age| GRACE.checked_sub(age));
-    Ok(Update::Levels(Box::new(levels)))
+    let age = level.and_then(|it| state.level_age(it.level, Instant::now())).filter(|_| env.mode != RunMode::OneShot);
+    Ok(Update::Levels(Box::new(levels), view, level, age.and_then(|age| GRACE.checked_sub(age))))
 }
 
 /// The task of giving the subject a level.
 pub fn task(target: &Target, level: Level, copying: Option<Copying>) -> Task<'_> {
-    Task {
-        session: &target.session,
-        scope: Scope::Subject(&target.subject),
-        goal: Goal::Declared(only_level(level), copying),
-    }
+    Task::of(&target.session, &target.subject, Goal::Declared(only_level(level), copying))
 }
 
 /// A pending change is evaluated at a level that is only planned. Otherwise status shows the one in force.
 fn planned(level: Level, current: Option<LevelInForce>, observed: &Observed) -> Option<LevelInForce> {
     let is_current = current.is_some_and(|it| it.level == level) || observed.latest().is_some_and(|it| it.is_spec());
-    if is_current {
-        current
-    } else {
-        Some(LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|it| it.own) })
-    }
+    let planned = LevelInForce { level, source: LevelSource::Planned, own: current.and_then(|it| it.own) };
+    if is_current { current } else { Some(planned) }
 }
 
 /// Whether the SubjectConfig's level is in effect, and the level to evaluate at.

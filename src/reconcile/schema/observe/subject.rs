@@ -14,7 +14,6 @@ use crate::reconcile::schema::{
     Applied, Observed, SchemaState, Target, Update, evaluate, form_in, references_of, with_references,
 };
 use crate::reconcile::{Result, RunMode};
-use crate::registry::profile::choose;
 use crate::registry::{Implementation, LevelInForce, LevelSource, Placement, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Version};
 
@@ -99,7 +98,7 @@ pub async fn read(
         mode,
         can_make_latest: connection.capabilities().make_latest,
         one_type_a_subject: connection.capabilities().one_type_a_subject,
-        engine_binds: choose(server.implementation, server.version.as_deref()).binds(session.verdict),
+        engine_binds: session.profile().binds(session.verdict),
         from_latest: review.from_latest,
         lost: review.lost,
     };

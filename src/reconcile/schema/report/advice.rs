@@ -76,7 +76,7 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
         all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
     let settings = &observed.settings;
-    let derived = settings.advice.iter().cloned().chain(settings.inheritance.iter().flat_map(|it| it.advice()));
+    let derived = settings.advice.iter().cloned().chain(settings.levels.inheritance.iter().flat_map(|it| it.advice()));
     let derived = derived.chain(settings.normalize_advice.iter().cloned()).chain(unsupported_draft(observed));
     all.extend(derived.chain(undeclared_none(observed)).chain(not_replicated(observed)).filter(is_new));
     all.extend(reference_advice(observed).filter(is_new).take(MAX_REFERENCE_ADVICE));
@@ -122,7 +122,7 @@ fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
 }
 
 fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
-    let is_undeclared = observed.settings.owner.is_none() && observed.settings.required.is_empty();
+    let is_undeclared = observed.settings.levels.owner.is_none() && observed.settings.levels.required.is_empty();
     let message =
         "the level is NONE and no resource declares it, so breaking changes are accepted; set spec.compatibility";
     (is_undeclared && observed.known_level()? == Level::None).then(|| plain(UNDECLARED_NONE, message.to_owned()))
@@ -136,6 +136,7 @@ fn unsupported_draft(observed: &Observed) -> Option<AdviceStatus> {
 fn not_replicated(observed: &Observed) -> Option<AdviceStatus> {
     let (level, settings) = (observed.known_level()?, &observed.settings);
     let (declared, _) = settings
+        .levels
         .required
         .iter()
         .find(|(declared, by)| settings.is_replica && *by == Declarer::Schema && *declared != level)?;

@@ -48,7 +48,8 @@ pub fn done(observed: &Observed, change: Change) -> String {
 /// The event for a rejected change that a looser level let in.
 pub fn loosened(observed: &Observed, before: Level) -> String {
     let Names { version, level, .. } = Names::of(observed);
-    let who = observed.settings.owner.as_ref().map_or("a change in the registry".to_owned(), ToString::to_string);
+    let who =
+        observed.settings.levels.owner.as_ref().map_or("a change in the registry".to_owned(), ToString::to_string);
     format!("{version} was rejected under {before}, and is now registered because {who} set the level to {level}")
 }
 

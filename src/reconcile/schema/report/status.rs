@@ -84,7 +84,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             before.registry_epoch.clone()
         },
         inherited_settings: match reading.filter(|it| it.management == Management::Full) {
-            Some(_) => observed.settings.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            Some(_) => observed.settings.levels.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
             None => before.inherited_settings.clone(),
         },
         declared_entries: if is_applied { &observed.contract.declared } else { &before.declared_entries }.clone(),
