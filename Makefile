@@ -51,10 +51,11 @@ test-long:
 test-soak:
 	cargo test --locked --test cluster memory_stays_flat -- --ignored --nocapture
 
-## test-random: the generated tests with a new seed, which is printed; CI keeps its seed fixed
+## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
 test-random:
 	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
-	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=1200 cargo test --locked --test cluster random_histories -- --nocapture
+	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
+		cargo test --locked --test cluster random_histories -- --nocapture
 
 IMAGE ?= schema-registrar:$(shell sed -n 's/^appVersion: //p' charts/schema-registrar/Chart.yaml)
 

@@ -1,0 +1,249 @@
+//! Turns a step into changes of the cluster, the registry or the network.
+
+use fastrand::Rng;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::invariants::Fleet;
+use super::registry::{LEVEL, MODE, Version};
+use super::steps::{Action, Step};
+use super::subjects::{Resource, Role, Scope, Subject};
+use super::texts::{FieldType, Text, reference_name, schema_type};
+
+/// The common levels are more likely.
+const LEVELS: [&str; 10] = [
+    "BACKWARD",
+    "BACKWARD",
+    "FORWARD",
+    "FORWARD",
+    "FULL",
+    "FULL",
+    "BACKWARD_TRANSITIVE",
+    "FORWARD_TRANSITIVE",
+    "FULL_TRANSITIVE",
+    "NONE",
+];
+
+pub enum Change {
+    Apply(Resource, Value),
+    /// Sets this deletion policy if the resource has another, and deletes the resource.
+    Delete(Resource, &'static str),
+    /// Deletes the resource with Retain, and creates it with this spec.
+    Recreate(Resource, Value),
+    /// A write by another client.
+    Other(Method, String, Option<Value>),
+    LoseAnswer,
+    BeginOutage,
+    EndOutage,
+    RestartOperator,
+}
+
+/// The changes of a step, or none if it does not apply to the fleet as it is. `edit` numbers a new text.
+pub fn changes(step: Step, edit: usize, fleet: Fleet<'_>) -> Option<Vec<Change>> {
+    Builder { subject: step.subject, rng: Rng::with_seed(step.seed), edit, fleet }.build(step.action)
+}
+
+struct Builder<'a> {
+    subject: Subject,
+    rng: Rng,
+    edit: usize,
+    fleet: Fleet<'a>,
+}
+
+impl Builder<'_> {
+    fn build(&mut self, action: Action) -> Option<Vec<Change>> {
+        let subject = self.subject;
+        let (schema, config) = (Resource::Schema(subject), Resource::Config(subject));
+        let (own, context) = (Scope::Subject(subject), Scope::Context(subject.context));
+        let put = |scope: Scope, body| Change::Other(Method::PUT, scope.path("config"), Some(body));
+        let delete = |scope: Scope| Change::Other(Method::DELETE, scope.path("config"), None);
+        Some(vec![match action {
+            Action::Edit | Action::Break => Change::Apply(schema, self.new_text(action == Action::Break)),
+            Action::Override => Change::Apply(schema, with(self.spec(schema)?, "override", self.offered_override()?)),
+            Action::RollBack => {
+                Change::Apply(schema, with(self.spec(schema)?, "schema", self.older_spec()?["schema"].take()))
+            }
+            Action::EditMetadata => Change::Apply(schema, with(self.spec(schema)?, "metadata", self.metadata())),
+            Action::SetSchemaLevel => {
+                let level = if self.rng.u8(..4) == 0 { Value::Null } else { self.level() };
+                Change::Apply(schema, with(self.spec(schema)?, LEVEL, level))
+            }
+            Action::Configure => Change::Apply(config, with(self.config(0), LEVEL, self.level())),
+            Action::ConfigureWithoutLevel => Change::Apply(config, self.config(1)),
+            Action::SetMode => {
+                let mode = if self.fleet.state.at(own).is_read_only() { "READWRITE" } else { "READONLY" };
+                Change::Apply(config, with(self.spec(config).unwrap_or_else(|| self.config(1)), MODE, mode.into()))
+            }
+            Action::DeleteWithRetain | Action::SoftDelete | Action::HardDelete => {
+                self.spec(schema).map(|_| Change::Delete(schema, subject.deletion_policy()))?
+            }
+            Action::DeleteConfigWithRetain => self.spec(config).map(|_| Change::Delete(config, "Retain"))?,
+            Action::Reset => self.spec(config).map(|_| Change::Delete(config, "Reset"))?,
+            Action::RecreateSchema => Change::Recreate(schema, self.spec(schema)?),
+            Action::RecreateConfig => Change::Recreate(config, self.spec(config)?),
+            Action::ApplyStaleYaml => Change::Recreate(schema, self.older_spec()?),
+            Action::SetGlobal | Action::SetGlobalReadOnly => self.global(action == Action::SetGlobalReadOnly)?,
+            Action::OtherRegisters | Action::OtherTags => self.foreign_version(action == Action::OtherTags)?,
+            Action::OtherConfigures => put(own, self.foreign_settings()),
+            Action::OtherDeletesConfig => delete(own),
+            Action::OtherConfiguresContext => put(context, self.foreign_settings()),
+            Action::OtherConfiguresRoot => {
+                // With the declared level in force, REST would not show when the operator has restored it.
+                let declared = self.spec(Resource::Registry(subject.context))?["global"][LEVEL].take();
+                let level = self.rng.choice(LEVELS.into_iter().filter(|it| declared != *it).collect::<Vec<_>>());
+                let settings = json!({LEVEL: level, "validateFields": self.rng.bool()});
+                return Some(vec![delete(context), put(Scope::Root, settings)]);
+            }
+            Action::LoseAnswer => Change::LoseAnswer,
+            Action::BeginOutage => Change::BeginOutage,
+            Action::EndOutage => Change::EndOutage,
+            Action::RestartOperator => Change::RestartOperator,
+        }])
+    }
+
+    fn spec(&self, resource: Resource) -> Option<Value> {
+        self.fleet.model.current(resource).map(|it| it.spec.clone())
+    }
+
+    fn latest(&self) -> Option<&Version> {
+        self.fleet.state.of(self.subject).latest()
+    }
+
+    fn level(&mut self) -> Value {
+        json!(self.rng.choice(LEVELS))
+    }
+
+    fn target(&self) -> Value {
+        json!({"registryRef": {"name": self.subject.context.name()}, "subject": self.subject.local_name()})
+    }
+
+    fn new_schema(&self) -> Value {
+        let subject = self.subject;
+        let mut spec = with(self.target(), "schemaType", schema_type(subject.format).into());
+        spec["deletionPolicy"] = subject.deletion_policy().into();
+        if let Some(referent) = subject.referent() {
+            let (name, schema) = (reference_name(subject.format), json!({"name": Resource::Schema(referent).name()}));
+            spec["references"] = json!([match subject.role {
+                Role::Hard => json!({"name": name, "subject": referent.local_name(), "version": "latest"}),
+                Role::Follower => json!({"name": name, "schemaRef": schema, "follow": "Always"}),
+                _ => json!({"name": name, "schemaRef": schema}),
+            }]);
+        }
+        spec
+    }
+
+    /// An earlier override stays in the spec, where it must have no effect.
+    fn new_text(&mut self, is_breaking: bool) -> Value {
+        let old = self.latest().map_or(FieldType::Narrow, |it| it.text.field_type);
+        // A change to or from a string breaks every level, so it is more likely.
+        let others: Vec<_> = FieldType::ALL.into_iter().chain([FieldType::String]).filter(|it| *it != old).collect();
+        let field_type = self.rng.choice(others).filter(|_| is_breaking).unwrap_or(old);
+        let mut spec = self.spec(Resource::Schema(self.subject)).unwrap_or_else(|| self.new_schema());
+        spec["schema"] = Text { edit: self.edit, field_type }.render(self.subject).into();
+        // A shared type that is not adopted would stall its users too.
+        let is_cautious = self.rng.u8(..5) == 0 && self.subject.role != Role::Shared;
+        with(spec, "adoption", if is_cautious { "IfLatest" } else { "Update" }.into())
+    }
+
+    fn offered_override(&self) -> Option<Value> {
+        let resource = Resource::Schema(self.subject);
+        let rejected = self.fleet.status(resource).ok()?;
+        let message = rejected.condition("Compatible")?["message"].as_str()?;
+        let offer = &message[message.rfind("override: {")?..];
+        let mut block: Value = serde_saphyr::from_str(offer).expect("the offer is YAML");
+        let old = self.fleet.state.of(self.subject).version(rejected.latest()?)?.text;
+        let new = self.fleet.model.current(resource)?.text()?;
+        Some(with(block["override"].take(), "reason", format!("{new} replaces {old}").into()))
+    }
+
+    fn older_spec(&mut self) -> Option<Value> {
+        let content = self.fleet.state.of(self.subject);
+        let is_older =
+            |it: &&Value| it["schema"].as_str().and_then(Text::find).is_some_and(|it| content.has_superseded(it));
+        let older: Vec<_> = self.fleet.model.past(Resource::Schema(self.subject)).iter().filter(is_older).collect();
+        let spec = with(self.rng.choice(older)?.clone(), "override", Value::Null);
+        Some(with(spec, "deletionPolicy", self.subject.deletion_policy().into()))
+    }
+
+    fn metadata(&mut self) -> Value {
+        let tags = json!({format!("**.own{}", self.rng.u8(..2)): [self.rng.choice(["PII", "PRIVATE"])]});
+        match self.rng.u8(..6) {
+            0 => Value::Null,
+            1 | 2 => json!({"tags": tags, "properties": {"major": self.rng.choice(["1", "2"])}}),
+            _ => json!({"tags": tags}),
+        }
+    }
+
+    /// Some settings other than the level and the mode.
+    fn settings(&mut self, at_least: usize) -> Value {
+        let mut all = [
+            ("normalize", json!(self.rng.bool())),
+            ("validateFields", json!(self.rng.bool())),
+            ("compatibilityGroup", json!("major")),
+            ("defaultMetadata", json!({"properties": {"owner": self.rng.choice(["shop", "billing"])}})),
+        ];
+        self.rng.shuffle(&mut all);
+        all.into_iter().take(self.rng.usize(at_least..3)).collect()
+    }
+
+    /// A SubjectConfig without a level. It unlocks a subject that an earlier one left read-only.
+    fn config(&mut self, settings: usize) -> Value {
+        let mut spec = self.settings(settings);
+        spec.as_object_mut().expect("an object").extend(self.target().as_object().cloned().into_iter().flatten());
+        let state = self.fleet.state;
+        if state.of(self.subject).is_read_only() && !state.at(Scope::Context(self.subject.context)).is_read_only() {
+            spec[MODE] = "READWRITE".into();
+        }
+        with(spec, "deletionPolicy", json!(self.rng.choice(["Retain", "Reset"])))
+    }
+
+    fn global(&mut self, is_read_only: bool) -> Option<Change> {
+        let resource = Resource::Registry(self.subject.context);
+        let mut global = match self.rng.u8(..4) {
+            0 => json!({LEVEL: self.level()}),
+            1 => json!({LEVEL: self.level(), "normalize": self.rng.bool()}),
+            2 => json!({"normalize": self.rng.bool()}),
+            _ => Value::Null,
+        };
+        if is_read_only || self.fleet.state.at(resource.scope()).is_read_only() {
+            // The level stays, because a pending change could be registered between the two writes.
+            global = with(global, LEVEL, self.spec(resource)?["global"][LEVEL].take());
+            global[MODE] = if is_read_only { "READONLY" } else { "READWRITE" }.into();
+        }
+        Some(Change::Apply(resource, with(self.spec(resource)?, "global", global)))
+    }
+
+    fn foreign_settings(&mut self) -> Value {
+        match self.rng.u8(..4) {
+            0 => json!({LEVEL: "NONE"}),
+            1 => self.settings(1),
+            _ => with(self.settings(0), LEVEL, self.level()),
+        }
+    }
+
+    /// A compatible successor of the latest version: another text, or the same one with one more tag.
+    fn foreign_version(&mut self, only_tags: bool) -> Option<Change> {
+        let (subject, latest) = (self.subject, self.latest()?);
+        let text = if only_tags { latest.text } else { Text { edit: self.edit, ..latest.text } };
+        let mut body = json!({"schemaType": schema_type(subject.format), "schema": text.render(subject)});
+        if let Some(referent) = subject.referent() {
+            let name = reference_name(subject.format);
+            body["references"] = json!([{"name": name, "subject": referent.to_string(), "version": latest.referent}]);
+        }
+        if only_tags {
+            for (pointer, value) in &latest.entries {
+                let (part, name) = pointer[1..].split_once('/').expect("an entry is in a part");
+                body["metadata"][part][name] = value.clone();
+            }
+            body["metadata"]["tags"]["**.other"] = json!([format!("STEWARD{}", self.edit)]);
+        }
+        Some(Change::Other(Method::POST, Scope::Subject(subject).path("subjects") + "/versions", Some(body)))
+    }
+}
+
+/// An object with one field replaced. Null removes it.
+pub fn with(mut object: Value, name: &str, value: Value) -> Value {
+    object[name] = value;
+    object.as_object_mut().expect("an object").retain(|_, value| !value.is_null());
+    object
+}

@@ -1,0 +1,85 @@
+//! The oracle: it judges writes, statuses and plans from the declarations and the registry's answers alone.
+
+pub mod levels;
+pub mod plan;
+pub mod rounds;
+pub mod settings;
+pub mod status;
+pub mod versions;
+
+use std::sync::Arc;
+
+use super::model::Model;
+use super::registry::State;
+use super::subjects::Resource;
+use crate::snapshot::Snapshot;
+use crate::stage::Stage;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Invariant {
+    /// A new version passes the level in force and the declared ones.
+    VersionsPassTheLevel,
+    /// An override admits only the change that it was offered for, and the level returns afterwards.
+    OverridesAreExact,
+    StaleYamlRegistersNothing,
+    /// A new version has a declared text, and differs from the one before it.
+    VersionsAreDeclaredOnce,
+    /// Only a deletion policy removes versions, and only as far as it says.
+    VersionsAreKept,
+    OnlyDeclaredSettingsChange,
+    OnlyDeclaredTagsChange,
+    /// The version in a Ready status is the spec.
+    ReadyNamesTheSpec,
+    /// Every status comes to agree with the registry: Ready with the latest version and the level in force, or a
+    /// reason that the registry's content explains.
+    StatusBecomesTrue,
+    PlanPredictsWrites,
+    DeletionPoliciesTakeEffect,
+    RecreationWritesNothing,
+    ConvergedFleetWritesNothing,
+}
+
+impl Invariant {
+    pub const ALL: [Invariant; 13] = [
+        Invariant::VersionsPassTheLevel,
+        Invariant::OverridesAreExact,
+        Invariant::StaleYamlRegistersNothing,
+        Invariant::VersionsAreDeclaredOnce,
+        Invariant::VersionsAreKept,
+        Invariant::OnlyDeclaredSettingsChange,
+        Invariant::OnlyDeclaredTagsChange,
+        Invariant::ReadyNamesTheSpec,
+        Invariant::StatusBecomesTrue,
+        Invariant::PlanPredictsWrites,
+        Invariant::DeletionPoliciesTakeEffect,
+        Invariant::RecreationWritesNothing,
+        Invariant::ConvergedFleetWritesNothing,
+    ];
+}
+
+/// The resources, their declarations and the registry at one moment.
+#[derive(Clone, Copy)]
+pub struct Fleet<'a> {
+    pub stage: &'a Stage<'a>,
+    pub model: &'a Model,
+    pub state: &'a State,
+}
+
+impl Fleet<'_> {
+    pub fn object(self, resource: Resource) -> Option<Arc<Snapshot>> {
+        self.stage.record.newest(resource.kind(), &resource.name())
+    }
+
+    /// The object, if its status describes the last apply.
+    pub fn status(self, resource: Resource) -> Result<Arc<Snapshot>, String> {
+        self.stage.settled(resource.kind(), &resource.name(), |_| true).map_err(|_| "its status is not current".into())
+    }
+
+    pub fn is_ready(self, resource: Resource) -> bool {
+        self.model.current(resource).is_some() && self.status(resource).is_ok_and(|it| it.is("Ready"))
+    }
+
+    pub fn is_terminating(self, resource: Resource) -> bool {
+        self.model.current(resource).is_none() && self.object(resource).is_some()
+    }
+}

@@ -1,0 +1,124 @@
+//! Runs `schema-registrar plan` before an apply, and compares its report with the writes that follow.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use super::{Fleet, Invariant};
+use crate::harness::workspace::Workspace;
+use crate::histories::actions::Change;
+use crate::histories::gateway::Write;
+use crate::histories::journal::Journal;
+use crate::histories::registry::State;
+use crate::histories::subjects::{Resource, Role, Scope, Subject};
+
+pub struct Prediction {
+    entries: BTreeMap<Resource, Value>,
+    /// The scopes whose input does not show `plan` what will happen.
+    unseen: BTreeSet<Scope>,
+    changed: BTreeSet<Scope>,
+    /// The scopes whose Schema had a change pending before the apply.
+    pending: BTreeSet<Scope>,
+}
+
+impl Prediction {
+    /// Plans the whole fleet as it will be after these changes, with the statuses that it has now.
+    pub async fn of(changes: &[&Change], fleet: Fleet<'_>, url: &str) -> Prediction {
+        let (mut input, mut unseen) = (String::new(), BTreeSet::new());
+        for resource in Resource::all() {
+            let mut spec = fleet.model.current(resource).map(|it| &it.spec);
+            let mut is_deleted = fleet.is_terminating(resource);
+            for change in changes {
+                match change {
+                    Change::Apply(it, new) if *it == resource => spec = Some(new),
+                    Change::Delete(it, _) if *it == resource => (spec, is_deleted) = (None, true),
+                    _ => {}
+                }
+            }
+            if is_deleted {
+                unseen.insert(resource.scope());
+            }
+            let Some(spec) = spec else { continue };
+            let mut manifest = fleet.stage.resource(resource.kind(), &resource.name(), spec.clone());
+            match fleet.object(resource) {
+                Some(old) => {
+                    manifest["status"] = old.object["status"].clone();
+                    manifest["metadata"]["uid"] = old.uid().into();
+                    manifest["metadata"]["generation"] =
+                        json!(old.generation() + i64::from(old.object["spec"] != *spec));
+                }
+                // Without a status, `plan` says that it assumes the Schema to own its subject.
+                None if spec["adoption"] == "IfLatest" && fleet.state.at(resource.scope()).latest().is_some() => {
+                    unseen.insert(resource.scope());
+                }
+                None => {}
+            }
+            input += &format!("---\n{manifest}\n");
+        }
+        let line = format!("plan - -o json --requests-per-second 5000 --timeout 120 --registry {url}");
+        let output = Workspace::new().pipe(&line, &input).await;
+        let report: Value = serde_json::from_str(&output.stdout).unwrap_or_else(|_| panic!("no report: {output:?}"));
+        let entry = |resource: Resource| {
+            let mut all = report["resources"].as_array()?.iter();
+            Some((resource, all.find(|it| it["kind"] == resource.kind() && it["name"] == resource.name())?.clone()))
+        };
+        let changed =
+            changes.iter().filter_map(|it| if let Change::Apply(it, _) = it { Some(it.scope()) } else { None });
+        let is_pending = |it: &Resource| fleet.object(*it).is_some() && !fleet.is_ready(*it);
+        let pending = Subject::all().map(Resource::Schema).filter(is_pending).map(Resource::scope).collect();
+        Prediction { entries: Resource::all().filter_map(entry).collect(), unseen, changed: changed.collect(), pending }
+    }
+
+    /// `lagging` has the scopes whose copies of inherited settings were due for an update at some time in the round.
+    pub fn check(&self, writes: &[Write], lagging: &BTreeSet<Scope>, fleet: Fleet<'_>, journal: &mut Journal) {
+        for scope in Scope::all().filter(|it| self.covers(*it) && !self.depends_on_timing(*it, writes)) {
+            let entries: Vec<_> = self.entries.iter().filter(|(it, _)| it.scope() == scope).collect();
+            if entries.is_empty() || entries.iter().any(|(_, it)| it["action"] == "unknown") {
+                continue;
+            }
+            let writes: Vec<_> = writes.iter().filter(|it| it.scope == Some(scope) && it.is_accepted()).collect();
+            let (registers, configures) =
+                (writes.iter().any(|it| it.is_registration()), writes.iter().any(|it| it.is_of_settings()));
+            let announces = |entry: &Value| entry["action"] == "create" || entry["action"] == "update";
+            let is_true = |resource: Resource, entry: &Value| match resource {
+                Resource::Schema(subject) if announces(entry) => {
+                    let has_text =
+                        fleet.state.of(subject).latest().map(|it| it.text) == fleet.model.last(resource).text();
+                    has_text && (registers || configures || lagging.contains(&scope))
+                }
+                Resource::Schema(_) => !registers && (entry["action"] != "rejected" || !fleet.is_ready(resource)),
+                _ => !announces(entry) || configures || lagging.contains(&scope),
+            };
+            // A rejected resource fails the plan, whichever of its settings would be written first.
+            let mentions_settings = entries.iter().any(|(_, it)| announces(it) || it["action"] == "rejected");
+            let holds = entries.iter().all(|(resource, entry)| is_true(**resource, entry))
+                && (!configures || mentions_settings || lagging.contains(&scope));
+            journal.check(Invariant::PlanPredictsWrites, holds, || {
+                let said = entries.iter().map(|(resource, it)| {
+                    let reason = fleet.object(**resource).map(|it| it.reason().to_owned()).unwrap_or_default();
+                    format!(
+                        "{resource} is {} ({} {}), and became {reason}",
+                        it["action"], it["summary"], it["findings"][0]["message"]
+                    )
+                });
+                let writes: Vec<_> = writes.iter().map(ToString::to_string).collect();
+                format!("plan said: {}; the writes were {writes:?}", said.collect::<Vec<_>>().join("; "))
+            });
+        }
+    }
+
+    /// Whether the operator may act on a change of the referent before it sees the subject's own, or the reverse.
+    fn depends_on_timing(&self, scope: Scope, writes: &[Write]) -> bool {
+        let Scope::Subject(subject) = scope else { return false };
+        let Some(referent) = subject.referent().filter(|_| self.changed.contains(&scope)) else { return false };
+        let field_type = |state: &State| state.of(referent).latest().map(|it| it.text.field_type);
+        let mut moves = writes.iter().filter(|it| it.before.of(referent).latest() != it.after.of(referent).latest());
+        self.pending.contains(&scope) && self.changed.contains(&Scope::Subject(referent))
+            || moves.any(|it| subject.role == Role::Follower || field_type(&it.before) != field_type(&it.after))
+    }
+
+    fn covers(&self, scope: Scope) -> bool {
+        let referent = if let Scope::Subject(subject) = scope { Subject::referent(subject) } else { None };
+        !self.unseen.contains(&scope) && referent.is_none_or(|it| !self.unseen.contains(&Scope::Subject(it)))
+    }
+}
