@@ -351,7 +351,8 @@ spec:
               mode:
                 description: >-
                   READWRITE, READONLY, READONLY_OVERRIDE or IMPORT. Like all settings, it is not
-                  managed if unset.
+                  managed if unset. IMPORT is set with force=true, so it also applies to a subject
+                  that has versions, and deletes none.
                 enum:
                 - READWRITE
                 - READONLY
@@ -685,7 +686,9 @@ spec:
                 maxItems: 32
                 type: array
               compatibility:
-                description: The effective compatibility level when last read.
+                description: >-
+                  The effective compatibility level when last read; for an alias, its target's.
+                  Absent if the account cannot read it.
                 properties:
                   level:
                     description: The effective level.

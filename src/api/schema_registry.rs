@@ -130,7 +130,8 @@ pub struct GlobalConfig {
     /// The level of subjects that have none of their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
-    /// The mode of subjects that have none of their own.
+    /// The mode of subjects that have none of their own. IMPORT is set with force=true, so it also applies to a registry
+    /// that has versions, and deletes none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
     /// Whether schemas are normalized on registration and lookup (Confluent).

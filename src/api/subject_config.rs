@@ -60,7 +60,8 @@ pub struct SubjectConfigSpec {
     /// FULL_TRANSITIVE: the same against every version. NONE: no check. Unset: not managed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<Level>,
-    /// READWRITE, READONLY, READONLY_OVERRIDE or IMPORT. Like all settings, it is not managed if unset.
+    /// READWRITE, READONLY, READONLY_OVERRIDE or IMPORT. Like all settings, it is not managed if unset. IMPORT is set with
+    /// force=true, so it also applies to a subject that has versions, and deletes none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<Mode>,
     /// Whether schemas are normalized on registration and lookup.
@@ -115,7 +116,7 @@ pub struct SubjectConfigStatus {
     #[schemars(length(max = 1024))]
     pub subject: Option<String>,
 
-    /// The effective compatibility level when last read.
+    /// The effective compatibility level when last read; for an alias, its target's. Absent if the account cannot read it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub compatibility: Option<LevelStatus>,
 

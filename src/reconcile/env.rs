@@ -34,8 +34,8 @@ pub struct Env {
     pub resources: Arc<dyn Resources>,
     pub mode: RunMode,
     pub installation: Installation,
-    /// Whether a Schema without `lastApplied` counts as having registered the latest version.
-    pub assumes_ownership: bool,
+    /// The Schemas of a dry run that count as having registered their subject's latest version.
+    pub assumed_owners: std::collections::HashSet<ObjectKey>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -53,7 +53,7 @@ impl Env {
             mode,
             connections,
             installation: Installation::default(),
-            assumes_ownership: false,
+            assumed_owners: Default::default(),
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),

@@ -147,3 +147,32 @@ fn only_the_controller_and_the_cli_use_a_kubernetes_client() {
         assert_eq!(module.paths.iter().find(is_client), None, "{name}");
     }
 }
+
+#[test]
+fn only_apply_steps_write_and_only_one_function_changes_the_observation() {
+    let files_with = |needles: &[&str]| -> Vec<String> {
+        let has = |module: &Module| {
+            let text = std::fs::read_to_string(&module.file).expect("a source file");
+            needles.iter().any(|needle| text.split("#[cfg(test)]").next().is_some_and(|code| code.contains(needle)))
+        };
+        let is_live = |name: &str| ["reconcile", "controller", "cli"].iter().any(|layer| name.starts_with(layer));
+        modules().into_iter().filter(|(name, module)| is_live(name) && has(module)).map(|(name, _)| name).collect()
+    };
+    let client_writes = [
+        ".register_submission(",
+        ".put_settings(",
+        ".delete_settings(",
+        ".delete_subject(",
+        "client.set_level(",
+        ".set_config(",
+    ];
+    assert_eq!(files_with(&client_writes), ["reconcile::connection::writer"]);
+    let steps = [
+        "reconcile::schema::apply",
+        "reconcile::schema::apply::register",
+        "reconcile::schema::deletion",
+        "reconcile::settings::task",
+    ];
+    assert_eq!(files_with(&["writer.register(", "writer.settings(", "writer.delete("]), steps);
+    assert_eq!(files_with(&["&mut Observed"]), [""; 0]);
+}

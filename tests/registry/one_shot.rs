@@ -72,3 +72,19 @@ async fn an_unavailable_registry_is_reported() {
     let status = plan(input).await.unwrap().schemas.remove(0).status.unwrap();
     assert_eq!(status.conditions[0].reason, "RegistryUnavailable");
 }
+
+#[tokio::test]
+async fn a_schema_whose_status_shows_no_applied_version_is_not_assumed_to_own_its_subject() {
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.behind("POST", "/subjects/orders/versions", json!({"schema": BARGE}));
+    let ready = json!({
+        "type": "Ready", "status": "False", "reason": "NotAdopted", "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z",
+    });
+    let mut input = manifests(&fake);
+    input.schemas.push(resource("orders", json!({"schema": BARGE_TONS})));
+    input.schemas[0].status = from_value(json!({"conditions": [ready]})).unwrap();
+
+    let status = plan(input).await.unwrap().schemas.remove(0).status.unwrap();
+
+    assert_eq!(find_condition(&status.conditions, "Ready").unwrap().reason, "NotAdopted");
+}

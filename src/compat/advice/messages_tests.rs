@@ -198,6 +198,8 @@ These codes appear only on resources:
 | `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
 | `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
 | `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](levels.md#inherited-settings-on-confluent) |
+| `LevelPinned` | a SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not follow it | set `spec.compatibility`, or see [levels](levels.md#inherited-settings-on-confluent) |
+| `LevelNotReplicated` | a replica has another level than `spec.compatibility` | set the level on the primary, and replicate its config |
 | `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](operations.md#without-cluster-rights) |
 | `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |

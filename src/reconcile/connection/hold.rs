@@ -3,7 +3,10 @@
 use tokio::time::Instant;
 
 use crate::api::{ACCEPT_IDENTITY_ANNOTATION, Reason};
-use crate::reconcile::{ObjectKey, READBACK_TIMEOUT, RegistryFailure};
+use crate::reconcile::{ObjectKey, RegistryFailure};
+
+/// A node that lags catches up within this time.
+const CONFIRMATION: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// The result of checking the newest recorded versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +60,7 @@ impl Hold {
             Hold::Loading => None,
             _ if evidence == Evidence::Intact => None,
             Hold::Suspect { epoch, .. } | Hold::IdentityChanged { epoch } if epoch != current_epoch => None,
-            Hold::Suspect { since, epoch } if now >= *since + READBACK_TIMEOUT => {
+            Hold::Suspect { since, epoch } if now >= *since + CONFIRMATION => {
                 Some(Hold::IdentityChanged { epoch: epoch.clone() })
             }
             _ => Some(self.clone()),

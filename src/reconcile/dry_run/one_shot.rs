@@ -46,7 +46,7 @@ pub struct Duplicate {
     second: ObjectKey,
 }
 
-/// Plans every resource. A Schema without `lastApplied` is assumed to have registered its subject's latest version.
+/// Plans every resource. A Schema without `lastApplied` and conditions is assumed to have registered its subject's latest version.
 pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
     plan_with(manifests, Objects::new(), true, &|| {}).await
 }
@@ -75,7 +75,9 @@ pub(crate) async fn plan_with(
     all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
     let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
-    let env = Arc::new(Env { assumes_ownership, ..environment(objects.clone(), secrets) });
+    let is_unknown = |schema: &&Schema| schema.status.as_ref().is_none_or(|it| it.conditions.is_empty());
+    let assumed_owners = schemas.iter().filter(|it| assumes_ownership && is_unknown(it)).map(key_of).collect();
+    let env = Arc::new(Env { assumed_owners, ..environment(objects.clone(), secrets) });
     for mut registry in registries {
         registry.spec.management = Management::Observe;
         store(&objects.registries, registry.clone());
@@ -110,7 +112,7 @@ pub(crate) async fn plan_with(
     };
     let mut predictions: Predictions =
         stream::iter(&mut configs).map(plan_config).buffer_unordered(CONCURRENCY).collect().await;
-    predictions.extend(plan_schemas(&mut schemas, &unedited, &objects, &env, progress).await);
+    predictions.extend(plan_schemas(&mut schemas, &objects, &env, progress).await);
     Ok(Planned { configs, schemas, predictions })
 }
 
@@ -118,7 +120,6 @@ pub(crate) async fn plan_with(
 /// stops after two passes without progress.
 async fn plan_schemas(
     schemas: &mut [Schema],
-    unedited: &std::collections::HashSet<ObjectKey>,
     objects: &MemoryStore,
     env: &Arc<Env>,
     progress: &(dyn Fn() + Sync),
@@ -130,8 +131,8 @@ async fn plan_schemas(
         let drive = |schema| async move {
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
-            // Without a base revision, any manifest may have been edited.
-            state.own.has_pending_edit = env.assumes_ownership && !unedited.contains(&key_of(schema));
+            // Without a base revision or a status, any manifest may have been edited.
+            state.own.has_pending_edit = env.assumed_owners.contains(&key_of(schema));
             (schema::drive::drive(schema, env, &mut state).await, schema)
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);

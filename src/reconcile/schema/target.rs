@@ -27,6 +27,7 @@ pub struct Target {
     /// The declared metadata and rule set.
     pub contract: Contract,
     pub is_key: bool,
+    pub is_assumed_owner: bool,
     /// The settings that a dry run would write first.
     pub planned: Settings,
     /// The candidate's direct references.

@@ -14,6 +14,9 @@ pub const SETTINGS_LOST: &str = "InheritedSettingsLost";
 /// The advice code for a level that no resource declares, and that does not follow the parent scope.
 pub const LEVEL_PINNED: &str = "LevelPinned";
 
+/// The CRD's limit.
+const MAX_COPIES: usize = 16;
+
 /// What a resource knows about the copies in its subject's config.
 #[derive(Clone, Debug, Default)]
 pub struct Copying {
@@ -30,6 +33,8 @@ pub struct Copying {
 pub struct Inheritance {
     /// The copies as `name@digest`, for status. None if copies are not maintained.
     pub(crate) copies: Option<Vec<String>>,
+    /// Whether the subject has no config yet, so that the copies exist only once they are sent.
+    pub(crate) is_first: bool,
     /// The copies to write. Null removes a copy.
     pub(crate) changes: Settings,
     /// Settings that differ from the parent scope and will not be written.
@@ -81,10 +86,13 @@ impl Inheritance {
         names.sort();
         names.dedup();
         let outdated = names.iter().filter(|name| own.get(*name) != next.get(*name));
-        let changes = outdated.map(|name| (name.clone(), next.get(name).cloned().unwrap_or(Value::Null))).collect();
-        let copies = names.iter().filter_map(|name| Some(entry(name, own.get(name).or(parent.get(name))?)));
+        let changes: Settings =
+            outdated.map(|name| (name.clone(), next.get(name).cloned().unwrap_or(Value::Null))).collect();
+        // Until a write is read back, a copy may have the old value or the new one.
+        let values = own.iter().filter(|(name, _)| names.contains(name)).chain(&changes).filter(|it| !it.1.is_null());
+        let copies: Vec<_> = values.map(|(name, value)| entry(name, value)).take(MAX_COPIES).collect();
         let pinned = levels.filter(|_| !names.iter().any(|name| name == LEVEL));
-        Inheritance { copies: Some(copies.collect()), changes, lost: Vec::new(), pinned }
+        Inheritance { copies: Some(copies), changes, is_first: found.own.is_none(), lost: Vec::new(), pinned }
     }
 
     pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
@@ -159,8 +167,21 @@ mod tests {
             copies.as_object().map(|all| all.iter().map(|(name, value)| entry(name, value)).collect());
         let declared = crate::reconcile::settings::found::only_level(Level::Full);
         let found = Inheritance::of(&scopes, &declared, &Copying { recorded: copies, is_new, ..Copying::default() });
-        let names: Option<Vec<_>> = found.copies.as_ref().map(|all| all.iter().map(|it| &it[..1]).collect());
+        let names: Option<std::collections::BTreeSet<_>> =
+            found.copies.as_ref().map(|all| all.iter().map(|it| &it[..1]).collect());
         assert_eq!(json!([names, found.changes, found.lost]), expected);
+    }
+
+    #[test]
+    fn a_copy_follows_a_parent_that_changes_again_before_the_read_back() {
+        let state = |own: i32, parent: i32| {
+            let [own, parent] = [own, parent].map(|value| from_value(json!({"a": value})).unwrap());
+            Found { own, parent, has_settings: true, ..Found::default() }
+        };
+        let after =
+            |found, recorded| Inheritance::of(&found, &Settings::new(), &Copying { recorded, ..Copying::default() });
+        let sent = after(state(1, 2), Some(vec![entry("a", &json!(1))]));
+        assert_eq!(json!(after(state(2, 3), sent.copies).changes), json!({"a": 3}));
     }
 
     /// The resource declares only `normalize: true`, and the parent's level is FULL. Expected: whether the level is a

@@ -193,3 +193,22 @@ async fn a_rejection_behind_one_reference_does_not_hold_back_the_others() {
     assert_eq!(stage.until_version("top", 2).await.object["status"]["references"][1]["version"], 2);
     stage.end().await;
 }
+
+#[tokio::test]
+async fn stale_yaml_is_not_registered_after_its_reference_has_moved_on() {
+    let stage = Stage::new("stale-reference").await;
+    stage.apply(&node(&stage, "money", &[], 0, "OnOwnChange")).await;
+    for revision in [0, 1] {
+        stage.apply(&node(&stage, "order", &["money"], revision, "OnOwnChange")).await;
+        stage.until_version("order", revision as i64 + 1).await;
+    }
+    stage.apply(&node(&stage, "money", &[], 1, "OnOwnChange")).await;
+    stage.until_version("money", 2).await;
+    stage.delete("Schema", "order").await;
+
+    stage.apply(&with_spec(node(&stage, "order", &["money"], 0, "OnOwnChange"), json!({"adoption": "Update"}))).await;
+
+    assert_eq!(stage.until_decided("Schema", "order").await.reason(), "NotLatest");
+    assert_eq!(stage.registry.versions(&stage.subject("order")).await, [1, 2]);
+    stage.end_without_vetting().await;
+}

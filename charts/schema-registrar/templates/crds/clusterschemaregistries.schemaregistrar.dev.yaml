@@ -353,7 +353,9 @@ spec:
                     - FULL_TRANSITIVE
                     type: string
                   mode:
-                    description: The mode of subjects that have none of their own.
+                    description: >-
+                      The mode of subjects that have none of their own. IMPORT is set with
+                      force=true, so it also applies to a registry that has versions, and deletes none.
                     enum:
                     - READWRITE
                     - READONLY

@@ -110,7 +110,7 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
     }
     let stored = target.stored_contract(version).await?;
     let settings = connection.effective_settings(&target.subject).await?;
-    let is_manifest = baseline.applied.is_none() && target.session.env.assumes_ownership;
+    let is_manifest = baseline.applied.is_none() && target.is_assumed_owner;
     let is_new = baseline.applied.is_none() && !is_manifest;
     let undeclared = contract::undeclared(declared, &stored, &settings);
     let undeclared = match &baseline.applied {

@@ -4,6 +4,8 @@ use super::equality::{self, Baseline};
 use crate::api::DriftPolicy;
 use crate::reconcile::Result;
 use crate::reconcile::history::{self, MAX_VERSIONS};
+use crate::reconcile::schema::canonical::references_of;
+use crate::reconcile::schema::references::satisfies;
 use crate::reconcile::schema::state::Found;
 use crate::reconcile::schema::{Applied, SchemaState, form_in};
 use crate::registry::Stored;
@@ -26,7 +28,10 @@ pub async fn find_in_history(baseline: &Baseline<'_>, latest: &Stored, state: &m
             continue;
         };
         let equality = equality::compare(baseline, &stored).await?;
-        found.schema = found.schema.or(equality.has_schema.then_some(version));
+        // The text of an older version does not become new because its references have moved on.
+        let is_older_text = satisfies(&target.subject, &baseline.observed.inputs.declared, &references_of(&stored))
+            && form_in(target, &stored).await.is_some_and(|form| form.has_same_text(&target.form));
+        found.schema = found.schema.or((equality.has_schema || is_older_text).then_some(version));
         if equality.holds() || (equality.has_schema && equality.contract.lacks_only_rules()) {
             found.spec = Some(version);
             break;
@@ -74,7 +79,7 @@ pub async fn recover_applied(
         return Ok(Some(Applied { fingerprint, version, id: stored.id, stored: other }));
     }
     // A manifest has no status. Without this assumption, every edit would be reported as NotAdopted.
-    if target.session.env.assumes_ownership
+    if target.is_assumed_owner
         && let Some(stored) = target.version(latest).await?
     {
         let form = form_in(target, &stored).await;

@@ -20,6 +20,7 @@ use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, contract, overrides, timeouts};
 use crate::api::{Reason, RecordRole, Schema, SchemaStatus, condition, find_condition};
 use crate::compat::advice::names_a_key;
+use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::session;
 use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer};
 use crate::registry::settings::Settings;
@@ -58,6 +59,7 @@ pub async fn observe(
         session,
         contract: contract::declared(&schema.spec),
         is_key,
+        is_assumed_owner: env.assumed_owners.contains(&key_of(schema)),
         planned: Settings::new(),
         subject,
         candidate: Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize },

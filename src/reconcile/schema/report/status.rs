@@ -67,6 +67,8 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         }
         None => previous.map(|it| (it.broken_dependents.clone(), it.broken_dependent_count)).unwrap_or_default(),
     };
+    let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
+    let inheritance = observed.settings.levels.inheritance.as_ref().filter(|it| !it.is_first || is_sent);
     SchemaStatus {
         observed_generation: Some(observed.generation),
         references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
@@ -84,7 +86,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
             before.registry_epoch.clone()
         },
         inherited_settings: match reading.filter(|it| it.management == Management::Full) {
-            Some(_) => observed.settings.levels.inheritance.as_ref().and_then(|inheritance| inheritance.copies.clone()),
+            Some(_) => inheritance.and_then(|it| it.copies.clone()),
             None => before.inherited_settings.clone(),
         },
         declared_entries: if is_applied { &observed.contract.declared } else { &before.declared_entries }.clone(),
