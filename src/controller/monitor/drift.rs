@@ -45,6 +45,7 @@ impl Sweep {
             return;
         }
         self.ticks += 1;
+        self.connection.is_swept.store(true, std::sync::atomic::Ordering::Relaxed);
         if self.connection.resource.spec.global.is_some() {
             self.context.queues.registries.enqueue(self.connection.registry.clone());
         }

@@ -89,8 +89,7 @@ pub async fn finalize<K: Finalized>(cached: &K, context: &Context, state: &mut O
     let result = match timeout(limit, object.clean_up(context, state)).await.unwrap_or_else(timed_out) {
         // It would hit a resource that is recreated meanwhile.
         Ok(Some(_)) if context.env.late_writes.is_expected(subject) && !is_terminating() => {
-            let message = "a request failed and may still arrive; waiting up to 30 s for that".to_owned();
-            Err(RegistryFailure::transient(Reason::AwaitingReadback, message).into())
+            Err(Obstacle::waiting("a request failed and may still arrive; waiting up to 30 s for that"))
         }
         result => result,
     };

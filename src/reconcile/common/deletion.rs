@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::api::Management;
+use crate::api::{Management, Reason};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
 use crate::reconcile::{Env, Managed, RegistryFailure, Session, Writer, key_of, registry_name};
 use crate::registry::Priority;
@@ -45,6 +45,11 @@ impl From<RegistryFailure> for Obstacle {
 }
 
 impl Obstacle {
+    /// A read or a request has to be confirmed.
+    pub fn waiting(message: &str) -> Obstacle {
+        Obstacle::Failed(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()))
+    }
+
     /// Whether to release the resource and leave the registry as it is.
     pub fn is_final(&self, waited: Duration, namespace_is_terminating: bool) -> bool {
         match self {
@@ -108,7 +113,6 @@ pub async fn open_as_owner<K: Managed>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Reason;
 
     #[rstest::rstest]
     #[case(Obstacle::Keep(String::new()), Some(0), Some(0))]

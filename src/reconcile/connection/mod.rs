@@ -70,6 +70,8 @@ pub struct Connection {
     pub versions: VersionCache,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
+    /// Whether a drift check has begun. The bulk read must not answer the reconciles that it queues.
+    pub is_swept: std::sync::atomic::AtomicBool,
     /// The data-loss check that concurrent writes share.
     shared_check: Mutex<std::sync::Weak<SharedCheck>>,
     max_in_flight: usize,
@@ -135,6 +137,7 @@ impl Connection {
             reconnect: Notify::new(),
             versions: VersionCache::default(),
             listing: Default::default(),
+            is_swept: false.into(),
             shared_check: Mutex::default(),
             max_in_flight,
             implementation: spec.implementation,

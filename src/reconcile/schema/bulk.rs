@@ -1,5 +1,6 @@
 //! Verifies converged Schemas after a restart with a few bulk reads, instead of two requests each.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -30,7 +31,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
         || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION))
         || env.paused_by(schema, &schema.spec.registry_ref).is_some();
     let registry = env.registry(&key.namespace, &schema.spec.registry_ref).filter(|_| !has_other_inputs)?;
-    let connection = env.connect(registry.0.as_ref().ok()?).ok()?;
+    let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
     let server = connection.server().await.ok().filter(|it| it.implementation == Implementation::Confluent)?;
     let (time, listing) = connection.listing.get_or_init(|| list(&connection, env)).await;
     let (version, id, fingerprint) =

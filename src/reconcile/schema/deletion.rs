@@ -68,7 +68,6 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         return Err(Obstacle::Keep("this resource has no record of registering or adopting it".into()));
     };
     let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
-    let waiting = |message: &str| Err(RegistryFailure::transient(Reason::AwaitingReadback, message.to_owned()).into());
     let mut sent = Vec::new();
     loop {
         let observed = observe(schema, applied, &subject, &session.connection, &mut state.own).await?;
@@ -76,12 +75,14 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         let step = match plan(&observed) {
             // Karapace answers "not found" to an account that may not delete.
             Plan::Write(step) if sent.contains(&step) => {
-                return waiting("the registry still returns it; check the account's permissions");
+                return Err(Obstacle::waiting("the registry still returns it; check the account's permissions"));
             }
             Plan::Write(step) => step,
             Plan::Deleted => return Ok(format!("{how} subject {:?}", subject.as_str())),
             Plan::AlreadyDeleted => return Ok(format!("subject {:?} is already deleted", subject.as_str())),
-            Plan::ConfirmAbsence => return waiting("the registry does not return it; confirming that it is deleted"),
+            Plan::ConfirmAbsence => {
+                return Err(Obstacle::waiting("the registry does not return it; confirming that it is deleted"));
+            }
             Plan::Foreign(version) => {
                 return Err(Obstacle::Keep(format!(
                     "its latest version ({version}) is not the one that this resource applied"

@@ -6,6 +6,7 @@ use super::state::ConfigState;
 use crate::api::{SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::settings::{Goal, Task, declared};
+use crate::reconcile::timing::READBACK_TIMEOUT;
 use crate::reconcile::{Env, ObjectState};
 use crate::schema::Subject;
 
@@ -25,13 +26,17 @@ pub async fn drive(
     };
     let (session, mut writer, _guard) = open_as_owner(env, config, &subject, state.deleting_since).await?;
     let goal = Goal::Reset(declared(&config.spec), status.inherited_settings.unwrap_or_default());
-    let (task, state) = (Task::of(&session, &subject, goal), &mut state.own);
+    let (task, since, state) = (Task::of(&session, &subject, goal), state.deleting_since, &mut state.own);
     let assessment = task.assess(&mut state.settings).await?;
     let names = assessment.changes.requested.keys().cloned().collect::<Vec<_>>().join(", ");
-    let names = state.resetting.get_or_insert(names).clone();
-    if names.is_empty() {
-        return Err(Obstacle::Keep("no setting has the declared value".into()));
-    }
+    state.resetting = state.resetting.take().or(Some(names).filter(|names| !names.is_empty()));
+    // A node that replays its storage does not return the config either.
+    let may_be_stale = assessment.found.own.is_none() && since.is_some_and(|it| it.elapsed() < READBACK_TIMEOUT);
+    let names = match state.resetting.clone() {
+        Some(names) => names,
+        None if may_be_stale => return Err(Obstacle::waiting("the registry has no config for it; confirming that")),
+        None => return Err(Obstacle::Keep("no setting has the declared value".into())),
+    };
     task.converge(assessment, &mut writer, &mut state.settings).await?;
     Ok(format!("reset {names} of subject {:?}", subject.as_str()))
 }
