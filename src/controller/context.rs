@@ -5,15 +5,15 @@ use std::sync::{Arc, Mutex};
 
 use super::cache::cluster::Cluster;
 use super::queue::triggers::Queue;
-use super::registry_state::RegistryState;
 use super::report::events::Events;
-use crate::api::{ManagedKind, Reason, condition, find_condition};
+use crate::api::{ManagedKind, Reason, SchemaRegistryStatus};
 use crate::reconcile::common::state::StateStore;
 use crate::reconcile::index::Index;
 use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::SchemaState;
+use crate::reconcile::settings::Tracker;
 use crate::reconcile::subject_config::state::ConfigState;
-use crate::reconcile::{Connection, Env, ObjectKey, is_paused, key_of};
+use crate::reconcile::{Connection, Env, ObjectKey, Written, has_reason, is_paused, key_of};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -119,18 +119,16 @@ impl Context {
 
     /// Enqueues the resources that a ClusterSchemaRegistry governs or has denied, after a change to it.
     pub fn enqueue_governed(&self) {
-        let is_denied = |all: &[_]| {
-            find_condition(all, condition::READY).is_some_and(|it| it.reason == Reason::AccessDenied.as_str())
-        };
+        let (cluster, is_denied) = (&self.cluster, |all: &[_]| has_reason(all, Reason::AccessDenied));
         let governed = self.cluster.registries.keys_where(|it| self.env.registry_id(it).is_governed());
         governed.iter().for_each(|registry| self.enqueue_dependents(registry));
         self.queues.registries.enqueue_all(self.cluster.registries.keys_where(|it| it.spec.global.is_some()));
-        self.queues.configs.enqueue_all(
-            self.cluster.configs.keys_where(|it| it.status.as_ref().is_some_and(|it| is_denied(&it.conditions))),
-        );
-        self.queues.schemas.enqueue_all(
-            self.cluster.schemas.keys_where(|it| it.status.as_ref().is_some_and(|it| is_denied(&it.conditions))),
-        );
+        self.queues
+            .configs
+            .enqueue_all(cluster.configs.keys_where(|it| it.status.iter().any(|it| is_denied(&it.conditions))));
+        self.queues
+            .schemas
+            .enqueue_all(cluster.schemas.keys_where(|it| it.status.iter().any(|it| is_denied(&it.conditions))));
         self.enqueue_contested();
     }
 
@@ -138,4 +136,10 @@ impl Context {
     pub fn enqueue_contested(&self) {
         self.enqueue_indexed(|index, kind| index.claims(kind).contested());
     }
+}
+
+#[derive(Debug, Default)]
+pub struct RegistryState {
+    pub(crate) settings: Tracker,
+    pub(crate) written: Option<Written<SchemaRegistryStatus>>,
 }

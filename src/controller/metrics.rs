@@ -7,6 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::context::Context;
 use crate::api::{Reason, condition, find_condition};
+use crate::reconcile::resources::Guarded;
 use crate::reconcile::{Connection, key_of};
 use crate::telemetry::RegistryFigures;
 use crate::telemetry::state::OperatorFigures;
@@ -24,42 +25,24 @@ pub fn registries(context: &Context) -> Vec<RegistryFigures> {
 
 pub fn operator(context: &Context) -> OperatorFigures {
     let (cluster, mut resources) = (&context.cluster, BTreeMap::new());
-    let mut count = |kind, conditions: Option<Option<&Vec<Condition>>>| {
-        let labels = conditions.map_or_else(
-            || (Reason::InvalidResource.to_string(), "stalled"),
-            |it| labels(it.map_or(&[], Vec::as_slice)),
-        );
-        *resources.entry((kind, labels.0, labels.1)).or_default() += 1;
-    };
-    cluster
-        .schemas
-        .all()
-        .iter()
-        .for_each(|it| count("Schema", it.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions))));
-    cluster.configs.all().iter().for_each(|it| {
-        count("SubjectConfig", it.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions)))
-    });
+    let mut count = |kind, (reason, state)| *resources.entry((kind, reason, state)).or_default() += 1;
+    cluster.schemas.all().iter().for_each(|it| count("Schema", state(it, |it| Some(&it.status.as_ref()?.conditions))));
+    for config in cluster.configs.all() {
+        count("SubjectConfig", state(&config, |it| Some(&it.status.as_ref()?.conditions)));
+    }
     for registry in cluster.registries.all() {
         let kind = if key_of(&*registry).is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
-        count(kind, registry.0.as_ref().ok().map(|it| it.status.as_ref().map(|it| &it.conditions)));
+        count(kind, state(&registry, |it| Some(&it.status.as_ref()?.conditions)));
     }
-    let latencies = context
-        .env
-        .connections
-        .all()
-        .iter()
-        .map(|it| (it.registry.namespace.clone(), it.registry.name.clone(), it.latency()))
-        .collect();
-    OperatorFigures {
-        is_leader: context.is_leader(),
-        resources,
-        latencies,
-        forbidden: context.cluster.forbidden.namespaces(),
-    }
+    let latency = |it: &Arc<Connection>| (it.registry.namespace.clone(), it.registry.name.clone(), it.latency());
+    let latencies = context.env.connections.all().iter().map(latency).collect();
+    OperatorFigures { is_leader: context.is_leader(), resources, latencies, forbidden: cluster.forbidden.namespaces() }
 }
 
 /// The reason and the state.
-fn labels(conditions: &[Condition]) -> (String, &'static str) {
+fn state<K>(object: &Guarded<K>, conditions: fn(&K) -> Option<&Vec<Condition>>) -> (String, &'static str) {
+    let Ok(object) = &object.0 else { return (Reason::InvalidResource.to_string(), "stalled") };
+    let conditions = conditions(object).map_or(&[][..], Vec::as_slice);
     let Some(ready) = find_condition(conditions, condition::READY) else {
         return (Reason::Progressing.to_string(), "reconciling");
     };

@@ -6,7 +6,6 @@ mod lease;
 mod metrics;
 mod monitor;
 mod queue;
-mod registry_state;
 mod report;
 mod run;
 pub mod schema;

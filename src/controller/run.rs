@@ -9,10 +9,10 @@ use kube::Client;
 use tokio::sync::watch;
 
 use super::cache::cluster::Cluster;
-use super::cache::config_map_watch;
 use super::cache::config_maps::ConfigMaps;
 use super::cache::forbidden::Forbidden;
 use super::cache::stores::{self, Scope, Stores};
+use super::cache::{config_map_watch, namespaces};
 use super::context::{Context, Options, Queues, States};
 use super::lease::Elector;
 use super::monitor;
@@ -72,12 +72,8 @@ pub(crate) async fn run_with(
     stop: watch::Receiver<bool>,
 ) {
     let (one, other) = (readiness.clone(), readiness.clone());
-    metrics.collect_registries(move || {
-        one.context().map(|it| crate::controller::metrics::registries(&it)).unwrap_or_default()
-    });
-    metrics.collect_operator(move || {
-        other.context().map(|it| crate::controller::metrics::operator(&it)).unwrap_or_default()
-    });
+    metrics.collect_registries(move || one.context().map(|it| super::metrics::registries(&it)).unwrap_or_default());
+    metrics.collect_operator(move || other.context().map(|it| super::metrics::operator(&it)).unwrap_or_default());
     let mut elector = options.lease.as_ref().map(|name| Elector::new(&client, name));
     // After losing the lease everything starts again, because caches and state may have missed another leader's work.
     loop {
@@ -88,7 +84,7 @@ pub(crate) async fn run_with(
         _ = join_all(controllers) => true,
         () = hand_over(stop.clone(), &context), if options.lease.is_some() => true,
         () = config_map_watch::watch(&context, &settings.scopes) => true,
-        () = crate::controller::cache::namespaces::watch(&context), if !options.installation.is_namespaced => true,
+        () = namespaces::watch(&context), if !options.installation.is_namespaced => true,
         };
         context.gate.iter().for_each(|gate| gate.open_until(None));
         context.env.connections.clear();

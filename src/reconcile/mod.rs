@@ -18,7 +18,7 @@ pub mod subject_config;
 pub mod timing;
 
 pub use cached::CachedSchema;
-pub use common::conditions::{Progress, Truth, Verdict, conditions, frozen, one_line};
+pub use common::conditions::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 pub use common::input_error::InputError;
 pub use common::naming::context_of;
 pub use common::object::{ObjectKey, is_paused, key_of, registry_name};

@@ -56,18 +56,12 @@ impl Scope {
 }
 
 /// The watch caches of one kind, one per scope.
-pub struct Stores<K>
-where
-    K: Resource<DynamicType = ()> + 'static,
-{
+pub struct Stores<K: Resource<DynamicType = ()> + 'static> {
     stores: Vec<Store<Guarded<K>>>,
     synced: Vec<watch::Receiver<bool>>,
 }
 
-impl<K> Stores<K>
-where
-    K: Resource<DynamicType = ()> + Clone + 'static,
-{
+impl<K: Resource<DynamicType = ()> + Clone + 'static> Stores<K> {
     pub fn new(stores: Vec<Store<Guarded<K>>>, synced: Vec<watch::Receiver<bool>>) -> Self {
         Stores { stores, synced }
     }

@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use crate::controller::context::Context;
+use crate::reconcile::Connection;
 use crate::reconcile::connection::data_loss;
-use crate::reconcile::{Connection, is_paused};
 
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -15,8 +15,7 @@ pub async fn monitor(connection: &Connection, context: &Context) {
     let registry = &connection.registry;
     loop {
         sleep(POLL_INTERVAL).await;
-        let is_active =
-            !connection.is_open() && context.cluster.registries.get(registry).is_some_and(|it| !is_paused(&*it));
+        let is_active = !connection.is_open() && !context.is_registry_paused(connection);
         let Some(hold) = connection.hold().filter(|_| is_active) else { continue };
         if connection.is_loading().await != Ok(false) {
             continue;

@@ -34,11 +34,7 @@ pub async fn run(connection: Arc<Connection>, spec: SchemaRegistrySpec, context:
             on_new_credentials(&connection, &context).await;
         }
     };
-    tokio::join!(
-        monitor(connection.clone(), context.clone()),
-        rotate,
-        crate::controller::monitor::holds::monitor(&connection, &context)
-    );
+    tokio::join!(monitor(connection.clone(), context.clone()), rotate, holds::monitor(&connection, &context));
 }
 
 /// Tests the new credentials, and retries everything that the old ones may have blocked.
@@ -118,8 +114,8 @@ async fn first_probe(connection: &Connection, context: &Context) {
 
 /// The next health check: after an idle period, or at a fixed interval while the registry reports an error.
 fn next_health_check(connection: &Connection, checked: Instant) -> Instant {
-    let heard = if connection.reported_failure().is_some() { checked } else { checked.max(connection.last_response()) };
-    heard + IDLE_PING
+    let response = connection.last_response().filter(|_| connection.reported_failure().is_none());
+    response.map_or(checked, |response| response.max(checked)) + IDLE_PING
 }
 
 /// Pings until the registry responds or the circuit breaker opens.

@@ -60,20 +60,14 @@ impl<'a> CredentialLoader<'a> {
         if self.loaded.as_ref() == Some(&objects) {
             return false;
         }
+        let namespace = lock(&self.cluster.namespaces).get(&self.connection.registry.namespace).cloned();
         match credentials::build(self.spec, &objects) {
             Ok(credentials) => {
                 self.loaded = Some(objects);
                 self.connection.set_credentials(Ok(credentials))
             }
             // A terminating namespace loses its Secrets while finalizers still need them.
-            Err(_)
-                if self.loaded.is_some()
-                    && lock(&self.cluster.namespaces)
-                        .get(&self.connection.registry.namespace)
-                        .is_some_and(|it| it.is_terminating) =>
-            {
-                false
-            }
+            Err(_) if self.loaded.is_some() && namespace.is_some_and(|it| it.is_terminating) => false,
             Err(error) => {
                 // Another controller may be about to create the Secret.
                 let is_missing = matches!(error, CredentialsError::SecretNotFound(_) | CredentialsError::CaNotFound(_));

@@ -9,7 +9,7 @@ use kube::runtime::controller::Action;
 use super::kind::Kind;
 use crate::api::{ClusterSchemaRegistry, Reason};
 use crate::controller::context::Context;
-use crate::controller::report::status_write;
+use crate::controller::report::status_write::write_conditions;
 use crate::reconcile::common::messages::without_values;
 use crate::reconcile::{ObjectKey, Progress, Truth, Verdict, conditions, one_line};
 use crate::sync::lock;
@@ -33,12 +33,8 @@ pub async fn report<K: Kind>(invalid: &InvalidObject, context: &Arc<Context>) ->
     let all = conditions(&verdict, &[], generation, &context.env.now());
     let client = context.cluster.client.clone();
     let written = match key.is_cluster_scoped() {
-        true => {
-            status_write::write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &all).await
-        }
-        false => {
-            status_write::write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &all).await
-        }
+        true => write_conditions(&Api::<ClusterSchemaRegistry>::all(client), meta, generation, &all).await,
+        false => write_conditions(&Api::<K>::namespaced(client, &key.namespace), meta, generation, &all).await,
     };
     match written {
         Ok(()) => context.metrics.status_written(&kind),

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, ObjectMeta};
+use kube::Api;
 use kube::runtime::controller::Action;
-use kube::{Api, Resource};
 
 use super::events::Transition;
 use super::status_write::{self, Importance};
@@ -13,17 +13,13 @@ use crate::controller::context::Context;
 use crate::reconcile::{Progress, Truth, Verdict, Written, backoff};
 
 /// Writes and remembers a status. Returns false if the object changed or was deleted meanwhile, and the retry after an error.
-pub async fn write<K, S>(
+pub async fn write<K: status_write::Object, S: serde::Serialize + Clone>(
     api: &Api<K>,
     (metadata, status): (&ObjectMeta, S),
     importance: Importance,
     (written, waits): (&mut Option<Written<S>>, &mut u32),
     context: &Context,
-) -> Result<bool, Action>
-where
-    K: Resource<DynamicType = ()> + Clone + serde::de::DeserializeOwned + std::fmt::Debug,
-    S: serde::Serialize + Clone,
-{
+) -> Result<bool, Action> {
     match status_write::write(api, metadata, written.as_ref(), status, importance).await {
         Ok(Some(new)) => {
             context.metrics.status_written(&K::kind(&()));

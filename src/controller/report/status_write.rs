@@ -35,6 +35,10 @@ static PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT);
 /// The number of conflicts after which the write fails and is requeued.
 const TRIES: usize = 4;
 
+pub trait Object: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug {}
+
+impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug> Object for K {}
+
 /// Whether a status must be written even if the spec has changed meanwhile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Importance {
@@ -69,17 +73,13 @@ fn describe(error: &kube::Error) -> String {
 }
 
 /// Writes the status. Returns None if the object was deleted or edited, which triggers its own reconcile.
-pub async fn write<K, S>(
+pub async fn write<K: Object, S: Serialize>(
     api: &Api<K>,
     observed: &ObjectMeta,
     written: Option<&Written<S>>,
     status: S,
     importance: Importance,
-) -> Result<Option<Written<S>>, StatusError>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
-    S: Serialize,
-{
+) -> Result<Option<Written<S>>, StatusError> {
     let name = observed.name.clone().unwrap_or_default();
     let mut version = observed.resource_version.clone().unwrap_or_default();
     if let Some(written) = written.filter(|written| number(Some(&version)) < written.version) {
@@ -106,10 +106,7 @@ where
 }
 
 /// Removes a status that another field manager wrote. Applying ours would leave that manager's fields in place.
-pub async fn clear<K>(api: &Api<K>, observed: &ObjectMeta) -> Result<(), StatusError>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
-{
+pub async fn clear<K: Object>(api: &Api<K>, observed: &ObjectMeta) -> Result<(), StatusError> {
     let patch = Patch::Merge(json!({"metadata": {"resourceVersion": observed.resource_version}, "status": null}));
     with_timeout(send(api, observed.name.as_deref().unwrap_or_default(), &PatchParams::default(), &patch))
         .await
@@ -119,15 +116,12 @@ where
 /// Replaces only the conditions, even of an object that cannot be decoded.
 ///
 /// Applies the whole live status, because a merge patch would leave fields with a manager that [`write`] cannot remove.
-pub async fn write_conditions<K>(
+pub async fn write_conditions<K: Object>(
     api: &Api<K>,
     observed: &ObjectMeta,
     generation: i64,
     conditions: &[Condition],
-) -> Result<(), StatusError>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
-{
+) -> Result<(), StatusError> {
     let name = observed.name.as_deref().unwrap_or_default();
     let Some(mut live) = with_timeout(get_untyped(api, name)).await? else { return Ok(()) };
     if live.metadata.uid != observed.uid || live.metadata.generation != observed.generation {
@@ -141,10 +135,7 @@ where
 }
 
 /// An object that may not decode into its type.
-async fn get_untyped<K>(api: &Api<K>, name: &str) -> Result<Option<DynamicObject>, kube::Error>
-where
-    K: Resource<DynamicType = ()> + Clone,
-{
+async fn get_untyped<K: Object>(api: &Api<K>, name: &str) -> Result<Option<DynamicObject>, kube::Error> {
     let request =
         Request::new(api.resource_url()).get(name, &GetParams::default()).map_err(kube::Error::BuildRequest)?;
     match api.clone().into_client().request(request).await {
@@ -153,11 +144,12 @@ where
     }
 }
 
-async fn apply<K, S>(api: &Api<K>, name: &str, version: &str, status: &S) -> Result<PartialObjectMeta<K>, kube::Error>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
-    S: Serialize,
-{
+async fn apply<K: Object, S: Serialize>(
+    api: &Api<K>,
+    name: &str,
+    version: &str,
+    status: &S,
+) -> Result<PartialObjectMeta<K>, kube::Error> {
     let mut object = json!({
         "apiVersion": K::api_version(&()),
         "kind": K::kind(&()),
@@ -177,15 +169,12 @@ where
 }
 
 /// Requests only metadata in the response, to avoid transferring the schema text.
-async fn send<K>(
+async fn send<K: Object>(
     api: &Api<K>,
     name: &str,
     params: &PatchParams,
     patch: &Patch<serde_json::Value>,
-) -> Result<PartialObjectMeta<K>, kube::Error>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + std::fmt::Debug,
-{
+) -> Result<PartialObjectMeta<K>, kube::Error> {
     let request = Request::new(api.resource_url()).patch_subresource("status", name, params, patch);
     let mut request = request.map_err(kube::Error::BuildRequest)?;
     request.headers_mut().insert(http::header::ACCEPT, http::HeaderValue::from_static(METADATA_ONLY));

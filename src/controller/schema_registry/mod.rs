@@ -9,8 +9,8 @@ use kube::runtime::controller::Action;
 use status::Observed;
 
 use super::context::Context;
-use super::registry_state::RegistryState;
 use crate::api::SchemaRegistry;
+use crate::controller::context::RegistryState;
 use crate::reconcile::settings::{Tracker, global};
 use crate::reconcile::{Connection, ObjectState, Result, is_paused, key_of, newest};
 
@@ -23,7 +23,7 @@ pub async fn reconcile(registry: &SchemaRegistry, context: &Arc<Context>) -> Act
     let version = registry.metadata.resource_version.as_deref();
     let before = newest(registry.status.as_ref(), version, state.own.written.as_ref());
     let before = before.cloned().unwrap_or_default();
-    let observed = connect(registry, context, &mut state).await;
+    let observed = connect(registry, context, &mut state).await.unwrap_or_else(Observed::Failed);
     let action = report::report(registry, &before, &observed, context, &mut state).await;
     context.states.registries.put(key, state, |key| context.cluster.registries.get(key).is_some());
     action
@@ -45,32 +45,20 @@ async fn apply_global(connection: &Arc<Connection>, context: &Context, tracker: 
 
 async fn connect(
     registry: &SchemaRegistry,
-    context: &Arc<Context>,
+    context: &Context,
     state: &mut ObjectState<RegistryState>,
-) -> Observed {
+) -> Result<Observed> {
     if is_paused(registry) {
-        return Observed::Paused;
+        return Ok(Observed::Paused);
     }
-    let connection = match context.env.connect(registry) {
-        Ok(connection) => connection,
-        Err(failure) => return Observed::Failed(failure),
-    };
+    let connection = context.env.connect(registry)?;
     if state.is_requested {
         connection.reconnect.notify_one();
     }
     state.own.settings.begin(&connection, state.is_requested);
-    match connection.server().await {
-        Ok(server) => match connection.reported_failure() {
-            None => {
-                let global = apply_global(&connection, context, &mut state.own.settings).await.err();
-                Observed::Connected {
-                    identity: context.env.address(registry).name().to_owned(),
-                    server: connection.cached_server().unwrap_or(server),
-                    global,
-                }
-            }
-            Some(failure) => Observed::Failed(failure),
-        },
-        Err(failure) => Observed::Failed(failure),
-    }
+    let server = connection.server().await?;
+    connection.reported_failure().map_or(Ok(()), Err)?;
+    let global = apply_global(&connection, context, &mut state.own.settings).await.err();
+    let identity = context.env.address(registry).name().to_owned();
+    Ok(Observed::Connected { identity, server: connection.cached_server().unwrap_or(server), global })
 }

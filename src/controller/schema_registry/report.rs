@@ -8,7 +8,7 @@ use kube::{Api, Resource, ResourceExt};
 use super::status::{Observed, status, verdict};
 use crate::api::{ClusterSchemaRegistry, SchemaRegistry, SchemaRegistryStatus, condition, find_condition};
 use crate::controller::context::Context;
-use crate::controller::registry_state::RegistryState;
+use crate::controller::context::RegistryState;
 use crate::controller::report::events::Transition;
 use crate::controller::report::outcome;
 use crate::controller::report::status_write::Importance;
@@ -28,14 +28,8 @@ pub async fn report(
         let mut object = registry.object_ref(&());
         let is_written = match registry.namespace() {
             Some(namespace) => {
-                outcome::write(
-                    &Api::<SchemaRegistry>::namespaced(client, &namespace),
-                    status,
-                    Importance::Current,
-                    memory,
-                    context,
-                )
-                .await
+                let api = Api::<SchemaRegistry>::namespaced(client, &namespace);
+                outcome::write(&api, status, Importance::Current, memory, context).await
             }
             None => {
                 object.kind = Some(ClusterSchemaRegistry::kind(&()).into_owned());

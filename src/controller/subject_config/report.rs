@@ -11,10 +11,9 @@ use crate::controller::report::status_write::Importance;
 use crate::reconcile::settings::Decision;
 use crate::reconcile::subject_config::drive::Outcome;
 use crate::reconcile::subject_config::plan::{Plan, describe_change};
-use crate::reconcile::subject_config::readiness::is_missing_subject;
 use crate::reconcile::subject_config::state::{ConfigState, LevelSet};
 use crate::reconcile::subject_config::status;
-use crate::reconcile::{MISSING_TIMEOUT, ObjectState, Progress, RegistryFailure, until_next_report};
+use crate::reconcile::{MISSING_TIMEOUT, ObjectState, Progress, RegistryFailure, has_reason, until_next_report};
 
 pub async fn report(
     config: &SubjectConfig,
@@ -65,9 +64,7 @@ fn next_action(Outcome { before, observed, plan, .. }: &Outcome, waits: &mut u32
             Action::requeue(until_next_report(*missed_for))
         }
         // One retry covers a first version that arrived before this status. After that the Schema's watch triggers.
-        (Plan::Report(failure), _)
-            if failure.reason == Reason::SubjectMissing && is_missing_subject(&before.conditions) =>
-        {
+        (Plan::Report(it), _) if it.reason == Reason::SubjectMissing && has_reason(&before.conditions, it.reason) => {
             outcome::after(None, waits)
         }
         (Plan::Report(_), Some(Decision::Failing(failed))) => outcome::after(failed.rest, waits),

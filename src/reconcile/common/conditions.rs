@@ -59,28 +59,23 @@ impl Verdict {
     }
 }
 
-impl Truth {
-    fn as_str(self) -> &'static str {
-        match self {
-            Truth::True => "True",
-            Truth::False => "False",
-            Truth::Unknown => "Unknown",
-        }
-    }
+/// Whether Ready has this reason.
+pub fn has_reason(conditions: &[Condition], reason: Reason) -> bool {
+    find_condition(conditions, condition::READY).is_some_and(|ready| ready.reason == reason.as_str())
 }
 
 /// Builds the conditions. An unchanged condition status keeps its `lastTransitionTime`.
 pub fn conditions(verdict: &Verdict, before: &[Condition], generation: i64, now: &Time) -> Vec<Condition> {
     let one = |condition_type: &str, truth: Truth, reason: Reason, message: &str| {
-        let previous = find_condition(before, condition_type).filter(|previous| previous.status == truth.as_str());
+        let status = format!("{truth:?}");
+        let previous = find_condition(before, condition_type).filter(|previous| previous.status == status);
         Condition {
             type_: condition_type.to_owned(),
-            status: truth.as_str().to_owned(),
+            status,
             reason: reason.as_str().to_owned(),
             message: one_line(message, MAX_MESSAGE),
             observed_generation: Some(generation),
-            last_transition_time: previous
-                .map_or_else(|| now.clone(), |previous| previous.last_transition_time.clone()),
+            last_transition_time: previous.map_or(now, |previous| &previous.last_transition_time).clone(),
         }
     };
     let (reason, message) = (verdict.reason, verdict.message.as_str());

@@ -80,6 +80,7 @@ pub struct Connection {
     probed: watch::Sender<bool>,
 }
 
+#[derive(Default)]
 struct State {
     breaker: Breaker,
     server: Option<Arc<ServerInfo>>,
@@ -93,7 +94,7 @@ struct State {
     /// The error of the last read of the global settings. It does not block requests.
     settings: Option<RegistryFailure>,
     /// When the last call ended.
-    last_response: Instant,
+    last_response: Option<Instant>,
 }
 
 impl Connection {
@@ -141,17 +142,7 @@ impl Connection {
             shared_check: Mutex::default(),
             max_in_flight,
             implementation: spec.implementation,
-            state: Mutex::new(State {
-                breaker: Breaker::new(),
-                server: None,
-                ignores_group: false,
-                failed_probes: 0,
-                failure: None,
-                credentials_error: None,
-                hold: None,
-                settings: None,
-                last_response: Instant::now(),
-            }),
+            state: Mutex::default(),
             probed: watch::Sender::new(false),
         })
     }
@@ -179,11 +170,8 @@ impl Connection {
     pub fn failure(&self) -> Option<RegistryFailure> {
         let state = self.state();
         let unavailable = || state.failure.clone().filter(|_| state.breaker.is_open() || state.server.is_none());
-        state
-            .credentials_error
-            .clone()
-            .or_else(unavailable)
-            .or_else(|| state.hold.as_ref().map(|hold| hold.error(&self.registry)))
+        let held = || state.hold.as_ref().map(|hold| hold.error(&self.registry));
+        state.credentials_error.clone().or_else(unavailable).or_else(held)
     }
 
     pub fn is_replica(&self) -> bool {
@@ -238,7 +226,7 @@ impl Connection {
     fn record<T>(&self, result: &Result<T, RegistryError>) {
         let reported = result.as_ref().err().map(|error| self.describe(&error.about_registry()));
         let mut state = self.state();
-        state.last_response = Instant::now();
+        state.last_response = Some(Instant::now());
         match result {
             Err(error) if error.hits_breaker() => {
                 let was_open = state.breaker.is_open();
@@ -298,21 +286,14 @@ impl Connection {
     pub async fn server(&self) -> Result<Arc<ServerInfo>> {
         // The sender lives in self: waiting cannot fail.
         let _ = self.probed.subscribe().wait_for(|probed| *probed).await;
-        match (self.failure(), self.cached_server()) {
-            (None, Some(server)) => Ok(server),
-            (Some(failure), _) => Err(failure),
-            (None, None) => Err(self.not_probed()),
-        }
+        self.failure().map_or(Ok(()), Err)?;
+        let message = || format!("registry {:?} has not been reached yet", self.registry.name);
+        self.cached_server().ok_or_else(|| RegistryFailure::of_registry(Reason::RegistryUnavailable, message(), true))
     }
 
     /// Unblocks callers that wait for the first probe, when the monitor task stops.
     pub fn close(&self) {
         self.probed.send_replace(true);
-    }
-
-    fn not_probed(&self) -> RegistryFailure {
-        let message = format!("registry {:?} has not been reached yet", self.registry.name);
-        RegistryFailure::of_registry(Reason::RegistryUnavailable, message, true)
     }
 
     /// Detects the product and its capabilities.
@@ -418,7 +399,7 @@ impl Connection {
         self.state().breaker.is_open()
     }
 
-    pub fn last_response(&self) -> Instant {
+    pub fn last_response(&self) -> Option<Instant> {
         self.state().last_response
     }
 

@@ -170,16 +170,14 @@ fn as_applied(mut schema: Schema, outcome: &Outcome) -> Schema {
 }
 
 fn claim(kind: ManagedKind, claimant: Claimant, env: &Env) -> Result<(), Duplicate> {
-    let mut index = env.index();
-    let claims = index.claims(kind);
-    let own = env.registry_id_at(&claimant.registry);
+    let (own, claims) = (env.registry_id_at(&claimant.registry), &mut *env.index());
     let is_same =
-        |other: &&Claimant| env.registry_id_at(&other.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
-    let owner = claims.of_subject(&claimant.subject).iter().filter_map(|key| claims.claimant(key)).find(is_same);
-    if let Some(first) = owner.or(claims.claimant(&claimant.object)) {
+        |it: &Claimant| env.registry_id_at(&it.registry).zip(own.as_ref()).is_some_and(|it| it.0.is_same(it.1));
+    let owner = claims.claims(kind).claims_on(&claimant.subject).into_iter().find(is_same);
+    if let Some(first) = owner.as_ref().or(claims.claims(kind).claimant(&claimant.object)) {
         return Err(Duplicate { kind, first: first.object.clone(), second: claimant.object });
     }
-    claims.set(claimant);
+    claims.claims(kind).set(claimant);
     Ok(())
 }
 

@@ -1,11 +1,10 @@
 //! Fetches a subject's live versions, their references and the comparison settings for the engine.
 
-pub mod fetch;
 pub mod references;
 
 use std::collections::BTreeMap;
 
-use fetch::version_of;
+use references::version_of;
 use references::{Named, borrowed};
 
 use super::{Connection, Result, Session};

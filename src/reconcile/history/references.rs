@@ -1,11 +1,10 @@
-//! Fetches the transitive references of a version.
+//! Fetches versions and their transitive references.
 
 use std::collections::HashSet;
 
-use super::fetch::{readable, version_of};
 use crate::reconcile::{Connection, Result};
 use crate::registry::{Stored, StoredReference};
-use crate::schema::{Reference, Subject};
+use crate::schema::{Reference, Subject, Version};
 
 /// The limit on references of one version. The largest known schema has 54.
 pub const MAX_REFERENCES: usize = 256;
@@ -113,4 +112,21 @@ async fn referent(
 fn missing(reference: &StoredReference) -> Unresolved {
     let version = reference.version.map_or_else(|| "latest".to_owned(), |version| version.to_string());
     Unresolved::Missing { subject: reference.subject.clone(), version }
+}
+
+/// Fetches a version. A permanent error is the inner `Err`: it skips the comparison but does not block registering.
+pub(crate) async fn version_of(
+    connection: &Connection,
+    subject: &Subject,
+    version: Version,
+) -> Result<Result<Option<Stored>, String>> {
+    readable(connection.version(subject, version).await, || format!("version {version} of subject {}", subject.shown()))
+}
+
+/// Moves a permanent error into the inner `Result`. Transient errors stay outside and are retried.
+pub(crate) fn readable<T>(result: Result<T>, what: impl Fn() -> String) -> Result<Result<T, String>> {
+    match result {
+        Err(failure) if !failure.passes => Ok(Err(format!("{} cannot be read: {}", what(), failure.message))),
+        other => other.map(Ok),
+    }
 }

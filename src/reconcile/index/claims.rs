@@ -27,19 +27,13 @@ impl Env {
 
     pub fn config_claimant(&self, config: &SubjectConfig) -> Claimant {
         let (key, reference) = (key_of(config), &config.spec.registry_ref);
-        claimant(
-            config,
-            reference,
-            &config_subject(config, self.context(&key, reference).as_deref()).unwrap_or_else(|_| unnamed(&key)),
-        )
+        let subject = config_subject(config, self.context(&key, reference).as_deref());
+        claimant(config, reference, &subject.unwrap_or_else(|_| unnamed(&key)))
     }
 
     /// The resources that claim a subject of a registry and have access to it, oldest first.
     pub fn claimants(&self, kind: ManagedKind, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
-        let mut index = self.index();
-        let claims = index.claims(kind);
-        let mut all: Vec<_> = claims.of_subject(subject).iter().filter_map(|it| claims.claimant(it).cloned()).collect();
-        drop(index);
+        let mut all = self.index().claims(kind).claims_on(subject);
         // Only the subject is checked, so that a forbidden value in an edit does not move ownership.
         let request = Request { kind, subjects: vec![subject.to_owned()], ..Request::default() };
         all.retain(|claim| {

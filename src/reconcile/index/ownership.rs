@@ -86,6 +86,10 @@ impl Ownership {
         self.by_subject.get(subject).into_iter().flatten().cloned().collect()
     }
 
+    pub(crate) fn claims_on(&self, subject: &str) -> Vec<Claimant> {
+        self.of_subject(subject).iter().filter_map(|object| self.claimant(object).cloned()).collect()
+    }
+
     /// Every claim on a registry resource.
     pub fn of_registry<'a>(&'a self, registry: &'a ObjectKey) -> impl Iterator<Item = &'a Claimant> {
         self.by_object.values().filter(move |claimant| claimant.registry == *registry)

@@ -430,10 +430,8 @@ impl Observed {
     pub(crate) fn override_pair(&self) -> Option<(&str, &str)> {
         let latest = self.reading()?.latest.as_ref()?;
         let applied = self.last_applied.as_ref().filter(|it| (it.version, it.id) == (latest.version, latest.id));
-        Some((
-            self.spec.fingerprint.as_ref().ok()?.as_str(),
-            applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?.as_str(),
-        ))
+        let replaced = applied.map(|it| &it.fingerprint).or(latest.stored.as_ref())?;
+        Some((self.spec.fingerprint.as_ref().ok()?.as_str(), replaced.as_str()))
     }
 
     /// The record that must be in status before an override lowers the level.

@@ -36,15 +36,15 @@ pub struct SchemaState {
     /// The current input error, and when it first occurred.
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.
-    pub(crate) dependents: crate::reconcile::schema::state::Cache,
+    pub(crate) dependents: Cache,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.
     pub(crate) rejected_under: Option<(Fingerprint, Level)>,
     /// The registry's last rejection, reused until something changes.
-    pub(crate) rejection: Option<Box<crate::reconcile::schema::rejection::CachedRejection>>,
+    pub(crate) rejection: Option<Box<super::rejection::CachedRejection>>,
     /// The last search of the history for the spec.
-    pub(crate) search: Option<crate::reconcile::schema::state::Search>,
+    pub(crate) search: Option<Search>,
     /// The writes of the subject's settings.
     pub(crate) settings: Tracker,
     pub(crate) journal: Journal,

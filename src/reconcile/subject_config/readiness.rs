@@ -1,10 +1,9 @@
 //! Reads a SubjectConfig's progress from its status, for the Schema and the monitor.
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::ResourceExt;
 
 use crate::api::{Level, Management, Reason, SubjectConfig, SubjectConfigStatus, condition, find_condition};
-use crate::reconcile::Env;
+use crate::reconcile::{Env, has_reason};
 
 /// Whether the SubjectConfig is Ready at its current generation.
 pub fn is_converged(config: &SubjectConfig) -> bool {
@@ -25,23 +24,20 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
         return false;
     }
     let Some(status) = &config.status else { return true };
-    let ready = find_condition(&status.conditions, condition::READY);
-    let says = |reason: Reason| ready.is_some_and(|ready| ready.reason == reason.as_str());
+    let says = |reason| has_reason(&status.conditions, reason);
     // It was just resumed or switched to Full, so a reconcile is queued.
     if says(Reason::Paused) || (says(Reason::Planned) && management == Some(Management::Full)) {
         return true;
     }
-    let reconciling = find_condition(&status.conditions, condition::RECONCILING);
-    let waits_for_schema = reconciling.is_some_and(|reconciling| reconciling.reason == Reason::SubjectMissing.as_str());
-    status.observed_generation != config.metadata.generation || (reconciling.is_some() && !waits_for_schema)
+    let is_reconciling = find_condition(&status.conditions, condition::RECONCILING).is_some();
+    status.observed_generation != config.metadata.generation || (is_reconciling && !says(Reason::SubjectMissing))
 }
 
 /// The declared level, unless the SubjectConfig is paused, denied or being deleted.
 pub fn declared_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
     let is_active =
         config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
-    let ready = config.status.as_ref().and_then(|status| find_condition(&status.conditions, condition::READY));
-    let is_denied = ready.is_some_and(|ready| ready.reason == Reason::AccessDenied.as_str());
+    let is_denied = config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::AccessDenied));
     config.spec.compatibility.filter(|_| is_active && !is_denied)
 }
 
@@ -52,8 +48,7 @@ pub fn sets_its_level(config: &SubjectConfig) -> bool {
 
 /// Whether it waits for the first version of the subject.
 pub fn waits_for_schema(config: &SubjectConfig) -> bool {
-    let conditions = config.status.as_ref().map(|status| status.conditions.as_slice()).unwrap_or_default();
-    is_missing_subject(conditions)
+    config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::SubjectMissing))
 }
 
 /// Whether its level is set, but there was no version to audit.
@@ -66,10 +61,6 @@ pub fn waits_for_history(config: &SubjectConfig) -> bool {
 pub fn has_history_findings(config: &SubjectConfig) -> bool {
     let history = config.status.as_ref().and_then(|status| status.history.as_ref());
     history.is_some_and(|history| !(history.advice.is_empty() && history.violations.is_empty()))
-}
-
-pub(crate) fn is_missing_subject(conditions: &[Condition]) -> bool {
-    find_condition(conditions, condition::READY).is_some_and(|ready| ready.reason == Reason::SubjectMissing.as_str())
 }
 
 pub(crate) fn is_in_sync(config: &SubjectConfig, status: &SubjectConfigStatus) -> bool {

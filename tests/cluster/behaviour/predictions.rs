@@ -202,7 +202,7 @@ async fn plan_predicts_a_schema(#[case] name: &str, #[case] old: Input, #[case] 
 #[case::level("level", "SubjectConfig", json!({"compatibility": "FULL"}), "rejected")]
 #[case::setting("setting", "SubjectConfig", json!({"normalize": true}), "rejected")]
 #[case::level_with_a_writable_mode("lifted", "SubjectConfig", json!({"compatibility": "FULL", "mode": "READWRITE"}), "update")]
-#[case::level_with_the_same_mode("kept", "SubjectConfig", json!({"compatibility": "FULL", "mode": "READONLY"}), "update")]
+#[case::level_with_the_same_mode("kept", "SubjectConfig", json!({"compatibility": "FULL", "mode": "READONLY"}), "rejected")]
 #[tokio::test]
 async fn plan_predicts_a_read_only_subject(
     #[case] name: &str,

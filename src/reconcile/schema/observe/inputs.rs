@@ -7,7 +7,9 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::{migrate, referents, resolve};
-use crate::api::{DeletionPolicy, ManagedKind, Schema, SchemaStatus, SchemaType, condition, find_condition};
+use crate::api::{
+    DeletionPolicy, ManagedKind, Schema, SchemaSpec, SchemaStatus, SchemaType, condition, find_condition,
+};
 use crate::reconcile::common::naming::{NamingError, schema_subject};
 use crate::reconcile::connection::data_loss;
 use crate::reconcile::index::ownership::claimant;
@@ -80,18 +82,13 @@ pub async fn observe(
     }
     let error_age = error.as_ref().map(|it| state.own.input_error_age(it, env.mode)).unwrap_or_default();
     let has_deletion_policy = spec.deletion_policy.unwrap_or_default() != DeletionPolicy::Retain;
+    let SchemaSpec { schema_type, adoption, drift_policy, .. } = *spec;
     let observed = Observed {
         generation,
         now: env.now(),
         paused_by,
         claim,
-        spec: Spec {
-            subject,
-            schema_type: spec.schema_type,
-            fingerprint,
-            adoption: spec.adoption,
-            drift_policy: spec.drift_policy,
-        },
+        spec: Spec { subject, schema_type, fingerprint, adoption, drift_policy },
         last_applied,
         unsettled_before: provenance.is_restored || is_unsettled(before) || is_edited,
         reverts: within_the_hour(before.reverts.iter().chain(&state.own.reverts), &env.now()),

@@ -18,11 +18,11 @@ use std::sync::Arc;
 use self::inputs::Source;
 use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, contract, overrides, timeouts};
-use crate::api::{Reason, RecordRole, Schema, SchemaStatus, condition, find_condition};
+use crate::api::{Reason, RecordRole, Schema, SchemaStatus};
 use crate::compat::advice::names_a_key;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::session;
-use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer};
+use crate::reconcile::{Env, NoSession, ObjectState, RegistryFailure, Writer, has_reason};
 use crate::registry::settings::Settings;
 use crate::registry::{Candidate, Priority};
 
@@ -82,8 +82,7 @@ pub async fn observe(
         let is_resolved = resolution.error.is_none() && resolution.settling.is_none();
         observed.update(Update::References(resolution));
         if is_resolved {
-            let was_read_only = find_condition(&before.conditions, condition::READY)
-                .is_some_and(|it| it.reason == Reason::RegistryReadOnly.as_str());
+            let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
             observed.update(subject::read(&observed, &target, was_read_only, state).await?);
             let (planned, assumed) = planned::observe(&observed, &target).await?;
             target.planned = planned;

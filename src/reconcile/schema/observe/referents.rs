@@ -3,7 +3,7 @@
 use crate::api::{Follow, Reason, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
-use crate::reconcile::{Env, InputError, ObjectKey, key_of, subject_of};
+use crate::reconcile::{Env, InputError, ObjectKey, has_reason, key_of, subject_of};
 use crate::schema::Subject;
 
 /// The references of a Schema. Fails if a `schemaRef` is missing or part of a cycle.
@@ -94,9 +94,7 @@ fn reported(target: &Schema, env: &Env) -> Available {
     let (key, reason) = (key_of(target), Reason::DependencyNotReady);
     let waits = |it: &Schema| {
         let status = it.status.as_ref().filter(|status| status.observed_generation == it.metadata.generation);
-        status
-            .and_then(|status| find_condition(&status.conditions, condition::READY))
-            .is_some_and(|ready| ready.reason == reason.as_str())
+        status.is_some_and(|status| has_reason(&status.conditions, reason))
     };
     let awaited = |it: &Schema| targets(it, |_| waits(it));
     let edges = |name: &str| env.with_schema(&key.sibling(name), awaited).unwrap_or_default();

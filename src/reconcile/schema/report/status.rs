@@ -10,7 +10,7 @@ use crate::api::{
 };
 use crate::reconcile::schema::observed::Provenance;
 use crate::reconcile::schema::{Applied, Blocked, InSync, Observed, Plan, Refused, RegistryView, Wait};
-use crate::reconcile::{MISSING_REGISTRY_GRACE, Progress, Truth, Verdict, conditions, frozen, one_line};
+use crate::reconcile::{MISSING_REGISTRY_GRACE, Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 use crate::schema::{Fingerprint, SchemaId, Version};
 
 /// The CRD's limit for `status.plan`.
@@ -192,8 +192,7 @@ const TRANSIENT: [Reason; 13] = [
 
 /// Whether the status is transient, and so must be replaced even during an outage.
 pub fn is_unsettled(status: &SchemaStatus) -> bool {
-    let ready = find_condition(&status.conditions, condition::READY);
-    ready.is_some_and(|ready| TRANSIENT.iter().any(|reason| ready.reason == reason.as_str()))
+    TRANSIENT.into_iter().any(|reason| has_reason(&status.conditions, reason))
         || find_condition(&status.conditions, condition::RECONCILING).is_some()
 }
 
