@@ -12,7 +12,7 @@ use super::Invariant;
 use crate::histories::gateway::Write;
 use crate::histories::journal::Journal;
 use crate::histories::model::Model;
-use crate::histories::registry::{LEVEL, MODE, SETTINGS, State};
+use crate::histories::registry::{LEVEL, SETTINGS, State};
 use crate::histories::subjects::{Resource, Scope};
 
 #[derive(Default)]
@@ -117,7 +117,9 @@ impl Oracle {
         let is_from_parent = scope.parent().is_some_and(|it| self.setting(it, name).recent.contains(new));
         let is_raced = self.raced.contains(&scope);
         let setting = self.setting(scope, name);
-        let is_reset = declares(old).any(|it| it.is_deleted_with("Reset"));
+        // A Reset that removes the config also brings back the parent's settings that it was hiding.
+        let is_reset =
+            declares(old).chain(setters.iter().filter(|_| old.is_null())).any(|it| it.is_deleted_with("Reset"));
         let follows = is_from_parent && (setting.inherited.contains(old) || is_reset || is_raced);
         if follows {
             setting.inherited.push(new.clone());
@@ -125,9 +127,7 @@ impl Oracle {
         let is_final =
             follows || old == new || declares(new).next().is_some() || is_raced && setting.recent.contains(new);
         let is_overridden = name == LEVEL && has_override(scope, model);
-        // A resource that declares the mode may lift it to write its other settings.
-        let is_unlocked = name == MODE && new == "READWRITE" && declares(old).next().is_some();
-        let is_temporary = is_overridden && new == "NONE" || is_unlocked;
+        let is_temporary = is_overridden && new == "NONE";
         if is_temporary && !is_final {
             setting.suspended = Some(old.clone());
         }
