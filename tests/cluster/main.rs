@@ -53,6 +53,7 @@ mod recreated;
 mod referrers;
 mod replicas;
 mod reported_levels;
+mod requests;
 mod rights;
 mod scale;
 mod settings;

@@ -103,14 +103,16 @@ async fn inherited_and_override_metadata_decide_the_compatibility_group() {
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_registry_in_import_mode_is_not_written_to_and_is_once_it_is_over() {
+async fn a_first_version_waits_until_the_import_mode_ends() {
     let Some(stage) = Stage::with("import", Feature::Modes).await else { return };
     stage.watch_for_drift().await;
     stage.registry.put("/mode?force=true", json!({"mode": "IMPORT"})).await;
     stage.apply(&stage.schema("orders", V1)).await;
     let blocked = stage.until_schema_is("orders", "False", "RegistryReadOnly").await;
     assert!(blocked.is("Stalled") && blocked.message().contains("IMPORT"), "{blocked}");
-    assert_eq!(stage.writes().await, 0);
+    stage.pass_drift_checks().await;
+    assert!(stage.writes().await <= 1, "only the first request may discover the mode");
+    assert!(stage.registry.versions(&stage.subject("orders")).await.is_empty());
 
     stage.registry.put("/mode", json!({"mode": "READWRITE"})).await;
     assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(1));

@@ -72,8 +72,10 @@ pub async fn read(
     if !applied_is_there || baseline.applied.as_ref().zip(stored.as_ref()).is_some_and(has_other_id) {
         data_loss::check_identity(connection, &session.env, data_loss::CONCLUSIVE).await?;
     }
-    // A first version has no other obstacle, so the register request can report a read-only mode itself.
-    let needs_mode = was_read_only || (!is_spec && (latest.is_some() || connection.management == Management::Observe));
+    // Confluent's answer to a first version reports a read-only mode, so that is read only if it is likely.
+    let is_writable = server.implementation == Implementation::Confluent && server.global.mode.takes_writes();
+    let is_direct = latest.is_none() && is_writable && connection.management == Management::Full;
+    let needs_mode = was_read_only || !(is_spec || is_direct);
     let (level, mode) = match observed.reading() {
         Some(before) => (before.level_is_known.then_some(before.level), before.mode),
         None => (level(target).await?, if needs_mode { connection.mode(subject).await? } else { Mode::Readwrite }),
