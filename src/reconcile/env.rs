@@ -34,8 +34,8 @@ pub struct Env {
     pub resources: Arc<dyn Resources>,
     pub mode: RunMode,
     pub installation: Installation,
-    /// The Schemas of a dry run that count as having registered their subject's latest version.
-    pub assumed_owners: std::collections::HashSet<ObjectKey>,
+    /// The resources of a dry run that have no status, and are assumed to have made their subject's current state.
+    pub assumed_owners: std::collections::HashSet<(ManagedKind, ObjectKey)>,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,

@@ -88,3 +88,49 @@ async fn a_schema_whose_status_shows_no_applied_version_is_not_assumed_to_own_it
 
     assert_eq!(find_condition(&status.conditions, "Ready").unwrap().reason, "NotAdopted");
 }
+
+/// The reason and the message for a change that breaks FULL, in a subject whose own level equals the global one.
+async fn planned_break(level: &str, global: Value, config: Value) -> (String, String) {
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.judge(crate::fake::engine(Flavour::Confluent));
+    fake.behind("POST", "/subjects/orders/versions", json!({"schema": BARGE}));
+    fake.behind("PUT", "/config", json!({"compatibility": level}));
+    fake.behind("PUT", "/config/orders", json!({"compatibility": level, "normalize": true}));
+    let mut input = manifests(&fake);
+    input.registries[0].spec.global = from_value(global).expect("global settings");
+    input.configs.push(from_value(config).expect("a SubjectConfig"));
+    input.schemas.push(resource("orders", json!({"schema": BARGE_STRICT})));
+    let status = plan(input).await.expect("no duplicates").schemas.remove(0).status.expect("a status");
+    let ready = find_condition(&status.conditions, "Ready").expect("Ready");
+    (ready.reason.clone(), ready.message.clone())
+}
+
+#[rstest::rstest]
+#[case::loosened("FULL", "NONE", "Incompatible")]
+#[case::tightened("NONE", "FULL", "RefusedByEngine")]
+#[tokio::test]
+async fn a_level_that_may_be_a_copy_does_not_let_a_break_pass(
+    #[case] now: &str,
+    #[case] next: &str,
+    #[case] expected: &str,
+) {
+    let config = json!({"metadata": {"namespace": "shop", "name": "orders"}, "spec": {"normalize": true}});
+    let (reason, message) = planned_break(now, json!({"compatibility": next}), config).await;
+    assert_eq!(reason, expected, "{message}");
+}
+
+#[rstest::rstest]
+#[case::stricter("NONE", "FULL", "Planned")]
+#[case::looser("FULL", "NONE", "Incompatible")]
+#[tokio::test]
+async fn the_level_of_a_paused_config_is_not_assumed(
+    #[case] now: &str,
+    #[case] declared: &str,
+    #[case] expected: &str,
+) {
+    let metadata =
+        json!({"namespace": "shop", "name": "orders", "annotations": {"schemaregistrar.dev/paused": "true"}});
+    let config = json!({"metadata": metadata, "spec": {"compatibility": declared}});
+    let (reason, message) = planned_break(now, Value::Null, config).await;
+    assert_eq!(reason, expected, "{message}");
+}

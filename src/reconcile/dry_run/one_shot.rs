@@ -53,11 +53,8 @@ pub async fn plan(manifests: Manifests) -> Result<Planned, Duplicate> {
 
 /// The environment of a dry run, whose connections use `secrets`.
 pub(crate) fn environment(objects: Arc<MemoryStore>, secrets: Objects) -> Env {
-    Env::new(
-        objects,
-        Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets)),
-        RunMode::OneShot,
-    )
+    let connections = Connections::new(false, move |connection, spec| probe(connection, &spec, &secrets));
+    Env::new(objects, connections, RunMode::OneShot)
 }
 
 /// [`plan`] with credentials. Calls `progress` after each resource.
@@ -76,7 +73,9 @@ pub(crate) async fn plan_with(
     let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
     let objects = Arc::new(MemoryStore { config_maps, ..MemoryStore::default() });
     let is_unknown = |schema: &&Schema| schema.status.as_ref().is_none_or(|it| it.conditions.is_empty());
-    let assumed_owners = schemas.iter().filter(|it| assumes_ownership && is_unknown(it)).map(key_of).collect();
+    let assumed = schemas.iter().filter(|it| assumes_ownership && is_unknown(it));
+    let unknown = configs.iter().filter(|it| it.status.is_none()).map(|it| (ManagedKind::SubjectConfig, key_of(it)));
+    let assumed_owners = assumed.map(|it| (ManagedKind::Schema, key_of(it))).chain(unknown).collect();
     let env = Arc::new(Env { assumed_owners, ..environment(objects.clone(), secrets) });
     for mut registry in registries {
         registry.spec.management = Management::Observe;
@@ -87,7 +86,8 @@ pub(crate) async fn plan_with(
         }
     }
     for config in &mut configs {
-        (config.metadata.generation, config.status) = (Some(1), None);
+        config.metadata.generation = Some(1);
+        config.status.iter_mut().for_each(|it| (it.observed_generation, it.conditions) = (None, Vec::new()));
         let claimant = env.config_claimant(config);
         claim(ManagedKind::SubjectConfig, claimant, &env)?;
         store(&objects.configs, config.clone());
@@ -132,7 +132,7 @@ async fn plan_schemas(
             let schema: &mut Schema = schema;
             let mut state = ObjectState::<SchemaState>::default();
             // Without a base revision or a status, any manifest may have been edited.
-            state.own.has_pending_edit = env.assumed_owners.contains(&key_of(schema));
+            state.own.has_pending_edit = env.assumed_owners.contains(&(ManagedKind::Schema, key_of(schema)));
             (schema::drive::drive(schema, env, &mut state).await, schema)
         };
         let mut pass = stream::iter(std::mem::take(&mut waiting)).map(drive).buffer_unordered(CONCURRENCY);

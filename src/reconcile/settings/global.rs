@@ -26,7 +26,7 @@ pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut T
 }
 
 /// Only the oldest resource manages a scope, and never one that a ClusterSchemaRegistry governs.
-fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
+pub fn check_owner(registry: &SchemaRegistry, env: &Env) -> Result<()> {
     let (address, id) = (env.address(registry), env.registry_id(registry));
     let all = env.resources.registries();
     let all = all.iter().flat_map(|it| &it.0);

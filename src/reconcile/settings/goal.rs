@@ -72,7 +72,9 @@ fn declare(settings: &Settings, copying: Option<&Copying>, found: &Found) -> Cha
     let requested = differing(&declared, &own(found));
     let (mode, mut config): (Settings, Settings) = requested.clone().into_iter().partition(|(name, _)| name == MODE);
     let needs_config = declared.iter().any(|(name, value)| name != MODE && !normalized(value).is_null());
-    let inheritance = copying.filter(|_| needs_config).map(|copying| Inheritance::of(found, &declared, copying));
+    let inheritance = copying
+        .filter(|it| needs_config || (it.recorded.is_some() && found.own.is_some()))
+        .map(|copying| Inheritance::of(found, &declared, copying));
     config.extend(inheritance.iter().flat_map(|it| it.changes.clone()));
     // A scope's first config hides everything that it inherited, so the same request carries that.
     if found.own.is_none() && found.has_settings && !config.is_empty() {

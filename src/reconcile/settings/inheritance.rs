@@ -3,9 +3,9 @@
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-use super::{Found, differing};
+use super::Found;
 use crate::api::{AdviceStatus, Level};
-use crate::registry::admin::{LEVEL, MODE, level_of};
+use crate::registry::admin::{LEVEL, level_of};
 use crate::registry::settings::Settings;
 
 /// The advice code for settings that a subject no longer inherits.
@@ -56,9 +56,8 @@ impl Inheritance {
         };
         let (own, parent, next) =
             (found.own.clone().map(undeclared), undeclared(parent), undeclared(found.next_parent()));
-        // A level counts as a predecessor's copy only beside the settings that required one.
-        let is_applied = differing(declared, &found.effective()).keys().all(|name| name == MODE);
-        let is_new = copying.is_new && (declared.contains_key(LEVEL) || is_applied);
+        // An undeclared level may have been set by hand, even if it equals the parent's.
+        let is_new = copying.is_new && declared.contains_key(LEVEL);
         // A recreated resource recognises its predecessor's copies by their values.
         let has_copies = |own: &Settings| {
             *own == parent
@@ -93,6 +92,12 @@ impl Inheritance {
         let copies: Vec<_> = values.map(|(name, value)| entry(name, value)).take(MAX_COPIES).collect();
         let pinned = levels.filter(|_| !names.iter().any(|name| name == LEVEL));
         Inheritance { copies: Some(copies), changes, is_first: found.own.is_none(), lost: Vec::new(), pinned }
+    }
+
+    /// Whether the level is a copy that `recorded` does not name. Nothing else could tell it from the subject's own.
+    pub(crate) fn has_unrecorded_level(&self, recorded: &Option<Vec<String>>) -> bool {
+        let has_level = |all: &Option<Vec<String>>| all.iter().flatten().any(|it| it.split('@').next() == Some(LEVEL));
+        has_level(&self.copies) && !has_level(recorded)
     }
 
     pub(crate) fn advice(&self) -> Vec<AdviceStatus> {
@@ -188,7 +193,7 @@ mod tests {
     /// copy, and whether it is reported as pinned.
     #[rstest]
     #[case::no_config(json!(null), true, (true, false))]
-    #[case::recreated(json!({"normalize": true, "compatibility": "FULL"}), true, (true, false))]
+    #[case::recreated_or_set_by_hand(json!({"normalize": true, "compatibility": "FULL"}), true, (false, false))]
     #[case::recreated_after_the_parent_changed(json!({"normalize": true, "compatibility": "NONE"}), true, (false, true))]
     #[case::set_by_another_client(json!({"compatibility": "FULL"}), true, (false, false))]
     #[case::upgraded(json!({"normalize": true, "compatibility": "NONE"}), false, (false, true))]

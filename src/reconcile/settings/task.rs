@@ -1,13 +1,12 @@
 //! Observes, plans and applies the settings of one scope. Every write of a level, mode or other setting passes here.
 
+use super::global::check_owner;
 use super::goal::Changes;
 use super::plan::plan;
 use super::{Decision, Found, Goal, Step, Tracker, found};
 use crate::api::{Management, Reason};
 use crate::reconcile::connection::writer::Guard;
-use crate::reconcile::{
-    Connection, FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line,
-};
+use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
 use crate::registry::settings::Settings;
@@ -41,7 +40,7 @@ impl<'a> Task<'a> {
         let connection = &self.session.connection;
         let mut found = found::read(connection, self.scope).await?;
         found.planned =
-            planned_parent(connection, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
+            planned_parent(self.session, self.scope).into_iter().filter(|(name, _)| found.supports(name)).collect();
         if found.has_modes && (self.goal.has_mode() || self.goal.changes(&found).config.is_some()) {
             found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
         }
@@ -107,11 +106,11 @@ impl<'a> Task<'a> {
         };
         let (reason, passes, message) = match decision {
             Decision::InSync(_) => return None,
-            Decision::ReadOnly(mode) => return Some(self.read_only(&format!("the mode is {mode}"))),
             Decision::Write(_) => (Reason::Progressing, true, format!("setting {what} of {scope}")),
-            Decision::Planned if self.session.connection.is_replica() => {
+            Decision::Planned | Decision::ReadOnly(_) if self.session.connection.is_replica() => {
                 (Reason::AwaitingReplication, true, format!("waiting for {what} of {scope} to be replicated"))
             }
+            Decision::ReadOnly(mode) => return Some(self.read_only(&format!("the mode is {mode}"))),
             Decision::Planned => (
                 Reason::Planned,
                 false,
@@ -159,26 +158,24 @@ impl<'a> Task<'a> {
     }
 
     fn read_only(&self, why: &str) -> RegistryFailure {
-        let remedy = match (&self.goal, self.scope) {
-            (Goal::Declared(..), Scope::Subject(_)) => {
-                "set mode: READWRITE in its SubjectConfig until this change is applied, or lift the mode"
-            }
-            (Goal::Declared(..), _) => "set spec.global.mode: READWRITE until this change is applied, or lift the mode",
-            _ => "this continues once the mode is READWRITE",
-        };
-        let message = format!(
-            "registry {:?} is read-only for {} ({why}); {remedy}",
-            self.session.connection.registry.name, self.scope
+        let (registry, scope) = (&self.session.connection.registry.name, self.scope);
+        let place = if matches!(scope, Scope::Subject(_)) { "its SubjectConfig" } else { "spec.global" };
+        let remedy = format!(
+            ", or set mode: READWRITE in {place} and afterwards READONLY (removing the field would leave READWRITE)"
         );
+        let remedy = if matches!(self.goal, Goal::Declared(..)) { &remedy } else { "" };
+        let message =
+            format!("registry {registry:?} is read-only for {scope} ({why}); wait until the mode is READWRITE{remedy}");
         RegistryFailure::permanent(Reason::RegistryReadOnly, message)
     }
 }
 
 /// `spec.global`, if it is only planned and the scope is a subject that inherits from it.
-pub fn planned_parent(connection: &Connection, scope: Scope<'_>) -> Settings {
-    let spec = &connection.resource.spec;
-    let inherits =
-        matches!(scope, Scope::Subject(subject) if !connection.has_settings() || subject.context() == context_of(spec));
+pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
+    let (spec, Scope::Subject(subject)) = (&connection.resource.spec, scope) else { return Settings::new() };
     let is_planned = spec.management == Management::Observe && !connection.is_replica();
-    found::declared(&spec.global.as_ref().filter(|_| inherits && is_planned))
+    let inherits = !connection.has_settings() || subject.context() == context_of(spec);
+    found::declared(
+        &spec.global.as_ref().filter(|_| is_planned && inherits && check_owner(&connection.resource, env).is_ok()),
+    )
 }

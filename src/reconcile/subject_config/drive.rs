@@ -77,7 +77,12 @@ pub async fn drive(config: &SubjectConfig, env: &Arc<Env>, state: &mut ObjectSta
             break (observed, Plan::Keep);
         }
         writes += 1;
-        copies = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref()?.copies.clone()).or(copies);
+        let inheritance = observed.snapshot().and_then(|it| it.settings.changes.inheritance.as_ref());
+        copies = inheritance.and_then(|it| it.copies.clone()).or(copies);
+        // The next reconcile writes the copy, once status names it.
+        if inheritance.is_some_and(|it| it.has_unrecorded_level(&before.inherited_settings)) {
+            break (observed, plan);
+        }
         if let Err(failure) = apply(&task, step, &observed, &mut writer, state).await {
             break (observed, Plan::Report(failure));
         }

@@ -33,12 +33,16 @@ pub(crate) fn is_unsettled_where(config: &SubjectConfig, is_paused: bool, manage
     status.observed_generation != config.metadata.generation || (is_reconciling && !says(Reason::SubjectMissing))
 }
 
-/// The declared level, unless the SubjectConfig is paused, denied or being deleted.
-pub fn declared_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
-    let is_active =
-        config.metadata.deletion_timestamp.is_none() && env.paused_by(config, &config.spec.registry_ref).is_none();
+/// Whether its spec counts: it is not paused, denied or being deleted.
+pub(crate) fn is_active(config: &SubjectConfig, env: &Env) -> bool {
     let is_denied = config.status.as_ref().is_some_and(|status| has_reason(&status.conditions, Reason::AccessDenied));
-    config.spec.compatibility.filter(|_| is_active && !is_denied)
+    let is_paused = env.paused_by(config, &config.spec.registry_ref).is_some();
+    !(is_paused || is_denied || config.metadata.deletion_timestamp.is_some())
+}
+
+/// The declared level, if the SubjectConfig is active.
+pub fn declared_level(config: &SubjectConfig, env: &Env) -> Option<Level> {
+    config.spec.compatibility.filter(|_| is_active(config, env))
 }
 
 /// Whether its next reconcile would restore its level.

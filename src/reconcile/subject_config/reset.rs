@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::state::ConfigState;
 use crate::api::{SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
-use crate::reconcile::settings::{Goal, Task, declared};
+use crate::reconcile::settings::{Goal, Step, Task, declared};
 use crate::reconcile::timing::READBACK_TIMEOUT;
 use crate::reconcile::{Env, ObjectState};
 use crate::schema::Subject;
@@ -37,6 +37,9 @@ pub async fn drive(
         None if may_be_stale => return Err(Obstacle::waiting("the registry has no config for it; confirming that")),
         None => return Err(Obstacle::Keep("no setting has the declared value".into())),
     };
+    if assessment.found.parent.is_none() && matches!(assessment.changes.config, Some(Step::Set(..))) {
+        return Err(Obstacle::Keep("the account cannot read the settings that it would inherit".into()));
+    }
     task.converge(assessment, &mut writer, &mut state.settings).await?;
     Ok(format!("reset {names} of subject {:?}", subject.as_str()))
 }

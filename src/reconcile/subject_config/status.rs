@@ -42,7 +42,7 @@ pub fn status(outcome: &Outcome) -> Option<SubjectConfigStatus> {
         put_backs: observed.put_backs.clone(),
         inherited_settings: match inheritance {
             Some(inheritance) if planned.is_none() && !inheritance.is_first => inheritance.copies.clone(),
-            _ => copies.clone().filter(|_| !observed.declared.is_empty()),
+            _ => copies.clone(),
         },
         plan: planned,
         advice: inheritance.map(Inheritance::advice).unwrap_or_default(),

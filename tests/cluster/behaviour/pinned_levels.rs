@@ -1,4 +1,4 @@
-//! A level that an earlier SubjectConfig copied from the parent scope follows it again, or is reported if it differs.
+//! A level that an earlier SubjectConfig copied from the parent scope is kept, and reported once it differs.
 
 use serde_json::json;
 
@@ -43,7 +43,7 @@ async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]
-async fn a_recreated_config_follows_the_global_level_again() {
+async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
     let Some(stage) = Stage::with("pinned-global", Feature::Settings).await else { return };
     stage.registry.put("/config", json!({"compatibility": "NONE"})).await;
     stage.watch_for_drift().await;
@@ -55,8 +55,43 @@ async fn a_recreated_config_follows_the_global_level_again() {
 
     stage.registry.put("/config", json!({"compatibility": "FULL_TRANSITIVE"})).await;
 
-    let follows = |it: &Snapshot| it.is("Ready") && it.text("/status/compatibility/level") == "FULL_TRANSITIVE";
-    assert_eq!(stage.until("SubjectConfig", "orders", "to follow", TIMEOUT, follows).await.advice("LevelPinned"), None);
-    assert_eq!(stage.registry.level(&stage.subject("orders")).await.as_deref(), Some("FULL_TRANSITIVE"));
+    assert_pinned_at_none(&stage, &stage.subject("orders")).await;
+    assert_eq!(stage.writes().await, writes);
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn an_adopted_level_is_neither_loosened_with_its_parent_nor_reset() {
+    let Some(stage) = Stage::in_context("pinned-by-hand").await else { return };
+    let subject = stage.context() + &stage.subject("orders");
+    stage.registry.set_level(&stage.context(), "FULL").await;
+    stage.registry.set_config(&subject, json!({"compatibility": "FULL", "normalize": true})).await;
+    stage.apply_config("orders", json!({"normalize": true, "deletionPolicy": "Reset"})).await;
+    stage.until_config_is("orders", "True", "InSync").await;
+
+    stage.registry.set_level(&stage.context(), "NONE").await;
+
+    let has_changed =
+        |it: &Snapshot| it.advice("LevelPinned").is_some() || it.text("/status/compatibility/level") != "FULL";
+    stage.until("SubjectConfig", "orders", "to notice", TIMEOUT, has_changed).await;
+    assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
+    stage.delete("SubjectConfig", "orders").await;
+    assert_eq!(stage.registry.level(&subject).await.as_deref(), Some("FULL"));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
+async fn a_copied_level_still_follows_once_the_spec_is_empty() {
+    let Some(stage) = Stage::in_context("copy-follows").await else { return };
+    for spec in [json!({"normalize": true}), json!({})] {
+        stage.apply_config("orders", spec).await;
+        stage.until_config_is("orders", "True", "InSync").await;
+    }
+
+    stage.registry.set_level(&stage.context(), "FULL").await;
+
+    stage
+        .until("SubjectConfig", "orders", "to follow", TIMEOUT, |it| it.text("/status/compatibility/level") == "FULL")
+        .await;
     stage.end_without_vetting().await;
 }

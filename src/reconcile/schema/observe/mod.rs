@@ -18,7 +18,7 @@ use std::sync::Arc;
 use self::inputs::Source;
 use super::update::SessionFacts;
 use super::{Observed, SchemaState, Target, Update, contract, overrides, timeouts};
-use crate::api::{Reason, RecordRole, Schema, SchemaStatus};
+use crate::api::{ManagedKind, Reason, RecordRole, Schema, SchemaStatus};
 use crate::compat::advice::names_a_key;
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::connection::session;
@@ -59,7 +59,7 @@ pub async fn observe(
         session,
         contract: contract::declared(&schema.spec),
         is_key,
-        is_assumed_owner: env.assumed_owners.contains(&key_of(schema)),
+        is_assumed_owner: env.assumed_owners.contains(&(ManagedKind::Schema, key_of(schema))),
         planned: Settings::new(),
         subject,
         candidate: Candidate { schema_type: schema.spec.schema_type, text, normalize: schema.spec.normalize },

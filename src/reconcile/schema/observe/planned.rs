@@ -1,14 +1,20 @@
 //! A dry run evaluates a change under the settings that the same apply would write first. Reads only.
 
-use crate::api::{Level, ManagedKind, Management, SubjectConfig, VerdictChoice};
+use crate::api::{Level, ManagedKind, Management, VerdictChoice};
+use crate::reconcile::common::object::key_of;
 use crate::reconcile::schema::update::Assumed;
 use crate::reconcile::schema::{Observed, Target};
+use crate::reconcile::settings::found::only_level;
 use crate::reconcile::settings::task::planned_parent;
 use crate::reconcile::settings::{Assessment, Copying, Decision, Goal, Step, Task, Tracker, declared, differing};
+use crate::reconcile::subject_config::readiness::is_active;
 use crate::reconcile::{Result, Session};
 use crate::registry::admin::{LEVEL, MODE, Scope, level_of, mode_of};
 use crate::registry::settings::Settings;
 use crate::schema::Subject;
+
+const RESERVED: &str = "the registry checks this version's reserved fields only when it is registered";
+const COPY: &str = "only the SubjectConfig's status shows whether the subject's level follows the global one";
 
 /// Returns the subject's effective settings that would change, and their consequences.
 pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
@@ -19,9 +25,9 @@ pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, 
     {
         return Ok(Default::default());
     }
-    let planned = match changes(session, &target.subject).await {
+    let (planned, is_guess) = match changes(session, &target.subject).await {
         // The SubjectConfig or registry resource reports that its account cannot read the settings.
-        Err(failure) if failure.is_of_subject => Settings::new(),
+        Err(failure) if failure.is_of_subject => Default::default(),
         result => result?,
     };
     let level = level_of(&planned);
@@ -34,27 +40,25 @@ pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, 
         mode: mode_of(&planned),
         changes_check,
         engine_binds: changes_check && session.verdict != VerdictChoice::Registry,
-        caveat: has_reserved.then_some("the registry checks this version's reserved fields only when it is registered"),
+        caveat: has_reserved.then_some(RESERVED).or(is_guess.then_some(COPY)),
     };
     Ok((planned, assumed))
 }
 
-async fn changes(session: &Session, subject: &Subject) -> Result<Settings> {
-    let (env, scope) = (&session.env, Scope::Subject(subject));
-    let owners = env.claimants(ManagedKind::SubjectConfig, subject.without_default_context(), &session.registry_id());
-    let read = |config: &SubjectConfig| {
-        (declared(&config.spec), config.status.as_ref().and_then(|it| it.inherited_settings.clone()))
-    };
-    let (declared, recorded) = owners.first().and_then(|key| env.with_config(key, read)).unwrap_or_default();
-    let parent = planned_parent(&session.connection, scope);
-    if declared.is_empty() && parent.is_empty() {
-        return Ok(Settings::new());
+/// Also returns whether the level is a guess.
+async fn changes(session: &Session, subject: &Subject) -> Result<(Settings, bool)> {
+    let (env, scope, kind) = (&session.env, Scope::Subject(subject), ManagedKind::SubjectConfig);
+    let owner = env.claimants(kind, subject.without_default_context(), &session.registry_id()).into_iter().next();
+    let config = owner.and_then(|key| env.with_config(&key, Clone::clone)).filter(|it| is_active(it, env));
+    let is_new = config.as_ref().is_some_and(|it| env.assumed_owners.contains(&(kind, key_of(it))));
+    let declared = config.as_ref().map(|it| declared(&it.spec)).unwrap_or_default();
+    if declared.is_empty() && planned_parent(session, scope).is_empty() {
+        return Ok(Default::default());
     }
-    let task = Task {
-        session,
-        scope,
-        goal: Goal::Declared(declared, Some(Copying { recorded, is_new: true, ..Copying::default() })),
-    };
+    let (recorded, may_be_copy) =
+        (config.and_then(|it| it.status?.inherited_settings), is_new && !declared.contains_key(LEVEL));
+    let task =
+        Task::of(session, subject, Goal::Declared(declared, Some(Copying { recorded, is_new, ..Copying::default() })));
     let Assessment { mut found, changes, decision } = task.assess(&mut Tracker::default()).await?;
     if found.mode.is_none() && found.planned.contains_key(MODE) {
         found = crate::reconcile::settings::found::with_modes(&session.connection, scope, found, false).await?;
@@ -66,5 +70,9 @@ async fn changes(session: &Session, subject: &Subject) -> Result<Settings> {
             next.extend(settings);
         }
     }
-    Ok(differing(&next, &found.own.or(found.parent).unwrap_or_default()))
+    // Without a status, a level that equals its parent's may or may not follow it. The change must not pass by a guess.
+    let [own, parent] = [&found.own, &found.parent].map(|it| level_of(it.as_ref()?));
+    let guess = level_of(&found.planned).zip(own).filter(|(next, level)| may_be_copy && own == parent && next != level);
+    next.extend(guess.filter(|(next, own)| !own.implies(*next)).map(|(next, _)| only_level(next)).unwrap_or_default());
+    Ok((differing(&next, &found.own.or(found.parent).unwrap_or_default()), guess.is_some()))
 }

@@ -77,7 +77,9 @@ pub async fn read(
     let is_direct = latest.is_none() && is_writable && connection.management == Management::Full;
     let needs_mode = was_read_only || !(is_spec || is_direct);
     let (level, mode) = match observed.reading() {
-        Some(before) => (before.level_is_known.then_some(before.level), before.mode),
+        Some(before) if before.level_is_known => (Some(before.level), before.mode),
+        // Karapace shows an inherited level only once the subject exists.
+        Some(before) => (level(target).await?, before.mode),
         None => (level(target).await?, if needs_mode { connection.mode(subject).await? } else { Mode::Readwrite }),
     };
     let is_ignored = latest.as_ref().is_some_and(|latest| latest.sameness == Sameness::SameToRegistry);
