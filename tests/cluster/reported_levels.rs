@@ -47,6 +47,21 @@ async fn a_context_does_not_show_the_global_settings_that_it_does_not_inherit() 
     stage.end().await;
 }
 
+/// A replica is normally read-only, and its settings arrive by replication.
+#[tokio::test]
+async fn a_read_only_replica_waits_for_a_level_instead_of_asking_to_lift_the_mode() {
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.behind("PUT", "/mode", json!({"mode": "READONLY"}));
+    let stage = Stage::bare(shared().await, "read-only-replica", &fake.url()).await;
+    stage.connect(json!({"role": "Replica"})).await;
+    stage.until_registry_is("default", "True", "Connected").await;
+
+    stage.apply(&stage.config("orders", "FULL")).await;
+
+    stage.until_config_is("orders", "False", "AwaitingReplication").await;
+    stage.end_without_vetting().await;
+}
+
 /// From 200 Schemas on, a restart verifies them by a listing, which has no levels.
 #[tokio::test]
 async fn levels_that_changed_during_a_restart_are_found_within_a_drift_interval() {

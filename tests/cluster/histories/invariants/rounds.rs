@@ -30,9 +30,9 @@ pub fn check_quiet(
     // A blocked deletion has not converged, and is retried.
     let is_deleting = |scope| Resource::all().any(|it| it.scope() == scope && fleet.is_terminating(it));
     for scope in Scope::all().filter(|it| !is_deleting(*it)) {
-        // A restarted operator asks again for the verdict on a rejected schema.
+        // A restarted operator asks again for the verdict on a rejected schema, or on a first version in a read-only mode.
         let is_excused = |it: &Write| match it.is_registration() {
-            true => it.status == 409,
+            true => it.status == 409 || (it.status == 422 && it.before.at(scope).is_read_only()),
             false => it.is_of_settings() && lagging.contains(&scope) && it.before.at(scope) != it.after.at(scope),
         };
         let writes: Vec<_> = writes.iter().filter(|it| it.scope == Some(scope) && !is_excused(it)).collect();
