@@ -13,10 +13,13 @@ use crate::sync::lock;
 
 pub struct Connections {
     open: Mutex<HashMap<ObjectKey, Entry>>,
-    retired: Arc<Mutex<HashMap<ObjectKey, (Arc<Connection>, Instant)>>>,
+    retired: Arc<Mutex<HashMap<ObjectKey, Retired>>>,
     allow_link_local: bool,
     monitor: Box<Monitor>,
 }
+
+/// The connection of a deleted resource, and the time of that deletion.
+type Retired = (Arc<Connection>, Instant);
 
 /// Creates a connection's background task. It must probe the registry, and is aborted when the connection closes.
 type Monitor = dyn Fn(Arc<Connection>, SchemaRegistrySpec) -> BoxFuture<'static, ()> + Send + Sync;
@@ -89,8 +92,7 @@ impl Connections {
         });
     }
 
-    /// The connection of a deleted resource, and the time of that deletion.
-    pub fn retired(&self, key: &ObjectKey) -> Option<(Arc<Connection>, Instant)> {
+    pub fn retired(&self, key: &ObjectKey) -> Option<Retired> {
         lock(&self.retired).get(key).cloned()
     }
 

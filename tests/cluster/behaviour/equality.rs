@@ -59,6 +59,25 @@ async fn a_respelled_reference_is_the_same_schema(#[case] format: &str) {
 }
 
 #[tokio::test]
+async fn the_first_metadata_of_a_respelled_schema_keeps_the_entries_that_it_never_declared() {
+    let Some(stage) = Stage::with("respelled-entries", Feature::Metadata).await else { return };
+    let ([old, new], mut fields) = referring(&stage, "PROTOBUF").await;
+    let (subject, config) = (stage.subject("delivery"), format!("/config/{}", stage.subject("delivery")));
+    stage.registry.put(&config, json!({"defaultMetadata": {"properties": {"owner": "a"}}})).await;
+    stage.apply_schema("delivery", &old, fields.clone()).await;
+    stage.until_version("delivery", 1).await;
+    stage.registry.put(&config, json!({"defaultMetadata": {"properties": {}}})).await;
+
+    fields["metadata"] = json!({"properties": {"major": "1"}});
+    stage.apply_schema("delivery", &new, fields).await;
+
+    stage.until_version("delivery", 2).await;
+    let stored = stage.registry.version(&subject, 2).await.unwrap();
+    assert_eq!(stored["metadata"]["properties"], json!({"major": "1", "owner": "a"}));
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
 async fn metadata_edits_of_a_respelled_schema_are_written_once() {
     let Some(stage) = Stage::with("respelled-metadata", Feature::Metadata).await else { return };
     let ([old, new], mut fields) = referring(&stage, "AVRO").await;

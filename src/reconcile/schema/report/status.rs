@@ -69,27 +69,24 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
     };
     let is_sent = matches!(plan, Plan::Wait(Wait::Level(_)));
     let inheritance = observed.settings.levels.inheritance.as_ref().filter(|it| !it.is_first || is_sent);
+    // The fingerprint of a text that the registry respelled cannot show later that the spec had no contract.
+    let is_respelled = last_applied.as_ref().is_some_and(|it| it.stored.is_some());
+    let declared = observed.contract.declared.clone().or(is_respelled.then(String::new));
+    let is_unchecked = provenance.is_restored && reading.is_none();
+    let is_found = reading.is_some_and(|it| it.applied_is_there);
     SchemaStatus {
         observed_generation: Some(observed.generation),
         references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
         broken_dependents,
         broken_dependent_count,
         // A restored status stays marked until it has been checked against the registry.
-        observed_uid: if provenance.is_restored && reading.is_none() {
-            Some("restored".to_owned())
-        } else {
-            provenance.uid.clone()
-        },
-        registry_epoch: if reading.is_some_and(|it| it.applied_is_there) {
-            provenance.epoch.clone()
-        } else {
-            before.registry_epoch.clone()
-        },
+        observed_uid: if is_unchecked { Some("restored".to_owned()) } else { provenance.uid.clone() },
+        registry_epoch: if is_found { &provenance.epoch } else { &before.registry_epoch }.clone(),
         inherited_settings: match reading.filter(|it| it.management == Management::Full) {
             Some(_) => inheritance.and_then(|it| it.copies.clone()),
             None => before.inherited_settings.clone(),
         },
-        declared_entries: if is_applied { &observed.contract.declared } else { &before.declared_entries }.clone(),
+        declared_entries: if is_applied { declared } else { before.declared_entries.clone() },
         config_map_version: observed.inputs.config_map_version.clone(),
         subject: observed.spec.subject.as_ref().ok().map(ToString::to_string),
         latest_version,
