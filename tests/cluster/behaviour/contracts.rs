@@ -149,5 +149,12 @@ async fn declaring_tags_keeps_those_that_the_resource_never_declared(#[case] nam
     workspace.write("a.yaml", manifest(&subject, "metadata: {tags: {Order.id: [ID]}}", WITH_COUPON));
     workspace.commit();
     workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
+
+    // A part that is no longer declared is left alone, and so are the tags that never were.
+    let both = "metadata: {tags: {Order.id: [ID]}, properties: {owner: a}}";
+    workspace.write("a.yaml", manifest(&subject, both, WITH_COUPON));
+    workspace.commit();
+    workspace.write("a.yaml", manifest(&subject, "metadata: {tags: {Order.id: [ID]}}", WITH_COUPON));
+    workspace.expect(&format!("plan --against-git HEAD --registry {}", stage.registry.url()), 0, "1 unchanged").await;
     stage.end_without_vetting().await;
 }
