@@ -125,7 +125,9 @@ impl Case<'_> {
         let (state, scope) = (self.fleet.state, self.resource.scope());
         let Some(parent) = scope.parent().filter(|_| !state.at(scope).is_read_only()) else { return Ok(()) };
         let copies = self.status.object["status"]["inheritedSettings"].as_array().into_iter().flatten();
-        for name in copies.filter_map(|it| it.as_str()?.split('@').next()) {
+        // A copy that another client undid before its read-back is not sent again, and advice says so.
+        let lost = self.status.advice("InheritedSettingsLost").unwrap_or_default();
+        for name in copies.filter_map(|it| it.as_str()?.split('@').next()).filter(|name| !lost.contains(name)) {
             let (own, source) = (state.at(scope).setting(name), state.at(parent).setting(name));
             require!(own == source, "it reports {name} as inherited, but has {own} and its parent {source}");
         }
