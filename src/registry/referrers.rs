@@ -86,6 +86,7 @@ impl Client {
                 live.push((it.subject.clone(), version));
             }
         }
-        Ok((!uses.is_empty()).then_some(live))
+        // Apicurio still lists the id of a permanently deleted referrer.
+        Ok((!uses.is_empty() || self.implementation() == Implementation::Apicurio).then_some(live))
     }
 }
