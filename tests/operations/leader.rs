@@ -17,9 +17,9 @@ async fn a_leader_that_was_stopped_past_its_lease_starts_no_write() {
 
     // Stop it during its last read before the write. The response is waiting when it resumes.
     site.connect(serde_json::json!({"limits": {"timeoutSeconds": 120}})).await;
-    site.fake.fail("GET /mode/{}", 1, Fault::Delay(Duration::from_secs(5)));
+    site.fake.fail("GET /config/{}", 1, Fault::Delay(Duration::from_secs(5)));
     site.apply("a", "id:int").await;
-    until("the read", TIMEOUT, async || (site.fake.count("GET /mode/{}") > 0).then_some(()).ok_or("not sent")).await;
+    until("the read", TIMEOUT, async || (site.fake.count("GET /config/{}") > 0).then_some(()).ok_or("not sent")).await;
     first.signal("STOP");
     assert_eq!(second.metric("reconciles_total").await, 0.0);
     site.until("a", "InSync").await;
