@@ -24,15 +24,17 @@ const FIGURES: [Figure; 5] = [
     ("CPU seconds", |cost| cost.cpu_seconds),
 ];
 
-/// Prints medians side by side, and the ratio of the seconds, run by run.
-pub fn print_table(operator: &[Cost], yardstick: &[Cost]) {
-    println!("\n{:<26}{:>12}{:>12}", "median", "operator", "baseline");
+/// Prints medians side by side, and the median ratio of each one's time to that of only registering in the same round.
+pub fn print_table(rounds: &[[Cost; 3]]) {
+    println!("\n{:<26}{:>12}{:>12}{:>12}", "median", "operator", "register", "with status");
+    let row = |name: &str, figure: &dyn Fn(&[Cost; 3], usize) -> f64| {
+        let [operator, register, report] = [0, 1, 2].map(|at| median(rounds.iter().map(|it| figure(it, at)).collect()));
+        println!("{name:<26}{operator:>12.2}{register:>12.2}{report:>12.2}");
+    };
     for (name, figure) in FIGURES {
-        let of = |costs: &[Cost]| median(costs.iter().map(figure).collect());
-        println!("{name:<26}{:>12.2}{:>12.2}", of(operator), of(yardstick));
+        row(name, &|round, at| figure(&round[at]));
     }
-    let ratios = operator.iter().zip(yardstick).map(|(ours, theirs)| ours.seconds / theirs.seconds).collect();
-    println!("{:<26}{:>12.2}", "time ratio", median(ratios));
+    row("time ratio", &|round, at| round[at].seconds / round[1].seconds);
 }
 
 fn median(mut figures: Vec<f64>) -> f64 {

@@ -1,17 +1,17 @@
-//! Measures the time and cost for 1,000 new Schemas of 4 KiB to become Ready on real servers, against a bare loop on
+//! Measures the time and cost for 1,000 new Schemas of 4 KiB to become Ready on real servers, against two bare loops on
 //! 16 connections. `make bench` prints medians of five interleaved runs.
 //!
-//! By default the registry is Apicurio, and the loop registers, looks up and patches a status. With `REGISTRY_URL` it is
-//! that registry, which keeps the 12,000 new subjects, and the loop only registers.
+//! The registry is Apicurio, or the one at `REGISTRY_URL`. Each run permanently deletes the subjects that it created:
+//! Confluent scans all its versions to find that a subject is new, so they would slow down the next run.
 //!
 //! Each run's Schemas are created beforehand in a new namespace. The operator runs as a child process with the chart's
-//! ServiceAccount; the baseline runs in this process as an admin.
+//! ServiceAccount; the loops run in this process as an admin.
 
 mod calls;
 mod cost;
 #[path = "../../tests/harness/mod.rs"]
 mod harness;
-mod yardstick;
+mod loops;
 
 use std::collections::HashSet;
 use std::pin::pin;
@@ -19,23 +19,24 @@ use std::time::{Duration, Instant};
 
 use calls::Calls;
 use cost::{Cost, print_table};
-use futures::{StreamExt, stream};
+use futures::{Stream, StreamExt, stream};
 use harness::{ApiServer, Operator, Registry, Release, Storage};
-use kube::api::PostParams;
-use kube::runtime::{WatchStreamExt, watcher};
+use kube::api::{ListParams, PostParams, WatchEvent, WatchParams};
+use kube::core::PartialObjectMeta;
 use kube::{Api, Client, ResourceExt};
 use schema_registrar::api::{Schema, condition, find_condition};
 use serde_json::json;
 
 const SCHEMAS: usize = 1000;
 const RUNS: usize = 5;
+/// A Java registry needs thousands of requests until its code is compiled.
+const WARM_UPS: usize = 2;
 const OPERATOR: &str = "system:serviceaccount:registrar:schema-registrar";
-const TIMEOUT: Duration = Duration::from_secs(600);
 
 struct Servers {
     api: ApiServer,
     /// None if `REGISTRY_URL` names the registry.
-    apicurio: Option<Registry>,
+    _apicurio: Option<Registry>,
     url: String,
     client: Client,
 }
@@ -47,22 +48,21 @@ async fn main() {
         return;
     }
     let servers = start().await;
-    println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after one warm-up of each, interleaved");
-    let (mut operator, mut yardstick) = (Vec::new(), Vec::new());
-    for run in 0..=RUNS {
-        let (ours, theirs) = (operator_run(&servers, run).await, yardstick::run(&servers).await);
+    println!("{SCHEMAS} Schemas per run, {RUNS} runs of each after {WARM_UPS} warm-ups, interleaved");
+    let mut rounds = Vec::new();
+    for round in 1..=WARM_UPS + RUNS {
+        let operator = operator_run(&servers, round == WARM_UPS + RUNS).await;
+        let (registering, reporting) = (loops::register(&servers).await, loops::register_and_report(&servers).await);
         println!(
-            "{} run {run}: operator {:.2} s, baseline {:.2} s",
-            if run == 0 { "warm-up" } else { "measured" },
-            ours.seconds,
-            theirs.seconds
+            "{} {round}: operator {:.2} s, register {:.2} s, with status {:.2} s",
+            if round <= WARM_UPS { "warm-up" } else { "run" },
+            operator.seconds,
+            registering.seconds,
+            reporting.seconds
         );
-        if run > 0 {
-            operator.push(ours);
-            yardstick.push(theirs);
-        }
+        rounds.push([operator, registering, reporting]);
     }
-    print_table(&operator, &yardstick);
+    print_table(&rounds[WARM_UPS..]);
 }
 
 async fn start() -> Servers {
@@ -80,19 +80,20 @@ async fn start() -> Servers {
     api.helm(&["install", "schema-registrar", chart, "--namespace", "registrar", "--create-namespace"]).await.ok();
     api.kubectl(&["wait", "--for=condition=Established", "crd", "--all"], "").await.ok();
     let client = api.client().await;
-    Servers { api, apicurio, url, client }
+    Servers { api, _apicurio: apicurio, url, client }
 }
 
-async fn operator_run(servers: &Servers, run: usize) -> Cost {
+async fn operator_run(servers: &Servers, prints_calls: bool) -> Cost {
     let namespace = run_name("operator");
     fill(servers, &namespace).await;
     let writes = api_writes(servers, OPERATOR);
     let kubeconfig = servers.api.service_account("registrar", "schema-registrar").await;
+    let changes = watch_changes(servers, &namespace).await;
     let started = Instant::now();
     let mut operator = Operator::start(&kubeconfig, &["--log=warn"], &servers.api.folder().join("operator.log"));
-    let seconds = until_ready(servers, &namespace, started).await;
+    let seconds = until_ready(servers, &namespace, changes, started).await;
     let calls = Calls::of(&operator.metrics().await);
-    if run == RUNS {
+    if prints_calls {
         calls.print(SCHEMAS);
     }
     let cost = Cost {
@@ -103,9 +104,21 @@ async fn operator_run(servers: &Servers, run: usize) -> Cost {
         cpu_seconds: operator.cpu().as_secs_f64(),
     };
     operator.sigterm(Duration::from_secs(30)).await;
-    // Otherwise the next run's operator would reconcile these too.
-    servers.api.kubectl(&["delete", "namespace", &namespace, "--timeout=300s"], "").await.ok();
+    clean_up(servers, &namespace).await;
     cost
+}
+
+/// Deletes a run's namespace, if it has one, and its subjects.
+async fn clean_up(servers: &Servers, name: &str) {
+    servers.api.kubectl(&["delete", "namespace", name, "--ignore-not-found", "--timeout=300s"], "").await.ok();
+    let http = harness::http();
+    loops::time_each(async |number| {
+        for is_permanent in [false, true] {
+            let url = format!("{}/subjects/{}?permanent={is_permanent}", servers.url, subject(name, number));
+            http.delete(url).send().await.and_then(reqwest::Response::error_for_status).expect("a subject is deleted");
+        }
+    })
+    .await;
 }
 
 /// A name that no earlier run has used, also on a registry that outlives this process.
@@ -153,22 +166,35 @@ fn text(namespace: &str, number: usize) -> String {
     json!({ "type": "record", "name": name, "namespace": namespace.replace('-', "_"), "fields": fields }).to_string()
 }
 
-/// Uses a watch, which costs the API server only one message per status change.
-async fn until_ready(servers: &Servers, namespace: &str, started: Instant) -> f64 {
+/// The names of the Schemas that change from now on. Watches only metadata, to take little from the timed processors.
+async fn watch_changes(servers: &Servers, namespace: &str) -> impl Stream<Item = String> {
+    let api: Api<PartialObjectMeta<Schema>> = Api::namespaced(servers.client.clone(), namespace);
+    let list = api.list(&ListParams::default().limit(1)).await.expect("Schemas are listed");
+    let version = list.metadata.resource_version.expect("a list has a version");
+    let events = api.watch(&WatchParams::default().disable_bookmarks(), &version).await.expect("a watch starts");
+    events.map(|event| match event {
+        Ok(WatchEvent::Modified(schema)) => schema.name_any(),
+        other => panic!("unexpected event: {other:?}"),
+    })
+}
+
+/// The seconds until the last change after which every Schema is Ready.
+async fn until_ready(servers: &Servers, namespace: &str, changes: impl Stream<Item = String>, started: Instant) -> f64 {
     let api: Api<Schema> = Api::namespaced(servers.client.clone(), namespace);
-    let mut ready = HashSet::new();
-    let mut changes = pin!(watcher(api, watcher::Config::default()).touched_objects());
-    let all = async {
-        while ready.len() < SCHEMAS {
-            let schema = changes.next().await.expect("a watch does not end").expect("the watch holds");
-            if is_ready(&schema) {
-                ready.insert(schema.name_any());
-            }
+    let mut pending: HashSet<_> = (0..SCHEMAS).map(|number| format!("s{number}")).collect();
+    let mut changes = pin!(changes);
+    loop {
+        while !pending.is_empty() {
+            let name = changes.next().await.unwrap_or_else(|| panic!("{} Schemas did not become Ready", pending.len()));
+            pending.remove(&name);
         }
-    };
-    let in_time = tokio::time::timeout(TIMEOUT, all).await.is_ok();
-    assert!(in_time, "waited {TIMEOUT:?} for all Schemas to be Ready: {} are", ready.len());
-    started.elapsed().as_secs_f64()
+        let seconds = started.elapsed().as_secs_f64();
+        let all = api.list(&ListParams::default()).await.expect("Schemas are listed");
+        pending.extend(all.iter().filter(|schema| !is_ready(schema)).map(ResourceExt::name_any));
+        if pending.is_empty() {
+            return seconds;
+        }
+    }
 }
 
 fn is_ready(schema: &Schema) -> bool {

@@ -10,45 +10,46 @@ use schema_registrar::api::Schema;
 use serde_json::{Value, json};
 
 use super::cost::Cost;
-use super::{SCHEMAS, Servers, fill, harness, run_name, subject, text};
+use super::{SCHEMAS, Servers, clean_up, fill, harness, run_name, subject, text};
 
 const AT_ONCE: usize = 16;
 
-/// One run of the baseline for these servers.
-pub(crate) async fn run(servers: &Servers) -> Cost {
-    let name = run_name("baseline");
-    // Built before the clock starts, like the operator's Schemas.
-    let bodies: Vec<_> = (0..SCHEMAS).map(|number| json!({ "schema": text(&name, number) }).to_string()).collect();
-    let (seconds, registry_calls, api_writes) = match servers.apicurio {
-        Some(_) => (register_and_report(servers, &name, &bodies).await, 2.0, 1.0),
-        None => (register_only(servers, &name, &bodies).await, 1.0, 0.0),
-    };
+/// Only registers.
+pub(crate) async fn register(servers: &Servers) -> Cost {
+    let (name, http) = (run_name("register"), harness::http());
+    let bodies = bodies(&name);
+    let seconds = time_each(async |number| {
+        post(&http, format!("{}/subjects/{}/versions", servers.url, subject(&name, number)), &bodies[number]).await;
+    })
+    .await;
+    clean_up(servers, &name).await;
+    cost(seconds, 1.0, 0.0)
+}
+
+/// The least that an operator does: registers, reads the version back and writes a status.
+pub(crate) async fn register_and_report(servers: &Servers) -> Cost {
+    let (name, http) = (run_name("report"), harness::http());
+    let (bodies, api) = (bodies(&name), Api::namespaced(servers.client.clone(), &name));
+    fill(servers, &name).await;
+    let seconds =
+        time_each(async |number| one(&http, &servers.url, &api, subject(&name, number), number, &bodies[number]).await)
+            .await;
+    clean_up(servers, &name).await;
+    cost(seconds, 2.0, 1.0)
+}
+
+/// Built before the clock starts, like the operator's Schemas.
+fn bodies(name: &str) -> Vec<String> {
+    (0..SCHEMAS).map(|number| json!({ "schema": text(name, number) }).to_string()).collect()
+}
+
+fn cost(seconds: f64, registry_calls: f64, api_writes: f64) -> Cost {
     // This process does other work too, so its memory and CPU time are not comparable.
     Cost { seconds, registry_calls, api_writes, peak_mib: f64::NAN, cpu_seconds: f64::NAN }
 }
 
-async fn register_only(servers: &Servers, name: &str, bodies: &[String]) -> f64 {
-    let http = harness::http();
-    time_each(async |number| {
-        post(&http, format!("{}/subjects/{}/versions", servers.url, subject(name, number)), &bodies[number]).await;
-    })
-    .await
-}
-
-async fn register_and_report(servers: &Servers, namespace: &str, bodies: &[String]) -> f64 {
-    fill(servers, namespace).await;
-    let (api, http) = (Api::namespaced(servers.client.clone(), namespace), harness::http());
-    let seconds = time_each(async |number| {
-        one(&http, &servers.url, &api, subject(namespace, number), number, &bodies[number]).await
-    })
-    .await;
-    // Otherwise the next run's operator would reconcile these too.
-    servers.api.kubectl(&["delete", "namespace", namespace, "--timeout=300s"], "").await.ok();
-    seconds
-}
-
 /// The seconds that it takes to handle every Schema.
-async fn time_each(handle: impl AsyncFn(usize)) -> f64 {
+pub(crate) async fn time_each(handle: impl AsyncFn(usize)) -> f64 {
     let started = Instant::now();
     stream::iter(0..SCHEMAS).for_each_concurrent(AT_ONCE, |number| handle(number)).await;
     started.elapsed().as_secs_f64()
