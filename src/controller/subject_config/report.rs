@@ -22,29 +22,18 @@ pub async fn report(
     state: &mut ObjectState<ConfigState>,
 ) -> Action {
     let mut next = status::status(outcome);
-    if let Some(next) = next
-        .as_mut()
-        .filter(|_| config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && outcome.plan != Plan::Paused)
-    {
+    let may_reset = config.spec.deletion_policy == Some(ConfigDeletionPolicy::Reset) && outcome.plan != Plan::Paused;
+    if let Some(next) = next.as_mut().filter(|_| may_reset) {
         next.advice.extend(context.env.installation.finalizer_advice());
     }
     let has_news = match next.filter(|next| *next != outcome.before) {
         Some(next) => {
-            let api = Api::<SubjectConfig>::namespaced(
-                context.cluster.client.clone(),
-                &config.namespace().unwrap_or_default(),
-            );
+            let namespace = config.namespace().unwrap_or_default();
+            let api = Api::<SubjectConfig>::namespaced(context.cluster.client.clone(), &namespace);
             let has_write = outcome.level_set.is_some() || next.inherited_settings != outcome.before.inherited_settings;
             let importance = if has_write { Importance::ReportsWrite } else { Importance::Current };
-            match outcome::write(
-                &api,
-                (&config.metadata, next),
-                importance,
-                (&mut state.own.written, &mut state.waits),
-                context,
-            )
-            .await
-            {
+            let progress = (&mut state.own.written, &mut state.waits);
+            match outcome::write(&api, (&config.metadata, next), importance, progress, context).await {
                 Ok(is_written) => is_written,
                 Err(retry) => return retry,
             }
