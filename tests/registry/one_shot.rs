@@ -134,3 +134,28 @@ async fn the_level_of_a_paused_config_is_not_assumed(
     let (reason, message) = planned_break(now, Value::Null, config).await;
     assert_eq!(reason, expected, "{message}");
 }
+
+#[rstest::rstest]
+#[case::lifted_with_an_edit("READONLY", "READWRITE", BARGE_TONS, "Planned")]
+#[case::lifted_without_an_edit("READONLY", "READWRITE", BARGE, "Planned")]
+#[case::set_with_an_edit("READWRITE", "READONLY", BARGE_TONS, "RegistryReadOnly")]
+#[case::set_without_an_edit("READWRITE", "READONLY", BARGE, "RegistryReadOnly")]
+#[tokio::test]
+async fn the_level_of_a_schema_is_planned_under_the_mode_that_its_config_sets_first(
+    #[case] now: &str,
+    #[case] declared: &str,
+    #[case] text: &str,
+    #[case] expected: &str,
+) {
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.behind("POST", "/subjects/orders/versions", json!({"schema": BARGE}));
+    fake.behind("PUT", "/mode/orders", json!({"mode": now}));
+    let mut input = manifests(&fake);
+    input.configs.push(resource("orders", json!({"mode": declared})));
+    input.schemas.push(resource("orders", json!({"schema": text, "compatibility": "FULL"})));
+
+    let status = plan(input).await.expect("no duplicates").schemas.remove(0).status.expect("a status");
+
+    let ready = find_condition(&status.conditions, "Ready").expect("Ready");
+    assert_eq!(ready.reason, expected, "{}", ready.message);
+}

@@ -15,7 +15,7 @@ pub fn task<'a>(session: &'a Session, spec: &'a SchemaRegistrySpec) -> Result<Ta
         return Err(RegistryFailure::permanent(Reason::NotHeld, message));
     }
     let scope = context_of(spec).map_or(Scope::Global, Scope::Context);
-    Ok(Task { session, scope, goal: Goal::Declared(declared(&spec.global), None) })
+    Ok(Task { session, scope, goal: Goal::Declared(declared(&spec.global), None), planned_mode: None })
 }
 
 pub async fn drive(connection: &Arc<Connection>, env: &Arc<Env>, tracker: &mut Tracker) -> Result<()> {

@@ -4,7 +4,7 @@ use super::global::check_owner;
 use super::goal::Changes;
 use super::plan::plan;
 use super::{Decision, Found, Goal, Step, Tracker, found};
-use crate::api::{Management, Reason};
+use crate::api::{Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
 use crate::registry::LevelInForce;
@@ -20,6 +20,8 @@ pub struct Task<'a> {
     pub session: &'a Session,
     pub scope: Scope<'a>,
     pub goal: Goal,
+    /// The mode that a dry run would set first, for another resource.
+    pub planned_mode: Option<Mode>,
 }
 
 /// A scope as read, and the decision about it.
@@ -32,7 +34,7 @@ pub struct Assessment {
 
 impl<'a> Task<'a> {
     pub fn of(session: &'a Session, subject: &'a Subject, goal: Goal) -> Task<'a> {
-        Task { session, scope: Scope::Subject(subject), goal }
+        Task { session, scope: Scope::Subject(subject), goal, planned_mode: None }
     }
 
     /// Reads the scope and plans. This is also the read-back of earlier writes.
@@ -44,6 +46,7 @@ impl<'a> Task<'a> {
         if found.has_modes && (self.goal.has_mode() || self.goal.changes(&found).config.is_some()) {
             found = found::with_modes(connection, self.scope, found, self.goal.has_mode()).await?;
         }
+        found.mode = self.planned_mode.or(found.mode);
         let mut changes = self.goal.changes(&found);
         tracker.confirm(&changes);
         let decision = plan(&changes, &found, connection.management, |step| tracker.attempt(step));

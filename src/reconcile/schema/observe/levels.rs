@@ -10,6 +10,7 @@ use crate::reconcile::schema::{ConfigView, Declarer, Observed, SchemaState, Targ
 use crate::reconcile::settings::{Copying, Decision, Goal, Task, declared, only_level};
 use crate::reconcile::subject_config::readiness::{declared_level, is_converged, is_unsettled, sets_its_level};
 use crate::reconcile::{Result, RunMode, key_of};
+use crate::registry::admin::mode_of;
 use crate::registry::{LevelInForce, LevelSource};
 
 /// Collects the declared levels, and checks whether `spec.compatibility` has to be written.
@@ -37,7 +38,7 @@ pub async fn observe(
             is_new: known.is_none() && before.observed_generation != Some(observed.generation),
             reserved: config.map(|it| declared(&it.spec)).unwrap_or_default(),
         };
-        let task = task(target, declared_level, Some(copying));
+        let task = Task { planned_mode: mode_of(&target.planned), ..task(target, declared_level, Some(copying)) };
         match task.assess(&mut state.settings).await {
             Err(failure) if level.is_none() && failure.reason == Reason::RegistryUnauthorized => {}
             Err(failure) => return Err(failure),

@@ -84,7 +84,7 @@ pub async fn observe(
         if is_resolved {
             let was_read_only = has_reason(&before.conditions, Reason::RegistryReadOnly);
             observed.update(subject::read(&observed, &target, was_read_only, state).await?);
-            let (planned, assumed) = planned::observe(&observed, &target).await?;
+            let (planned, assumed) = planned::observe(schema, &observed, &target).await?;
             target.planned = planned;
             observed.update(Update::Assumed(assumed));
             observed.update(levels::observe(schema, before, &observed, &target, state).await?);

@@ -1,10 +1,10 @@
 //! A dry run evaluates a change under the settings that the same apply would write first. Reads only.
 
-use crate::api::{Level, ManagedKind, Management, VerdictChoice};
+use crate::api::{Level, ManagedKind, Management, Schema, VerdictChoice};
 use crate::reconcile::common::object::key_of;
 use crate::reconcile::schema::update::Assumed;
 use crate::reconcile::schema::{Observed, Target};
-use crate::reconcile::settings::found::only_level;
+use crate::reconcile::settings::found::{only_level, with_modes};
 use crate::reconcile::settings::task::planned_parent;
 use crate::reconcile::settings::{Assessment, Copying, Decision, Goal, Step, Task, Tracker, declared, differing};
 use crate::reconcile::subject_config::readiness::is_active;
@@ -17,12 +17,11 @@ const RESERVED: &str = "the registry checks this version's reserved fields only 
 const COPY: &str = "only the SubjectConfig's status shows whether the subject's level follows the global one";
 
 /// Returns the subject's effective settings that would change, and their consequences.
-pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
+pub async fn observe(schema: &Schema, observed: &Observed, target: &Target) -> Result<(Settings, Assumed)> {
     let (session, connection) = (&target.session, &target.session.connection);
-    if connection.management == Management::Full
-        || connection.is_replica()
-        || observed.latest().is_some_and(|it| it.is_spec())
-    {
+    let is_registered = observed.latest().is_some_and(|it| it.is_spec());
+    let may_write = !is_registered || schema.spec.compatibility.is_some();
+    if connection.management == Management::Full || connection.is_replica() || !may_write {
         return Ok(Default::default());
     }
     let (planned, is_guess) = match changes(session, &target.subject).await {
@@ -30,6 +29,10 @@ pub async fn observe(observed: &Observed, target: &Target) -> Result<(Settings, 
         Err(failure) if failure.is_of_subject => Default::default(),
         result => result?,
     };
+    // Only the level may be left to write, which depends on the mode.
+    if is_registered {
+        return Ok((planned.into_iter().filter(|(name, _)| name == MODE).collect(), Assumed::default()));
+    }
     let level = level_of(&planned);
     let changes_check = planned.keys().any(|name| name != LEVEL && name != MODE);
     let is_checked =
@@ -61,7 +64,7 @@ async fn changes(session: &Session, subject: &Subject) -> Result<(Settings, bool
         Task::of(session, subject, Goal::Declared(declared, Some(Copying { recorded, is_new, ..Copying::default() })));
     let Assessment { mut found, changes, decision } = task.assess(&mut Tracker::default()).await?;
     if found.mode.is_none() && found.planned.contains_key(MODE) {
-        found = crate::reconcile::settings::found::with_modes(&session.connection, scope, found, false).await?;
+        found = with_modes(&session.connection, scope, found, false).await?;
     }
     let mut next = found.effective();
     next.extend(found.mode.map(|mode| (MODE.to_owned(), mode.to_string().into())));
