@@ -195,6 +195,20 @@ async fn plan_predicts_a_schema(#[case] name: &str, #[case] old: Input, #[case] 
     stage.end_without_vetting().await;
 }
 
+#[tokio::test]
+async fn plan_predicts_a_level_and_a_version_in_the_apply_that_lifts_read_only() {
+    let Some(stage) = Stage::with("predict-lifted", Feature::Settings).await else { return };
+    assert_eq!(Input(mode("READWRITE"), avro("id:int")).apply(&stage).await, "update");
+    assert_eq!(Input(mode("READONLY"), avro("id:int")).apply(&stage).await, "unchanged");
+    let new = Input(mode("READWRITE"), json!({"schema": record("Item", "id:string"), "compatibility": "NONE"}));
+
+    let predicted = prediction(&plan_command(&stage), &new.resources(&stage), "Schema").await;
+
+    assert_eq!(new.apply(&stage).await, "update", "the operator's decision");
+    assert!(predicted.allows("update"), "plan says {predicted}");
+    stage.end_without_vetting().await;
+}
+
 /// Another client has made the subject read-only.
 #[rstest]
 #[case::new_version("version", "Schema", avro("id:long"), "rejected")]
