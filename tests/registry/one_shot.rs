@@ -159,3 +159,32 @@ async fn the_level_of_a_schema_is_planned_under_the_mode_that_its_config_sets_fi
     let ready = find_condition(&status.conditions, "Ready").expect("Ready");
     assert_eq!(ready.reason, expected, "{}", ready.message);
 }
+
+#[rstest::rstest]
+#[case::default_context(None, "")]
+#[case::context_of_the_registry(Some("staging"), ":.staging:")]
+#[tokio::test]
+async fn a_reference_to_latest_uses_the_version_that_the_same_input_would_register(
+    #[case] context: Option<&str>,
+    #[case] prefix: &str,
+) {
+    let fake = Fake::start(Flavour::Confluent).await;
+    fake.behind("POST", &format!("/subjects/{prefix}barge/versions"), json!({"schema": BARGE}));
+    let mut input = manifests(&fake);
+    input.registries[0].spec.context = context.map(str::to_owned);
+    let reference = json!({"name": "Barge", "subject": "barge", "version": "latest"});
+    let fleet = json!({"schema": r#"{"type": "array", "items": "Barge"}"#, "references": [reference]});
+    input.schemas.extend([resource("fleet", fleet), resource("barge", json!({"schema": BARGE_TONS}))]);
+    let mut pinned = Manifests::default();
+    (pinned.registries, pinned.schemas) = (input.registries.clone(), input.schemas.clone());
+    pinned.schemas[0].spec.references[0].version = from_value(json!(1)).expect("a version");
+
+    let mut candidates = Vec::new();
+    for input in [input, pinned] {
+        let status = plan(input).await.expect("no duplicates").schemas.remove(0).status.expect("a status");
+        assert_eq!(find_condition(&status.conditions, "Ready").expect("Ready").reason, "Planned", "{status:?}");
+        candidates.push(status.candidate.expect("a fingerprint"));
+    }
+
+    assert_ne!(candidates[0], candidates[1], "latest was resolved to version 1");
+}

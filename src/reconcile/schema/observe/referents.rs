@@ -43,7 +43,9 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
     if let Some(target) = &reference.schema_ref {
         return Some(target.name.clone());
     }
-    let subject = subject_of(from)?.qualify(reference.subject.as_ref()?);
+    // Its claim has the registry's context even before the first status does.
+    let claimed = env.index().schemas.claimant(&key_of(from)).and_then(|claim| Subject::parse(&claim.subject).ok());
+    let subject = claimed.or_else(|| subject_of(from))?.qualify(reference.subject.as_ref()?);
     let (claimants, namespace) = (env.index().schemas.of_subject(&subject), key_of(from).namespace);
     let owns = |key: &ObjectKey| {
         key.namespace == namespace && env.with_schema(key, |it| share_registry(from, it, env)) == Some(true)
