@@ -172,9 +172,9 @@ async fn watch_changes(servers: &Servers, namespace: &str) -> impl Stream<Item =
     let list = api.list(&ListParams::default().limit(1)).await.expect("Schemas are listed");
     let version = list.metadata.resource_version.expect("a list has a version");
     let events = api.watch(&WatchParams::default().disable_bookmarks(), &version).await.expect("a watch starts");
-    events.map(|event| match event {
-        Ok(WatchEvent::Modified(schema)) => schema.name_any(),
-        other => panic!("unexpected event: {other:?}"),
+    events.filter_map(async |event| match event.expect("the watch holds") {
+        WatchEvent::Modified(schema) => Some(schema.name_any()),
+        _ => None,
     })
 }
 
@@ -185,7 +185,7 @@ async fn until_ready(servers: &Servers, namespace: &str, changes: impl Stream<It
     let mut changes = pin!(changes);
     loop {
         while !pending.is_empty() {
-            let name = changes.next().await.unwrap_or_else(|| panic!("{} Schemas did not become Ready", pending.len()));
+            let name = changes.next().await.expect("all Schemas are Ready before the watch times out");
             pending.remove(&name);
         }
         let seconds = started.elapsed().as_secs_f64();
