@@ -63,6 +63,9 @@ fn put_config(store: &mut Store, request: &Request, subject: &str) -> Answered {
     for (name, value) in body.into_iter().filter(|(name, _)| SETTINGS.contains(&name.as_str())) {
         let value = match (name.as_str(), &value) {
             ("compatibility", Value::String(word)) => json!(known_level(word)?),
+            ("defaultMetadata" | "overrideMetadata", Value::Object(parts)) => {
+                parts.clone().into_iter().filter(|(_, part)| *part != json!({}) && *part != json!([])).collect()
+            }
             _ => value,
         };
         changes.insert(name, value);
