@@ -177,7 +177,7 @@ async fn a_reference_to_latest_uses_the_version_that_the_same_input_would_regist
     input.schemas.extend([resource("fleet", fleet), resource("barge", json!({"schema": BARGE_TONS}))]);
     let mut pinned = Manifests::default();
     (pinned.registries, pinned.schemas) = (input.registries.clone(), input.schemas.clone());
-    pinned.schemas[0].spec.references[0].version = from_value(json!(1)).expect("a version");
+    pinned.schemas[0].spec.references[0].version = from_value(json!(2)).expect("a version");
 
     let mut candidates = Vec::new();
     for input in [input, pinned] {
@@ -186,5 +186,5 @@ async fn a_reference_to_latest_uses_the_version_that_the_same_input_would_regist
         candidates.push(status.candidate.expect("a fingerprint"));
     }
 
-    assert_ne!(candidates[0], candidates[1], "latest was resolved to version 1");
+    assert_eq!(candidates[0], candidates[1], "latest means the planned version 2");
 }
