@@ -21,6 +21,10 @@ use super::vocabulary::{Level, Mode};
     status = "SubjectConfigStatus",
     shortname = "rsubject",
     category = "registrar",
+    // At the root, because an unset subject is the resource's name.
+    validation = Rule::new("(has(self.spec.subject) ? self.spec.subject : self.metadata.name) == (has(oldSelf.spec.subject) ? oldSelf.spec.subject : oldSelf.metadata.name)")
+        .message("subject is immutable; create another SubjectConfig for another subject")
+        .field_path(".spec"),
     doc = "The configuration of one subject in a Kafka schema registry.",
     printcolumn(name = "Ready", type_ = "string", json_path = ".status.conditions[?(@.type==\"Ready\")].status"),
     printcolumn(name = "Subject", type_ = "string", json_path = ".status.subject"),
@@ -39,10 +43,6 @@ use super::vocabulary::{Level, Mode};
 )]
 #[x_kube(
     validation = ("self.registryRef == oldSelf.registryRef", "registryRef is immutable; create another SubjectConfig for another registry"),
-    validation = (
-        "has(self.subject) == has(oldSelf.subject) && (!has(self.subject) || self.subject == oldSelf.subject)",
-        "subject is immutable; create another SubjectConfig for another subject"
-    )
 )]
 #[serde(rename_all = "camelCase")]
 pub struct SubjectConfigSpec {

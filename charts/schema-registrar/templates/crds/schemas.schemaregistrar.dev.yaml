@@ -579,10 +579,6 @@ spec:
             x-kubernetes-validations:
             - message: registryRef is immutable; create another Schema for another registry
               rule: self.registryRef == oldSelf.registryRef
-            - message: subject is immutable; create another Schema for another subject
-              rule: >-
-                has(self.subject) == has(oldSelf.subject) && (!has(self.subject) ||
-                self.subject == oldSelf.subject)
             - message: set at most one of subject and subjectNaming
               rule: "!has(self.subject) || !has(self.subjectNaming)"
             - message: subjectNaming is immutable; create another Schema for another subject
@@ -1010,6 +1006,10 @@ spec:
         - spec
         title: Schema
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec
+          message: subject is immutable; create another Schema for another subject
+          rule: "(has(self.spec.subject) ? self.spec.subject : self.metadata.name) == (has(oldSelf.spec.subject) ? oldSelf.spec.subject : oldSelf.metadata.name)"
     served: true
     storage: true
     subresources:

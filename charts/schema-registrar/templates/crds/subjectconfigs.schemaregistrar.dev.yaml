@@ -655,10 +655,6 @@ spec:
             x-kubernetes-validations:
             - message: registryRef is immutable; create another SubjectConfig for another registry
               rule: self.registryRef == oldSelf.registryRef
-            - message: subject is immutable; create another SubjectConfig for another subject
-              rule: >-
-                has(self.subject) == has(oldSelf.subject) && (!has(self.subject) ||
-                self.subject == oldSelf.subject)
           status:
             default:
               observedGeneration: -1
@@ -880,6 +876,10 @@ spec:
         - spec
         title: SubjectConfig
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec
+          message: subject is immutable; create another SubjectConfig for another subject
+          rule: "(has(self.spec.subject) ? self.spec.subject : self.metadata.name) == (has(oldSelf.spec.subject) ? oldSelf.spec.subject : oldSelf.metadata.name)"
     served: true
     storage: true
     subresources:
