@@ -29,7 +29,7 @@ pub struct Resources<'v> {
 }
 
 impl<'v> Resources<'v> {
-    /// The references are known by their names, resolved against the outermost schema's own.
+    /// The references are known by their names: as written, in any document, and resolved against the outermost `$id`.
     pub fn new(
         root_id: Option<&str>,
         references: &[Reference<'v>],
@@ -42,7 +42,13 @@ impl<'v> Resources<'v> {
         let mut mapped = HashMap::new();
         for (reference, value) in references.iter().zip(values) {
             let name = bases.resolved_by(root_id, reference.name)?;
-            mapped.insert(uri::key(&name).into_owned(), value);
+            mapped.entry(uri::key(&name).into_owned()).or_insert(value);
+        }
+        for (Reference { name, .. }, value) in references.iter().zip(values) {
+            mapped.insert(uri::key(name).into_owned(), value);
+            if !uri::is_absolute(name) && !name.starts_with('.') {
+                mapped.insert(format!("./{name}"), value);
+            }
         }
         Ok(Resources { mapped, bases, known: HashMap::new() })
     }
