@@ -10,6 +10,9 @@ use crate::api::SchemaType;
 /// The version of the canonical form. Any change to the form needs a new number.
 pub(super) const ALGORITHM: u32 = 3;
 
+/// The prefix of a fingerprint that is equal in every registry. It needs a new name if the algorithm changes.
+const BY_CONTENT: &str = "content3:";
+
 /// Name, qualified subject and version of each reference. Their order does not matter.
 pub(super) type References = BTreeSet<(String, String, i64)>;
 
@@ -41,6 +44,16 @@ impl Fingerprint {
             let _ = write!(written, "{byte:02x}");
         }
         Fingerprint(written)
+    }
+
+    /// The same hash, marked as one that names references by their texts.
+    pub(super) fn by_content(self) -> Fingerprint {
+        Fingerprint(format!("{BY_CONTENT}{}", self.0.split_once(':').unwrap_or_default().1))
+    }
+
+    /// Whether a fingerprint in `spec.override` names references by their texts.
+    pub(crate) fn is_by_content(written: &str) -> bool {
+        written.starts_with(BY_CONTENT)
     }
 
     /// Wraps a fingerprint from a status.

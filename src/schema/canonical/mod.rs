@@ -131,6 +131,25 @@ impl CanonicalForm {
         self.hashed(fingerprint::ALGORITHM, self.canonical(), &self.references)
     }
 
+    /// The fingerprint of a text with the texts of its direct and indirect references. Unlike [`Self::fingerprint`], it
+    /// does not depend on version numbers, so it can be computed without a registry.
+    pub(crate) fn content_fingerprint(
+        schema_type: SchemaType,
+        text: &str,
+        referenced: &[Reference<'_>],
+    ) -> Option<Fingerprint> {
+        let form = |text| Some(CanonicalForm::read(schema_type, text).ok()?.linked_with(referenced));
+        let named = |it: &Reference<'_>| {
+            Some((
+                it.name.to_owned(),
+                CanonicalForm::read(schema_type, it.text).ok()?.linked_with(referenced).canonical().to_owned(),
+                0,
+            ))
+        };
+        let (own, references) = (form(text)?, referenced.iter().map(named).collect::<Option<_>>()?);
+        Some(own.hashed(fingerprint::ALGORITHM, own.canonical(), &references).by_content())
+    }
+
     /// The text that decides equality.
     pub(crate) fn canonical(&self) -> &str {
         self.linked.as_deref().unwrap_or(self.unlinked())

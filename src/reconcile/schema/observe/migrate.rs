@@ -1,8 +1,12 @@
 //! Migrates `status.lastApplied` to the current fingerprint algorithm, so that an upgrade never looks like an edit.
 
+use std::sync::Arc;
+
 use super::equality::Baseline;
+use crate::api::Override;
 use crate::reconcile::Result;
-use crate::reconcile::schema::{Applied, Observed, form_in};
+use crate::reconcile::history::references::{self, Named, borrowed};
+use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint};
 
@@ -54,17 +58,29 @@ pub async fn by_stored(baseline: &Baseline<'_>, latest: Option<&Stored>) -> Resu
     Ok(Some(applied))
 }
 
-/// The fingerprints of the spec and the latest version that an `override` block of algorithm 2 could name, if there is
-/// such a block.
-pub fn for_override(
+/// The other fingerprints of the spec and the latest version that an `override` block names: those of algorithm 2, or
+/// those by content.
+pub async fn for_override(
     observed: &Observed,
-    spec: &CanonicalForm,
-    latest: Option<&CanonicalForm>,
-) -> (Option<Fingerprint>, Option<Fingerprint>) {
+    target: &Target,
+    latest: Option<(&Stored, &CanonicalForm)>,
+) -> Result<(Option<Fingerprint>, Option<Fingerprint>)> {
     let recorded = observed.settings.override_record.iter().map(|record| &record.request);
-    let mut requests = observed.settings.requested_override.iter().chain(recorded);
-    match requests.any(|request| Fingerprint::from_status(&request.fingerprint).algorithm() == Some(2)) {
-        true => (Some(spec.former_fingerprint()), latest.map(CanonicalForm::former_fingerprint)),
-        false => (None, None),
+    let written = |it: &&Override| {
+        Fingerprint::is_by_content(&it.fingerprint) || Fingerprint::from_status(&it.fingerprint).algorithm() == Some(2)
+    };
+    let Some(request) = observed.settings.requested_override.iter().chain(recorded).find(written) else {
+        return Ok((None, None));
+    };
+    if !Fingerprint::is_by_content(&request.fingerprint) {
+        return Ok((Some(target.form.former_fingerprint()), latest.map(|it| it.1.former_fingerprint())));
     }
+    let hash = async |schema_type, text: Arc<str>, referenced: Option<Vec<Named>>| {
+        let hash = move || CanonicalForm::content_fingerprint(schema_type, &text, &borrowed(&referenced?));
+        target.session.blocking(hash).await.flatten()
+    };
+    let spec = hash(target.candidate.schema_type, target.candidate.text.clone(), target.referenced().await?.ok()).await;
+    let Some((stored, _)) = latest else { return Ok((spec, None)) };
+    let referenced = references::resolve(&stored.subject, &stored.references, &target.session.connection, None).await?;
+    Ok((spec, hash(stored.schema_type, stored.text.clone(), referenced.ok()).await))
 }

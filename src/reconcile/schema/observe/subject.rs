@@ -112,13 +112,14 @@ pub async fn read(
         true => (type_clash::find(target, stored.as_ref()).await, undefined(snapshot.latest.as_ref(), target).await?),
         false => (None, None),
     };
+    let former = migrate::for_override(observed, target, stored.as_ref().zip(form.as_ref())).await?;
     let now = Instant::now();
     Ok(Update::Subject(Box::new(SubjectRead {
         last_applied: own_write(observed, &snapshot, state).or(baseline.applied),
         unread_write: state.unread(observed, &snapshot, now),
         regressed_for: state.regressed_for(&snapshot, observed.provenance.last_read, now),
         missing: state.missing_for(&snapshot, now).filter(|_| session.env.mode == RunMode::Continuous),
-        former: migrate::for_override(observed, &target.form, form.as_ref()),
+        former,
         difference: contract.difference,
         undeclared: contract.undeclared,
         lost: review.lost_contract,
