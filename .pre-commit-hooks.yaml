@@ -2,6 +2,6 @@
   name: Check schema compatibility
   entry: schema-registrar check --against-git HEAD
   language: rust
-  files: \.(ya?ml|json|avsc|proto)$
+  files: \.(ya?ml|json|jsonschema|avsc|avdl|proto)$
   # References and levels may be in unchanged files.
   pass_filenames: false

@@ -6,11 +6,11 @@ inputs:
     default: .
   base:
     description: The git revision to compare with. Check out with fetch-depth 0.
-    default: ${{ github.event.pull_request.base.sha }}
+    default: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
   registry:
     description: A registry URL to check against. Credentials come from SCHEMA_REGISTRAR_* variables.
   fail-on:
-    description: error or advice.
+    description: error, advice, or a comma-separated list of advice codes.
     default: error
 runs:
   using: composite
@@ -29,6 +29,16 @@ runs:
         BASE: ${{ inputs.base }}
         REGISTRY: ${{ inputs.registry }}
         FAIL_ON: ${{ inputs.fail-on }}
+        DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
       run: |
+        # The first push of a branch has no previous commit, so it is compared with the default branch.
+        wanted=$BASE
+        if [[ $BASE =~ ^0+$ ]]; then
+          BASE=origin/$DEFAULT_BRANCH wanted=+refs/heads/$DEFAULT_BRANCH:refs/remotes/origin/$DEFAULT_BRANCH
+        fi
+        # A shallow checkout or a force push lacks the base.
+        if [ -n "$BASE" ] && ! git cat-file -e "$BASE^{commit}" 2>/dev/null; then
+          git fetch --quiet --no-tags origin -- "$wanted" || true
+        fi
         mapfile -t paths < <(grep . <<< "$PATHS")
         schema-registrar check -o github --fail-on="$FAIL_ON" ${BASE:+--against-git="$BASE"} ${REGISTRY:+--registry="$REGISTRY"} -- "${paths[@]}"
