@@ -20,9 +20,19 @@ pub enum CliError {
     Usage(String),
     #[error("cannot write the output: {0}")]
     Output(#[from] std::io::Error),
+    #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
+    Several(Vec<CliError>),
 }
 
 impl CliError {
+    /// One line for each error.
+    pub fn lines(&self) -> Vec<String> {
+        match self {
+            CliError::Several(all) => all.iter().flat_map(CliError::lines).collect(),
+            one => vec![one.to_string()],
+        }
+    }
+
     pub fn file(path: impl AsRef<Path>, why: impl ToString) -> CliError {
         CliError::File { file: path.as_ref().display().to_string(), why: why.to_string() }
     }

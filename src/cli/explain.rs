@@ -8,7 +8,8 @@ use super::output::bounded;
 use crate::api::Level;
 
 const RULES: &str = include_str!("../../docs/compatibility-rules.md");
-const PAGES: [&str; 3] = [include_str!("../../docs/advice.md"), include_str!("../../docs/reasons.md"), RULES];
+const WARNINGS: [&str; 2] = [include_str!("../../docs/advice.md"), include_str!("../../docs/check.md")];
+const PAGES: [&str; 4] = [WARNINGS[0], WARNINGS[1], include_str!("../../docs/reasons.md"), RULES];
 
 /// A table row whose first cell names codes, with the table's header.
 struct Row {
@@ -26,9 +27,9 @@ impl Row {
     }
 }
 
-fn rows() -> Vec<Row> {
+fn rows(pages: &[&'static str]) -> Vec<Row> {
     let cells = |line: &'static str| line.trim_matches('|').split(" |").map(str::trim).collect();
-    let tables = PAGES
+    let tables = pages
         .iter()
         .flat_map(|it| it.split("\n\n"))
         .filter(|it| it.starts_with('|'))
@@ -36,6 +37,18 @@ fn rows() -> Vec<Row> {
     tables
         .flat_map(|(header, rest)| rest.lines().map(move |line| Row { header: cells(header), cells: cells(line) }))
         .collect()
+}
+
+/// The spelling of a warning's code.
+pub fn code(word: &str) -> Result<&'static str, String> {
+    let all: Vec<_> = rows(&WARNINGS).iter().flat_map(Row::codes).collect();
+    let found = all.iter().find(|it| it.eq_ignore_ascii_case(word)).copied();
+    found.ok_or_else(|| {
+        format!(
+            "expected error, advice, or the code of a warning{}",
+            suggestion(word, all.iter().chain(&["error", "advice"]))
+        )
+    })
 }
 
 pub fn explain(code: &str) -> Result<String, CliError> {
@@ -46,7 +59,7 @@ pub fn explain(code: &str) -> Result<String, CliError> {
             .unwrap_or_default()
             .replace(['`', '*'], ""));
     }
-    let rows = rows();
+    let rows = rows(&PAGES);
     let Some(row) = rows.iter().find(|row| row.codes().any(|it| WildMatch::new_case_insensitive(it).matches(code)))
     else {
         return Err(CliError::Usage(format!(
@@ -66,8 +79,10 @@ mod tests {
 
     #[test]
     fn every_advice_code_is_explained() {
-        for code in crate::compat::advice::Code::ALL {
-            assert!(explain(code.as_str()).unwrap().contains("what to do: "), "{code}");
+        for code in
+            crate::compat::advice::Code::ALL.map(|it| it.as_str()).into_iter().chain(crate::cli::codes::OF_THE_GATE)
+        {
+            assert!(explain(code).unwrap().contains("what to do: "), "{code}");
         }
     }
 }

@@ -2,18 +2,23 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-
-use crate::cli::input::imports::absolute;
+use std::rc::Rc;
 
 use super::error::CliError;
 use super::files;
-use super::input::catalog::Catalog;
+use super::input::catalog::Role;
+use super::input::inventory::{Inventory, State};
+use super::input::paths;
 use super::input::project::{GENERATED, Project};
+use super::input::projects::Scope;
 use super::input::source::extension;
-use super::input::tree::{Selection, on_disk};
+use super::input::tree::disk::Disk;
 use super::output::{self, bounded};
-use super::report::model::Action;
-use super::review::{offline, preflight};
+use super::report::model::Severity;
+use super::review::accounts;
+use super::review::judge::Judge;
+use super::review::offline::Terms;
+use super::review::revision::Revision;
 use crate::api::Level;
 use crate::compat::model::profile::CONFLUENT_8_3;
 
@@ -34,37 +39,52 @@ pub struct GenerateArguments {
 }
 
 pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
-    let project = Project::load(arguments.config.as_deref(), &arguments.paths)?;
+    let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
+    let project = scope.single_project(&Disk::default())?;
     // Only the whole project shows which generated files are obsolete.
-    let is_whole = arguments
-        .paths
-        .iter()
-        .all(|it| it.exists() && project.include.iter().any(|root| absolute(it).starts_with(absolute(root))));
-    let resources =
-        resources(&Selection::plain(if is_whole { &project.include } else { &arguments.paths }, project.clone()))?;
-    match arguments.dir.as_ref().or(project.output.as_ref()) {
-        Some(directory) => synchronize(on_disk(directory), resources, is_whole, arguments.check),
+    let is_whole = scope.paths.iter().all(|it| it.exists() && project.root_of(it).is_some());
+    if is_whole {
+        scope.paths = project.include.clone();
+    }
+    let resources = resources(&scope, &project, is_whole)?;
+    match arguments.dir.as_deref().map(paths::absolute).or(project.output.clone()) {
+        Some(directory) => synchronize(&directory, resources, is_whole, arguments.check),
         None if arguments.check => Err(CliError::Usage("--check needs --dir, or output in registrar.yaml".into())),
         None => Ok(output::print(&resources.into_values().collect::<Vec<_>>().join("---\n")).map(|()| 0)?),
     }
 }
 
-/// The YAML of each resource, by name. Fails if any of them would be rejected.
-fn resources(selection: &Selection) -> Result<BTreeMap<String, String>, CliError> {
-    let catalog = Catalog::new(selection.resources(&selection.read()?).into_iter().collect::<Result<_, _>>()?);
-    if catalog.resources.is_empty() {
+/// The YAML of each resource, by name. Fails with every file that the operator would reject.
+fn resources(scope: &Scope, project: &Rc<Project>, is_whole: bool) -> Result<BTreeMap<String, String>, CliError> {
+    let mut inventory = Inventory::of_plain_files(&Disk::default(), scope, project.clone())?;
+    let mut errors = std::mem::take(&mut inventory.errors);
+
+    for file in inventory.files.values() {
+        if let State::Skipped(why) = &file.state {
+            warn(&format!("{}: skipped: {why}", file.name));
+        }
+    }
+    inventory.resources.retain(|it| it.source.role != Role::Incidental);
+    let revision = Revision::new(inventory, None);
+    if revision.schemas.is_empty() && errors.is_empty() {
         return Err(CliError::Usage(
-            "found no .avsc, .proto or .json schema; name a directory, or set include in registrar.yaml".into(),
+            "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
     }
-    let mut checked = preflight::check(&catalog);
-    offline::review(&catalog, &mut checked, None, &offline::Defaults { level: Level::None, profile: &CONFLUENT_8_3 });
-    if let Some(first) =
-        checked.iter().filter(|it| it.1.action == Action::Rejected).find_map(|it| it.1.findings.first())
-    {
-        return Err(CliError::file(first.location.to_string(), first.text()));
+    let checked = Judge::new(&revision, None, Terms { level: Some(Level::None), profile: &CONFLUENT_8_3 }).offline();
+    let findings = checked.iter().flat_map(|it| &it.1.findings).filter(|it| it.severity == Severity::Error);
+    errors.extend(findings.map(|it| CliError::file(it.location.to_string(), it.text())));
+    if !errors.is_empty() {
+        return Err(CliError::Several(errors));
     }
-    Ok(catalog.resources.iter().map(|it| (it.key.name.clone(), files::yaml(&it.document.value))).collect())
+    let unused = if is_whole { accounts::unused_entries(project, &revision) } else { Vec::new() };
+    let remote = checked.iter().flat_map(|it| &it.1.findings).filter(|it| it.code == super::codes::REMOTE_REFERENCE);
+    remote.chain(unused.iter().map(|it| &it.1)).for_each(|it| warn(&format!("{}: {}", it.location, it.text())));
+    Ok(checked.iter().map(|(it, _)| (it.key.name.clone(), files::yaml(&it.document.value))).collect())
+}
+
+fn warn(text: &str) {
+    eprintln!("warning: {}", bounded(text));
 }
 
 fn synchronize(
@@ -85,12 +105,15 @@ fn synchronize(
     );
     due.retain(|path, text| files::existing(path) != *text);
     if let Some(path) = due.keys().find(|it| !is_ours(it)) {
-        return Err(CliError::file(path, "exists and was not generated; move it, or use another directory"));
+        return Err(CliError::file(
+            paths::display(path),
+            "exists and was not generated; move it, or use another directory",
+        ));
     }
     for path in due.iter().filter(|it| !prunes && it.1.is_none()).map(|it| it.0) {
         output::print(&format!(
             "{}: has no source among these paths; delete it if it is obsolete\n",
-            bounded(&path.to_string_lossy())
+            bounded(&paths::display(path))
         ))?;
     }
     due.retain(|_, text| prunes || text.is_some());
@@ -98,9 +121,11 @@ fn synchronize(
         let done = match text {
             _ if only_checks => "out of date",
             Some(text) => files::write(path, text).map(|()| "written")?,
-            None => std::fs::remove_file(path).map(|()| "removed").map_err(|error| CliError::file(path, error))?,
+            None => std::fs::remove_file(path)
+                .map(|()| "removed")
+                .map_err(|error| CliError::file(paths::display(path), error))?,
         };
-        output::print(&format!("{}: {done}\n", bounded(&path.to_string_lossy())))?;
+        output::print(&format!("{}: {done}\n", bounded(&paths::display(path))))?;
     }
     let is_stale = only_checks && !due.is_empty();
     output::print(&if is_stale {

@@ -1,5 +1,6 @@
 //! The command line.
 
+mod codes;
 mod compare;
 mod connect;
 mod counterexample;
@@ -9,6 +10,7 @@ mod export;
 mod files;
 mod generate;
 mod history;
+mod init;
 mod input;
 mod operator;
 mod output;
@@ -38,18 +40,45 @@ enum Command {
     Run(RunArguments),
     /// Checks two schemas for compatibility, without a registry.
     Compare(compare::CompareArguments),
-    /// Validates resources, and checks them against a registry, a directory or a git revision.
-    #[command(after_help = "Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
+    /// Writes a registrar.yaml for the schema files of a repository.
+    #[command(after_help = "Examples:
+  schema-registrar init
+  schema-registrar init services/orders")]
+    Init(init::InitArguments),
+    /// Validates resources and schema files, and checks them against a registry, a directory or a git revision.
+    #[command(after_help = "Examples:
+  schema-registrar check --against-git origin/main
+  schema-registrar check schemas --against-git origin/main --fail-on NumberChanged,RenameWithoutAlias
+  schema-registrar check manifests --registry https://registry.example.com
+  kustomize build overlays/prod | schema-registrar check - --against base.yaml
+
+Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
     Check(review::ReviewArguments),
     /// Shows what the operator would do in a registry. Never writes.
-    #[command(after_help = "Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
+    #[command(after_help = "Examples:
+  schema-registrar plan manifests --registry https://registry.example.com
+  schema-registrar plan --registry https://registry.example.com --against-git origin/main -o markdown
+
+Exit codes: 0 no changes, 1 rejected, 2 error, 3 changes.")]
     Plan(review::ReviewArguments),
-    /// Turns .avsc, .proto and .json files into Schema resources.
+    /// Turns Avro, Protobuf and JSON Schema files into Schema resources.
+    #[command(after_help = "Examples:
+  schema-registrar generate
+  schema-registrar generate schemas --dir manifests
+  schema-registrar generate --check
+
+Exit codes: 0 done, 1 out of date (with --check), 2 error.")]
     Generate(generate::GenerateArguments),
     /// Writes a registry's subjects as resources.
-    #[command(after_help = "Exit codes: 0 done, 1 some subjects were skipped, 2 error.")]
+    #[command(after_help = "Examples:
+  schema-registrar export --registry https://registry.example.com --dir manifests --subject 'orders-*'
+
+Exit codes: 0 done, 1 some subjects were skipped, 2 error.")]
     Export(export::ExportArguments),
     /// Shows which versions of a subject or file can read each other.
+    #[command(after_help = "Examples:
+  schema-registrar history schemas/orders-value.avsc --html history.html
+  schema-registrar history orders-value --registry https://registry.example.com")]
     History(history::HistoryArguments),
     /// Explains a rule, an advice code or a reason.
     Explain {
@@ -112,6 +141,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Run(arguments) => return operator::run(&arguments),
         Command::Compare(arguments) => return compare::run(&arguments),
         Command::Crd => return print_crds(),
+        Command::Init(arguments) => init::run(&arguments),
         Command::Check(arguments) => review::run(&arguments, false),
         Command::Plan(arguments) => review::run(&arguments, true),
         Command::Generate(arguments) => generate::run(&arguments),
@@ -122,7 +152,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Counterexample => print(counterexample::run()),
     };
     ExitCode::from(result.unwrap_or_else(|error| {
-        eprintln!("schema-registrar: {}", output::bounded(&error.to_string()));
+        error.lines().iter().for_each(|it| eprintln!("schema-registrar: {}", output::bounded(it)));
         2
     }))
 }

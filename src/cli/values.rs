@@ -23,6 +23,10 @@ pub fn policy(word: &str) -> Result<Policy, String> {
     Policy::named(&word.to_ascii_uppercase()).ok_or_else(|| format!("unknown policy {word:?}; expected one of {names}"))
 }
 
+pub fn fail_on(word: &str) -> Result<String, String> {
+    if matches!(word, "error" | "advice") { Ok(word.to_owned()) } else { super::explain::code(word).map(str::to_owned) }
+}
+
 pub fn object_name(name: &str) -> Result<String, &'static str> {
     is_object_name(name).then(|| name.to_owned()).ok_or("expected lower-case letters, digits and hyphens")
 }

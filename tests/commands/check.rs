@@ -121,11 +121,9 @@ async fn a_link_a_retained_level_and_an_override() {
     it.commit();
     it.write("real/a.yaml", orders("", "id:long"));
     let output = it.expect("check m --against-git HEAD", 1, "not FULL compatible").await;
-    it.write("real/a.yaml", orders(output.lines().next().unwrap().split_once("add to spec: ").unwrap().1, "id:long"));
+    it.write("real/a.yaml", orders(output.lines().find(|it| it.contains("override: {")).unwrap().trim(), "id:long"));
     it.expect("check m --against-git HEAD", 0, "permitted by spec.override").await;
     it.expect("history real/a.yaml --html real/a.yaml", 2, "name another file").await;
-    it.write("s/a.avsc", "\"int\"");
-    it.expect("check m s", 2, "s: is not included").await;
 }
 
 #[tokio::test]

@@ -15,10 +15,14 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 
 use super::counterexample::{Party, Searches};
-use super::input::imports::{Ambiguous, Index, Plain, normalize};
-use super::input::project::Project;
+use super::input::inventory::Inventory;
+use super::input::paths;
+use super::input::plain::{Body, Plain};
+use super::input::projects::Scope;
+use super::input::references::imports::Index;
 use super::input::source::{self, Files, NamedFile, Source};
-use super::input::tree::{Selection, plain_files};
+use super::input::tree::disk::Disk;
+
 use super::output::{self, Terminal, bounded};
 use super::values;
 use crate::api::{Level, SchemaType};
@@ -161,25 +165,30 @@ fn add_included(roots: &[PathBuf], sources: [&mut Source; 2]) -> Result<(), Box<
     if roots.is_empty() {
         return Ok(());
     }
-    let tree = Selection::plain(roots, Project::default()).read()?;
-    let files = plain_files(&tree);
-    let index = Index::new(&files);
+    let inventory =
+        Inventory::of_plain_files(&Disk::default(), &Scope::new(roots, None)?, Default::default())?.complete()?;
+    let files: Vec<_> = inventory.plain_files().collect();
+    let index = Index::new(&files, &[]);
     // Relative references in OLD start from NEW's directory.
-    let name = files
-        .iter()
-        .find(|it| it.path == normalize(Path::new(&sources[1].name)))
-        .map(|it| it.name.clone())
-        .unwrap_or_default();
+    let new = paths::absolute(Path::new(&sources[1].name));
+    let name = files.iter().find(|it| it.path == new).map(|it| it.name.clone()).unwrap_or_default();
     for source in sources {
         let named = std::mem::take(&mut source.referenced);
         let mut seen = named.iter().map(|it| it.0.clone()).collect();
         let mut needed = |name: &str, of: &Source| {
-            let all =
-                index.closure(&Plain::new(PathBuf::new(), name.to_owned(), of.schema_type, &of.text), &mut seen)?;
-            Ok::<Vec<_>, Ambiguous>(
+            let all = index.closure(
+                &Plain {
+                    path: PathBuf::new(),
+                    name: name.to_owned(),
+                    part: None,
+                    body: Body::new(of.schema_type, &of.text, None).into(),
+                },
+                &mut seen,
+            )?;
+            Ok::<Vec<_>, String>(
                 all.into_iter()
                     .map(|(name, it)| {
-                        (name, Source::plain(it.path.display().to_string(), it.schema_type, it.text.to_string()))
+                        (name, Source::plain(paths::display(&it.path), it.body.schema_type, it.body.text.to_string()))
                     })
                     .collect(),
             )

@@ -18,6 +18,9 @@ use crate::reconcile::history::History;
 /// The limit on differences in one cell.
 const MAX_DIFFERENCES: usize = 20;
 
+/// The limit on the characters of a date and commit subject.
+const MAX_DESCRIPTION: usize = 72;
+
 #[derive(Serialize)]
 pub struct Matrix {
     title: String,
@@ -31,6 +34,8 @@ pub struct Matrix {
 struct Row {
     number: i64,
     label: String,
+    /// The date and subject of its commit.
+    description: String,
     cells: Vec<Cell>,
 }
 
@@ -43,19 +48,23 @@ struct Cell {
 }
 
 impl Matrix {
-    pub fn new(title: &str, history: &History, total: usize, profile: &Profile) -> Matrix {
+    pub fn new(title: &str, history: &History, descriptions: &[String], total: usize, profile: &Profile) -> Matrix {
         let all = history.parse_all(profile);
-        let row = |reader: &Past| Row {
+        let row = |(at, reader): (usize, &Past)| Row {
+            description: descriptions
+                .get(at)
+                .map(|it| bounded(&it.chars().take(MAX_DESCRIPTION).collect::<String>()))
+                .unwrap_or_default(),
             number: reader.version.number(),
             label: history.name(reader.version),
             cells: all.iter().map(|writer| cell(history, reader, writer, profile)).collect(),
         };
-        let rows: Vec<_> = all.iter().map(row).collect();
+        let rows: Vec<_> = all.iter().enumerate().map(row).collect();
         let scope = format!("{} of {total} versions, by the rules of {}", rows.len(), profile.name);
         Matrix {
             title: bounded(title),
             scope,
-            levels: Level::ALL.map(|level| (level, satisfies(&rows, level))).into(),
+            levels: Level::ALL.map(|level| (level, satisfies(&rows, total, level))).into(),
             rows,
         }
     }
@@ -63,7 +72,7 @@ impl Matrix {
     pub fn text(&self) -> String {
         let header: String = self.rows.iter().map(|it| format!("{:>4}", it.number)).collect();
         let mut text = format!(
-            "{}: {}\n\nCan the row's version read data written with the column's?\n\n    {header}\n",
+            "{}: {}\n\nCan the reader (row) read data from the writer (column)?\n\n    {header}\n",
             self.title, self.scope
         );
         for row in &self.rows {
@@ -72,7 +81,8 @@ impl Matrix {
                 .iter()
                 .map(|it| it.reads.map_or("   ?", |reads| if reads { " yes" } else { "  NO" }))
                 .collect();
-            text += &format!("{:>4}{cells}  {}\n", row.number, row.label);
+            text += format!("{:>4}{cells}  {}  {}", row.number, row.label, row.description).trim_end();
+            text.push('\n');
         }
         self.levels
             .iter()
@@ -109,7 +119,7 @@ fn cell(history: &History, reader: &Past, writer: &Past, profile: &Profile) -> C
 }
 
 /// Whether every version would have passed a level, or else the first pair that does not.
-fn satisfies(rows: &[Row], level: Level) -> String {
+fn satisfies(rows: &[Row], total: usize, level: Level) -> String {
     let pairs = (1..rows.len())
         .flat_map(|new| (if level.is_transitive() { 0 } else { new - 1 }..new).map(move |old| (new, old)));
     let checks = pairs.flat_map(|(new, old)| {
@@ -124,6 +134,10 @@ fn satisfies(rows: &[Row], level: Level) -> String {
     match (first(Some(false)), first(None)) {
         (Some((reader, writer)), _) => format!("violated: {reader} cannot read {writer}"),
         (_, Some((reader, writer))) => format!("unknown: {reader} cannot be compared with {writer}"),
+        _ if rows.len() < total && level != Level::None => format!(
+            "unknown: only the last {} of {total} versions were compared (see --last), and they pass",
+            rows.len()
+        ),
         _ => "satisfied".to_owned(),
     }
 }

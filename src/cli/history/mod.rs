@@ -7,11 +7,16 @@ use std::path::{Path, PathBuf};
 use self::matrix::Matrix;
 use super::connect::RegistryFlags;
 use super::error::CliError;
-use super::input::catalog::Catalog;
-use super::input::git::Repository;
-use super::input::project::Project;
-use super::input::tree::{Selection, Tree};
-use super::review::baseline::Baseline;
+use super::input::inventory::Inventory;
+use super::input::inventory::reader::Reader;
+use super::input::paths;
+use super::input::projects::Scope;
+use super::input::tree::commit::Commit;
+use super::input::tree::disk::Disk;
+use super::input::tree::git;
+use super::review::base::SHALLOW;
+use super::review::lineage::{self, Depth, Loader, Trail};
+use super::review::revision::{Pair, Revision};
 use super::{files, output, values};
 use crate::compat::assess::Versions;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy, Profile};
@@ -46,13 +51,19 @@ pub struct HistoryArguments {
 }
 
 pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
-    let (history, total, detected) =
+    let Found { history, descriptions, total, detected } =
         if arguments.connection.registry.is_some() { from_registry(arguments).await? } else { from_git(arguments)? };
     let Some(newest) = history.numbers().pop() else {
         return Err(CliError::Usage(format!("{:?} has no versions", arguments.target)));
     };
     let known = Some(detected).filter(|it| history.stored(newest).is_some_and(|stored| it.judges(stored.schema_type)));
-    let matrix = Matrix::new(&arguments.target, &history, total, arguments.profile.or(known).unwrap_or(&CONFLUENT_8_3));
+    let matrix = Matrix::new(
+        &arguments.target,
+        &history,
+        &descriptions,
+        total,
+        arguments.profile.or(known).unwrap_or(&CONFLUENT_8_3),
+    );
     if let Some(file) = &arguments.html {
         if files::existing(file).is_some_and(|it| !it.is_empty() && !it.starts_with("<!doctype html>")) {
             return Err(CliError::file(file, "exists and is not a history page; name another file"));
@@ -65,8 +76,15 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
     Ok(0)
 }
 
-/// The newest versions, the number of all versions, and the rules.
-type Found = (History, usize, &'static Profile);
+struct Found {
+    /// The newest versions.
+    history: History,
+    /// The date and commit subject of each, if they come from git.
+    descriptions: Vec<String>,
+    /// The number of all versions.
+    total: usize,
+    detected: &'static Profile,
+}
 
 async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> {
     let subject = Subject::parse(&arguments.target).map_err(|error| CliError::Usage(error.to_string()))?;
@@ -80,11 +98,9 @@ async fn from_registry(arguments: &HistoryArguments) -> Result<Found, CliError> 
         &mut Default::default(),
     )
     .await?;
-    Ok((
-        history,
-        all.len(),
-        crate::registry::profile::choose(session.server.implementation, session.server.version.as_deref()).profile,
-    ))
+    let detected =
+        crate::registry::profile::choose(session.server.implementation, session.server.version.as_deref()).profile;
+    Ok(Found { history, descriptions: Vec::new(), total: all.len(), detected })
 }
 
 fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
@@ -92,32 +108,48 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
     if !file.is_file() {
         return Err(CliError::file(file, "no such file; for a subject, add --registry URL"));
     }
-    let (selection, tree) = Selection::discover(
-        &[&arguments.include[..], &[file.to_owned()]].concat(),
-        Project::load(None, &[file.to_owned()])?,
-    )?;
-    let catalog = |tree: &Tree| Catalog::new(selection.resources(tree).into_iter().flatten().collect());
-    let now = catalog(&tree);
-    let in_file =
-        now.resources.iter().filter(|it| Path::new(it.document.file()).canonicalize().ok() == file.canonicalize().ok());
-    let mut found: Vec<_> = in_file.filter_map(|it| Some((it, it.schema()?, now.subject(it)?.ok()?))).collect();
-    found.retain(|it| arguments.subject.as_ref().is_none_or(|subject| *subject == it.2));
-    let [(resource, schema, subject)] = &found[..] else {
+    let (disk, mut reader) = (Disk::default(), Reader::default());
+    let scope = Scope::new(&[&arguments.include[..], &[file.to_owned()]].concat(), None)?;
+    let now = Revision::new(Inventory::load(&disk, &mut reader, &scope)?.complete()?, None);
+    let in_file = now.schemas.iter().filter(|it| it.path().canonicalize().ok() == file.canonicalize().ok());
+    let found: Vec<_> =
+        in_file.filter(|it| arguments.subject.as_ref().is_none_or(|subject| *subject == it.subject)).collect();
+    let found = paths::best(found, |it| it.path() == paths::absolute(file));
+    let ([placed], Some(schema)) = (&found[..], found.first().and_then(|it| it.resource.schema())) else {
         return Err(CliError::file(file, format!("has {} matching Schemas; select one with --subject", found.len())));
     };
     let incomplete = |why: String| CliError::file(file, format!("{why} (-I DIR adds the files that it references)"));
-    now.snapshot(resource, schema)
-        .map_err(|it| incomplete(it.to_string()))?
-        .parse(Reading::New, &CONFLUENT_8_3)
-        .map_err(|it| incomplete(it.to_string()))?;
-    let mut baseline = Baseline::default();
-    Repository::open(&selection, &arguments.rev)?
-        .replay(|commit, tree| baseline.add(&format!("commit {commit}"), catalog(tree)))?;
-    let all = baseline.versions(&now, resource, subject);
-    let newest = all.iter().skip(all.len().saturating_sub(arguments.last.into())).cloned();
-    Ok((
-        History::from_versions(Policy::default(), newest.map(|(label, it)| (label, it.stored, it.references))),
-        all.len(),
-        &CONFLUENT_8_3,
-    ))
+    let snapshot = placed.catalog.snapshot(&placed.resource, schema).map_err(|it| incomplete(it.to_string()))?;
+    snapshot.parse(Reading::New, &CONFLUENT_8_3).map_err(|it| incomplete(it.to_string()))?;
+
+    let top = git::top(placed.path())?;
+    if git::is_shallow(&top) {
+        return Err(CliError::Git(SHALLOW.into()));
+    }
+    let hash = git::resolve(&top, &arguments.rev)?;
+    let commit = Commit::open(&top, hash.as_deref())?;
+    let mut loader =
+        Loader { reader, scope: Scope { later: Some(now.inventory.projects.clone()), ..scope }, registry: None };
+    let start = |earlier: Revision| {
+        Pair { earlier: &earlier, later: &now, later_tree: Some(&disk) }
+            .relatives(&[placed], |_| true)
+            .pop()?
+            .predecessors
+            .pop()
+    };
+    let start = match start(loader.load(&commit)?) {
+        None => start(loader.load_all(&commit, &top)?),
+        found => found,
+    };
+    let mut trails = [Trail::new(placed, start.as_ref(), Depth::File)];
+    hash.map_or(Ok(()), |hash| lineage::follow(&mut trails, commit, &hash, &mut loader))?;
+
+    let [Trail { versions, .. }] = trails;
+    let newest: Vec<_> = versions.iter().take(arguments.last.into()).rev().cloned().collect();
+    let descriptions = newest.iter().map(|it| it.description.clone()).collect();
+    let history = History::from_versions(
+        Policy::default(),
+        newest.into_iter().map(|it| (it.label, it.snapshot.stored, it.snapshot.references)),
+    );
+    Ok(Found { history, descriptions, total: versions.len(), detected: &CONFLUENT_8_3 })
 }

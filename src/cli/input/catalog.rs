@@ -1,6 +1,7 @@
 //! A set of resources with their subjects, texts and references resolved among themselves. No IO.
 
 use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -8,7 +9,9 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
 
 use super::document::Document;
-use super::validate::prune;
+use super::plain::Plain;
+use super::project::Project;
+use super::validate::{API_VERSION, prune};
 use crate::api::{RegistryRef, Schema, SchemaReference, SchemaRegistry, SubjectConfig};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
@@ -27,6 +30,36 @@ pub struct Resource {
     pub key: ObjectKey,
     pub kind: String,
     pub object: Object,
+    pub source: Source,
+}
+
+/// Where a resource comes from.
+#[derive(Clone)]
+pub struct Source {
+    pub path: PathBuf,
+    pub role: Role,
+    /// The other files whose change may change the resource.
+    pub inputs: Vec<PathBuf>,
+    /// The project that derives or generated it.
+    pub project: Option<Rc<Project>>,
+    pub plain: Option<Rc<Plain>>,
+    /// Why no reliable resource can be derived from the plain file.
+    pub problem: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Role {
+    Manifest,
+    /// A plain file below a project's `include`.
+    Included,
+    /// The same, but a nearer project owns it. It only serves references and `generate`.
+    Shadowed,
+    /// A generated file that differs from what its sources generate.
+    Generated,
+    /// A plain file that no project includes.
+    Loose,
+    /// The same, beside resources. Nothing says that it is meant for a registry, so only a break in it is an error.
+    Incidental,
 }
 
 pub enum Object {
@@ -40,7 +73,20 @@ pub enum Object {
 
 impl Resource {
     /// None for a kind that does not affect schemas.
-    pub fn new(mut document: Document) -> Option<Rc<Resource>> {
+    pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
+        let source = Source {
+            path: path.to_owned(),
+            role: Role::Manifest,
+            inputs: Vec::new(),
+            project: None,
+            plain: None,
+            problem: None,
+        };
+        (document.is_ours() || matches!(document.text("/kind"), "ConfigMap" | "Namespace"))
+            .then(|| Resource::new(document, source))
+    }
+
+    pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
         let kind = document.text("/kind").to_owned();
         let namespace = match (&*kind, document.text("/metadata/namespace")) {
             ("ClusterSchemaRegistry" | "Namespace", _) => "",
@@ -52,18 +98,42 @@ impl Resource {
         let value = &document.value;
         let object = match (&*kind, document.is_ours()) {
             ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
-            ("Namespace", false) => Ok(Object::Namespace),
-            (_, false) => return None,
+            (_, false) => Ok(Object::Namespace),
+            _ if document.text("/apiVersion") != API_VERSION => {
+                Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))
+            }
             ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
             ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
             _ => Deserialize::deserialize(value).map(Object::Registry),
         };
-        Some(Rc::new(Resource {
+        Rc::new(Resource {
             object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
             document,
             key,
             kind,
-        }))
+            source,
+        })
+    }
+
+    /// Whether it is a plain file that no project includes.
+    pub fn is_loose(&self) -> bool {
+        matches!(self.source.role, Role::Loose | Role::Incidental)
+    }
+
+    /// Resources of one group are deployed together, so their names and subjects must differ.
+    pub fn group(&self) -> (Role, &Path) {
+        let project = self.source.project.as_ref().map_or(Path::new(""), |it| &it.file);
+        match self.source.role {
+            Role::Included | Role::Shadowed => (Role::Included, project),
+            Role::Generated => (Role::Generated, super::paths::parent(&self.source.path)),
+            Role::Loose | Role::Incidental => (Role::Loose, project),
+            Role::Manifest => (Role::Manifest, project),
+        }
+    }
+
+    /// Whether it gets an entry in the report.
+    pub fn is_reported(&self) -> bool {
+        self.document.is_ours() && self.source.role != Role::Shadowed
     }
 
     pub fn schema(&self) -> Option<&Schema> {
@@ -196,6 +266,12 @@ impl Catalog {
         Ok(Snapshot { resource: resource.clone(), stored: self.stored(resource, schema)?, references })
     }
 
+    /// A Schema's own text, without what it references.
+    pub fn alone(&self, resource: &Rc<Resource>) -> Option<Snapshot> {
+        let stored = self.stored(resource, resource.schema()?).ok()?;
+        Some(Snapshot { resource: resource.clone(), stored, references: Vec::new() })
+    }
+
     fn collect(
         &self,
         from: &Resource,
@@ -223,6 +299,27 @@ impl Catalog {
         }
         path.pop();
         Ok(())
+    }
+
+    /// A Schema with the Schemas, ConfigMaps and registries that decide its snapshot.
+    pub fn closure(&self, resource: &Rc<Resource>) -> Vec<Rc<Resource>> {
+        let (mut all, mut seen, mut at) = (vec![resource.clone()], HashSet::from([Rc::as_ptr(resource)]), 0);
+        while let Some(next) = all.get(at).cloned() {
+            at += 1;
+            let Some(spec) = next.schema().map(|it| &it.spec) else { continue };
+            let targets = spec.references.iter().filter_map(|it| self.target(&next, it).ok()?);
+            let holders = spec
+                .schema_from
+                .iter()
+                .flat_map(|it| self.named("ConfigMap", next.key.sibling(&it.config_map_key_ref.name)));
+            let registries = next
+                .registry()
+                .into_iter()
+                .flat_map(|key| ["SchemaRegistry", "ClusterSchemaRegistry"].map(|kind| self.named(kind, key.clone())))
+                .flatten();
+            all.extend(targets.chain(holders).chain(registries).filter(|it| seen.insert(Rc::as_ptr(it))).cloned());
+        }
+        all
     }
 
     /// The name of a direct or indirect reference whose text only the registry knows: it is pinned, or not in this set.

@@ -12,48 +12,76 @@ use super::manifest;
 use super::pinpoint::Location;
 use super::position::{Lines, Position};
 use crate::cli::error::CliError;
+use crate::schema::json_text::{self, Json};
+
+const GROUP: &str = "schemaregistrar.dev";
+
+/// Files with our resources contain this, even if the group is misspelt behind it.
+pub const GROUP_STEM: &str = "schemaregistrar";
+
+const KINDS: [&str; 4] = ["Schema", "SubjectConfig", "SchemaRegistry", "ClusterSchemaRegistry"];
+
+/// The limit on objects and lists in one file. Each takes up to 1 KiB of memory.
+const MAX_CONTAINERS: usize = 400_000;
+
+/// The limit on values in one file.
+const MAX_VALUES: usize = 4_000_000;
 
 /// One resource and its origin.
+#[derive(Clone)]
 pub struct Document {
     pub value: Value,
     origin: Rc<Origin>,
     /// Its JSON pointer within a List.
     prefix: String,
+    /// The plain file that `spec.schema` comes from.
+    schema_file: Option<Rc<SchemaFile>>,
 }
 
-/// One YAML document, or a plain schema file.
+/// One YAML document.
+#[derive(Default)]
 struct Origin {
     file: String,
     text: Rc<str>,
     lines_before: usize,
-    is_plain: bool,
     /// Built only if something is reported.
     outline: OnceCell<Outline>,
+}
+
+pub struct SchemaFile {
+    pub name: String,
+    pub text: Rc<str>,
+    pub original: Option<Original>,
+}
+
+/// The text of a file that was converted to JSON.
+#[derive(Clone)]
+pub enum Original {
+    Yaml(Rc<str>),
+    Idl(Rc<str>),
 }
 
 /// Parses each document separately, so that the parser's limits apply per document and not per stream.
 pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
     let markers =
         text.match_indices("\n---").map(|(at, _)| at + 1).filter(|at| text[at + 3..].starts_with(char::is_whitespace));
-    let (mut all, mut start, mut lines_before) = (Vec::new(), 0, 0);
+    let (mut all, mut start, mut lines_before, mut size) = (Vec::new(), 0, 0, (0, 0));
     for end in markers.chain([text.len()]) {
         let part = &text[std::mem::replace(&mut start, end)..end];
         // The second attempt only corrects the line number in the error.
         let values = values(part)
             .or_else(|_| values(&("\n".repeat(lines_before) + part)))
             .map_err(|why| CliError::file(file, why))?;
-        let origin = Rc::new(Origin {
-            file: file.to_owned(),
-            text: part.into(),
-            lines_before,
-            is_plain: false,
-            outline: OnceCell::new(),
-        });
-        let document = |value, prefix| Document { value, prefix, origin: origin.clone() };
-        for value in values {
-            match value["items"].as_array().filter(|_| value["kind"].as_str().is_some_and(|it| it.ends_with("List"))) {
+        size.0 += usize::from(values.is_empty());
+        values.iter().for_each(|it| measure(it, &mut size));
+        within_limits(size).map_err(|why| CliError::file(file, why))?;
+        let origin = Rc::new(Origin { file: file.to_owned(), text: part.into(), lines_before, ..Origin::default() });
+        let document = |value, prefix| Document { value, prefix, origin: origin.clone(), schema_file: None };
+        for mut value in values {
+            let is_list = value["kind"].as_str().is_some_and(|it| it.ends_with("List"));
+            match value.get_mut("items").and_then(Value::as_array_mut).filter(|_| is_list) {
                 Some(items) => {
-                    all.extend(items.iter().enumerate().map(|(at, it)| document(it.clone(), format!("/items/{at}"))))
+                    all.extend(items.drain(..).enumerate().map(|(at, it)| document(it, format!("/items/{at}"))))
                 }
                 None => all.push(document(value, String::new())),
             }
@@ -63,30 +91,74 @@ pub fn parse(file: &str, text: &str) -> Result<Vec<Document>, CliError> {
     Ok(all)
 }
 
-fn values(text: &str) -> Result<Vec<Value>, String> {
+/// The documents of a YAML or JSON text, within limits on their depth and size.
+pub fn values(text: &str) -> Result<Vec<Value>, String> {
+    if text.trim_start().starts_with(['{', '[']) {
+        within_limits(measure_json(text))?;
+    }
     let parsed = serde_json::from_str(text).map(|it| vec![it]).or_else(|_| serde_saphyr::from_multiple(text));
     parsed.map_err(|error| {
         format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
     })
 }
 
+fn within_limits((containers, values): (usize, usize)) -> Result<(), String> {
+    let is_within = containers <= MAX_CONTAINERS && values <= MAX_VALUES;
+    is_within
+        .then_some(())
+        .ok_or_else(|| format!("has more than {MAX_CONTAINERS} objects or {MAX_VALUES} values; split it"))
+}
+
+fn measure(value: &Value, size: &mut (usize, usize)) {
+    *size = (size.0 + usize::from(value.is_object() || value.is_array()), size.1 + 1);
+    let members = value.as_object().into_iter().flat_map(|it| it.values());
+    members.chain(value.as_array().into_iter().flatten()).for_each(|it| measure(it, size));
+}
+
+/// Counts containers and values before any memory is spent on them.
+fn measure_json(text: &str) -> (usize, usize) {
+    let (mut bytes, mut is_quoted, mut size) = (text.bytes(), false, (0, 0));
+    while let Some(byte) = bytes.next() {
+        match byte {
+            b'"' => is_quoted = !is_quoted,
+            b'\\' => drop(bytes.next()),
+            b'{' | b'[' if !is_quoted => size.0 += 1,
+            b',' if !is_quoted => size.1 += 1,
+            _ => {}
+        }
+    }
+    size
+}
+
 impl Document {
     /// The resource that stands for a plain schema file.
-    pub fn generated(value: Value, file: String, text: Rc<str>) -> Document {
-        let origin = Origin { file, text, lines_before: 0, is_plain: true, outline: Outline::default().into() };
-        Document { value, origin: Rc::new(origin), prefix: String::new() }
+    pub fn generated(value: Value, file: SchemaFile) -> Document {
+        let origin = Origin { file: file.name.clone(), outline: Outline::default().into(), ..Origin::default() };
+        Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: Some(Rc::new(file)) }
+    }
+
+    /// The same Schema with the text of a file instead of `schemaFrom`.
+    pub fn with_schema_file(&self, file: SchemaFile) -> Document {
+        let mut value = self.value.clone();
+        value["spec"]["schemaFrom"] = Value::Null;
+        value["spec"]["schema"] = (*file.text).into();
+        Document { value, origin: self.origin.clone(), prefix: self.prefix.clone(), schema_file: Some(Rc::new(file)) }
     }
 
     pub fn text(&self, pointer: &str) -> &str {
         self.value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
     }
 
+    /// Whether it is one of our resources, or would be without a typo in its `apiVersion`.
     pub fn is_ours(&self) -> bool {
-        self.text("/apiVersion").starts_with("schemaregistrar.dev")
-    }
-
-    pub fn is_plain(&self) -> bool {
-        self.origin.is_plain
+        let is_near = |version: &str| {
+            let group = version.split('/').next().unwrap_or_default().to_lowercase();
+            group.starts_with(GROUP_STEM) || (group.len() < 30 && strsim::damerau_levenshtein(&group, GROUP) <= 3)
+        };
+        let version = self.text("/apiVersion");
+        let lacks_group =
+            !version.contains(['.', '/']) && self.value["spec"].is_object() && self.value["metadata"].is_object();
+        version.starts_with(GROUP) || (KINDS.contains(&self.text("/kind")) && (lacks_group || is_near(version)))
     }
 
     pub fn file(&self) -> &str {
@@ -95,32 +167,79 @@ impl Document {
 
     /// The location of a field, or of its nearest existing parent.
     pub fn locate(&self, pointer: &str) -> Location {
-        let mut outline =
-            self.origin.outline.get_or_init(|| serde_saphyr::from_str(&self.origin.text).unwrap_or_default());
-        let mut position = (1, 1);
-        for step in format!("{}{pointer}", self.prefix).split('/').skip(1) {
-            let Some((at, inner)) = outline.0.get(step) else { break };
-            (position, outline) = ((at.line() as usize, at.column() as usize), inner);
+        let outline = self.origin.outline.get_or_init(|| serde_saphyr::from_str(&self.origin.text).unwrap_or_default());
+        match &self.schema_file {
+            Some(file) if pointer == "/spec/schema" => Location::start_of(&file.name),
+            _ => self.location(outline.position(format!("{}{pointer}", self.prefix).split('/').skip(1))),
         }
-        self.location(position.0, position.1)
     }
 
-    /// The location of a byte of a string field. Exact in a literal block; otherwise that of the field.
+    /// The location of a byte of a string field. Exact in a literal block or a plain file; otherwise that of the field.
     pub fn locate_within(&self, pointer: &str, offset: usize) -> Location {
-        let (field, Origin { text, lines_before, is_plain, .. }) = (self.locate(pointer), &*self.origin);
+        if let Some(file) = &self.schema_file {
+            return Location { file: file.name.clone(), position: file.position(offset) };
+        }
+        let (field, Origin { text, lines_before, .. }) = (self.locate(pointer), &*self.origin);
         let start: usize = text.split_inclusive('\n').take(field.position.line - lines_before - 1).map(str::len).sum();
-        let in_block = || {
-            Some(start + manifest::Lines::find(&text[start..], self.text(pointer))?.in_file(&(offset..offset)).start)
-        };
-        let position = is_plain.then_some(offset).or_else(in_block).map(|at| Lines::of(text).position(at));
-        position.map_or(field, |it| self.location(it.line, it.column))
+        let lines = manifest::Lines::find(&text[start..], self.text(pointer));
+        lines.map_or(field, |it| self.location(Lines::of(text).position(start + it.in_file(&(offset..offset)).start)))
     }
 
-    fn location(&self, line: usize, column: usize) -> Location {
+    fn location(&self, Position { line, column }: Position) -> Location {
         Location {
             file: self.origin.file.clone(),
-            position: Position { line: self.origin.lines_before + line.max(1), column: column.max(1) },
+            position: Position { line: self.origin.lines_before + line, column },
         }
+    }
+}
+
+impl SchemaFile {
+    fn position(&self, offset: usize) -> Position {
+        let Some((original, json)) = self.original.as_ref().zip(Json::read(&self.text).ok()) else {
+            return Lines::of(&self.text).position(offset);
+        };
+        let (mut steps, mut node) = (Vec::new(), &json);
+        while let Some((step, inner)) = child_at(node, offset) {
+            steps.push((step, inner));
+            node = inner;
+        }
+        match original {
+            Original::Yaml(text) => {
+                serde_saphyr::from_str::<Outline>(text).unwrap_or_default().position(steps.iter().map(|it| &*it.0))
+            }
+            Original::Idl(text) => {
+                let nodes = [&json].into_iter().chain(steps.iter().map(|it| it.1));
+                Lines::of(text).position(super::idl::offset(text, nodes))
+            }
+        }
+    }
+}
+
+/// The member or item that contains a byte, with its key or index.
+fn child_at<'a, 't>(json: &'a Json<'t>, offset: usize) -> Option<(String, &'a Json<'t>)> {
+    let contains = |it: &Json| it.span().contains(&offset);
+    match &json.value {
+        json_text::Value::Object(members) => members
+            .iter()
+            .find(|it| offset < it.json.span().end && offset > json.span().start)
+            .map(|it| (it.key.to_string(), &it.json)),
+        json_text::Value::List(items) => {
+            items.iter().enumerate().find(|it| contains(it.1)).map(|(at, it)| (at.to_string(), it))
+        }
+        _ => None,
+    }
+}
+
+impl Outline {
+    /// The position of the last step that exists.
+    fn position<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
+        let (mut outline, mut position) = (self, Position { line: 1, column: 1 });
+        for step in steps {
+            let Some((at, inner)) = outline.0.get(step) else { break };
+            (position, outline) =
+                (Position { line: (at.line() as usize).max(1), column: (at.column() as usize).max(1) }, inner);
+        }
+        position
     }
 }
 

@@ -1,13 +1,24 @@
 //! Reads schemas and resources from files, directories and git.
+//!
+//! A [`tree::Tree`] lists the files of one revision, `classify` says what each holds, and `inventory` turns them into
+//! resources. The working tree and every base go through the same steps.
 
 pub mod catalog;
+pub mod classify;
 pub mod document;
-pub mod git;
-pub mod imports;
+mod idl;
+pub mod inventory;
+pub mod json_links;
 pub mod manifest;
+pub mod paths;
 pub mod pinpoint;
+pub mod plain;
 pub mod position;
 pub mod project;
+pub mod projects;
+pub mod references;
+pub mod sets;
+mod shape;
 pub mod source;
 pub mod tree;
 mod unwrap;

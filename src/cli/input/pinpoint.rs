@@ -25,6 +25,10 @@ pub struct Location {
 }
 
 impl Location {
+    pub fn start_of(file: &str) -> Location {
+        Location { file: file.to_owned(), position: Position { line: 1, column: 1 } }
+    }
+
     /// `at` is a byte offset in the schema text.
     fn new(source: &Source, lines: &Lines, at: usize) -> Location {
         Location { file: source.name.clone(), position: lines.position(source.in_file(at..at).start) }
@@ -109,7 +113,16 @@ pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
     if let E::InReference { reference, error: inner } = error {
         (source, error) = (&source.referenced.iter().find(|(name, _)| *name == reference)?.1, *inner);
     }
-    let name = match &error {
+    let offsets = avro_offsets(&source.text, &error);
+    let lines = Lines::of(source.file());
+    let all: Vec<_> = offsets.iter().take(3).map(|at| Location::new(source, &lines, *at).to_string()).collect();
+    (1..=3).contains(&offsets.len()).then(|| format!(" (at {})", all.join(" or ")))
+}
+
+/// The offsets of the fields or types that have the name in an Avro error.
+pub fn avro_offsets(text: &str, error: &ParseError) -> Vec<usize> {
+    use ParseError as E;
+    let name = match error {
         E::InField { field, .. }
         | E::BadDefault { field, .. }
         | E::QuotedDefault { field, .. }
@@ -123,13 +136,11 @@ pub fn avro_error(mut source: &Source, profile: &Profile) -> Option<String> {
         | E::DuplicateSymbol { name, .. }
         | E::BadEnumDefault { name, .. }
         | E::BadSize { name, .. } => name,
-        _ => return None,
+        _ => return Vec::new(),
     };
     let mut offsets = Vec::new();
-    find_named(&Json::read(&source.text).ok()?, name.rsplit('.').next()?, &mut offsets);
-    let lines = Lines::of(source.file());
-    let all: Vec<_> = offsets.iter().take(3).map(|at| Location::new(source, &lines, *at).to_string()).collect();
-    (1..=3).contains(&offsets.len()).then(|| format!(" (at {})", all.join(" or ")))
+    Json::read(text).iter().for_each(|it| find_named(it, name.rsplit('.').next().unwrap_or(name), &mut offsets));
+    offsets
 }
 
 fn find_named(json: &Json, name: &str, offsets: &mut Vec<usize>) {

@@ -23,6 +23,13 @@ impl<'t> Lines<'t> {
         Lines { text, starts }
     }
 
+    /// The byte at a line and column.
+    pub fn offset(&self, Position { line, column }: Position) -> Option<usize> {
+        let start = *self.starts.get(line.checked_sub(1)?)?;
+        let within = self.text[start..].char_indices().nth(column.saturating_sub(1));
+        Some(within.map_or(self.text.trim_end().len(), |it| start + it.0))
+    }
+
     /// The line and column of a byte that starts a character.
     pub fn position(&self, at: usize) -> Position {
         let line = self.starts.partition_point(|start| *start <= at);

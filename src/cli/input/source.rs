@@ -13,7 +13,7 @@ use crate::schema::Reference;
 use crate::schema::encoding::decode;
 
 /// The size limit of a schema file, in MiB.
-const MAX_MIB: u64 = 8;
+pub const MAX_MIB: u64 = 8;
 
 /// `NAME=FILE`: a schema that others refer to by this name.
 #[derive(Clone, Debug)]
@@ -227,19 +227,27 @@ fn text(file: &Path) -> Result<String, InputError> {
 
 /// Reads and decodes a file, stopping at the size limit.
 pub fn read_text(file: &Path, mib: u64) -> Result<String, InputError> {
-    let limit = mib << 20;
-    let name = || shown(file);
+    let bytes =
+        read_bytes(file, (mib << 20) + 1).map_err(|error| InputError::Unreadable { file: shown(file), error })?;
+    decode_text(shown(file), &bytes, mib)
+}
+
+/// Stops after `limit` bytes.
+pub fn read_bytes(file: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    let read = if is_standard_input(file) {
-        io::stdin().lock().take(limit + 1).read_to_end(&mut bytes)
+    if is_standard_input(file) {
+        io::stdin().lock().take(limit).read_to_end(&mut bytes)?;
     } else {
-        File::open(file).and_then(|file| file.take(limit + 1).read_to_end(&mut bytes))
-    };
-    read.map_err(|error| InputError::Unreadable { file: name(), error })?;
-    if bytes.len() as u64 > limit {
-        return Err(InputError::TooLarge { file: name(), mib });
+        File::open(file)?.take(limit).read_to_end(&mut bytes)?;
     }
-    decode(&bytes).ok_or_else(|| not_utf8(name(), &bytes))
+    Ok(bytes)
+}
+
+pub fn decode_text(file: String, bytes: &[u8], mib: u64) -> Result<String, InputError> {
+    if bytes.len() as u64 > mib << 20 {
+        return Err(InputError::TooLarge { file, mib });
+    }
+    decode(bytes).ok_or_else(|| not_utf8(file, bytes))
 }
 
 fn not_utf8(file: String, bytes: &[u8]) -> InputError {

@@ -51,7 +51,7 @@ pub fn unwrap(text: &str, extension: &str) -> Result<Option<(Manifest, &'static 
     })
 }
 
-pub fn is_schema(document: &Value) -> bool {
+fn is_schema(document: &Value) -> bool {
     let Some(object) =
         document.as_object().filter(|_| !(document["apiVersion"].is_string() && document["kind"].is_string()))
     else {
@@ -63,4 +63,9 @@ pub fn is_schema(document: &Value) -> bool {
     }
     object.keys().any(|key| key.starts_with('$') || KEYWORDS.split(' ').any(|keyword| keyword == key))
         || object.keys().all(|key| ANNOTATIONS.contains(&key.as_str()))
+}
+
+/// Whether a key belongs to JSON Schema's vocabulary.
+pub fn is_keyword(key: &str) -> bool {
+    key.starts_with('$') || ANNOTATIONS.contains(&key) || KEYWORDS.split(' ').any(|keyword| keyword == key)
 }

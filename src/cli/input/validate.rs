@@ -59,7 +59,14 @@ impl Validator {
             return one("/kind", format!("unknown kind {kind:?}{}", suggestion(kind, self.kinds.keys())));
         };
         if resource["apiVersion"] != API_VERSION {
-            return one("/apiVersion", format!("must be {API_VERSION}"));
+            let mut keys = resource.as_object().into_iter().flat_map(|it| it.keys());
+            return match (resource["apiVersion"].as_str(), keys.find(|it| resource[*it] == API_VERSION)) {
+                (Some(version), _) => {
+                    one("/apiVersion", format!("{version:?} is unknown; did you mean {API_VERSION}?"))
+                }
+                (_, Some(key)) => one(&format!("/{key}"), "unknown field; did you mean apiVersion?".into()),
+                _ => one("/apiVersion", format!("is required; set it to {API_VERSION}")),
+            };
         }
         if !resource["metadata"]["name"].as_str().is_some_and(is_object_name) {
             return one(

@@ -7,9 +7,50 @@ use crate::cli::input::pinpoint::Location;
 #[derive(Default)]
 pub struct Report {
     pub entries: Vec<Entry>,
+    /// The resources that only the base has.
+    pub removed: Vec<Entry>,
+    pub files: Vec<FileEntry>,
     /// Assumptions behind the result.
     pub notes: Vec<String>,
-    pub fails_on_advice: bool,
+    /// `error`, `advice`, or codes.
+    pub fail_on: Vec<String>,
+    pub is_verbose: bool,
+}
+
+/// The outcome of one candidate file.
+#[derive(Serialize)]
+pub struct FileEntry {
+    pub file: String,
+    pub status: Status,
+    /// Why it was skipped, or the file that stands for it.
+    pub reason: Option<String>,
+    /// Those that concern the file as a whole.
+    pub findings: Vec<Diagnostic>,
+    /// Whether it has nothing to do with schemas.
+    #[serde(skip)]
+    pub is_unrelated: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    Checked,
+    Unchanged,
+    New,
+    Removed,
+    Skipped,
+}
+
+/// The override that would permit a rejected change.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Offer {
+    pub fingerprint: String,
+    pub replaces_fingerprint: String,
+    /// Where the block belongs.
+    pub instruction: String,
+    /// One line of YAML.
+    pub block: String,
 }
 
 /// The result for one resource.
@@ -27,6 +68,14 @@ pub struct Entry {
     pub changes: Vec<String>,
     pub findings: Vec<Diagnostic>,
     pub counterexamples: Vec<String>,
+    #[serde(rename = "override")]
+    pub offer: Option<Offer>,
+    /// Whether it stands for a plain file, whose subject says more than its derived name.
+    #[serde(skip)]
+    pub is_plain: bool,
+    /// Whether a comparison rejected it, as opposed to validation.
+    #[serde(skip)]
+    pub is_incompatible: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -41,6 +90,8 @@ pub enum Action {
     Rejected,
     /// No verdict was possible.
     Unknown,
+    /// Only in the list of removed resources.
+    Remove,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -66,7 +117,39 @@ impl Severity {
     }
 }
 
+impl Status {
+    pub const ALL: [(Status, &str); 5] = [
+        (Status::Checked, "checked"),
+        (Status::Unchanged, "unchanged"),
+        (Status::New, "new"),
+        (Status::Removed, "removed"),
+        (Status::Skipped, "skipped"),
+    ];
+}
+
+impl FileEntry {
+    pub fn new(file: &str, status: Status) -> FileEntry {
+        FileEntry { file: file.to_owned(), status, reason: None, findings: Vec::new(), is_unrelated: false }
+    }
+
+    /// The status with its reason.
+    pub fn outcome(&self) -> String {
+        let word = Status::ALL.iter().find(|it| it.0 == self.status).map_or("", |it| it.1);
+        self.reason.as_ref().map_or_else(|| word.to_owned(), |why| format!("{word} ({why})"))
+    }
+}
+
 impl Diagnostic {
+    pub fn warning(code: impl ToString, message: impl ToString, location: Location) -> Diagnostic {
+        Diagnostic {
+            severity: Severity::Warning,
+            code: code.to_string(),
+            message: message.to_string(),
+            hint: None,
+            location,
+        }
+    }
+
     /// The message with its hint.
     pub fn text(&self) -> String {
         self.hint.as_ref().map_or_else(|| self.message.clone(), |hint| format!("{}; {hint}", self.message))
@@ -77,31 +160,35 @@ impl Entry {
     pub fn title(&self) -> String {
         let namespace =
             if matches!(&*self.namespace, "" | "default") { String::new() } else { format!("{}/", self.namespace) };
-        format!("{} {namespace}{}", self.kind, self.name)
+        format!("{} {namespace}{}", self.kind, self.subject.as_ref().filter(|_| self.is_plain).unwrap_or(&self.name))
     }
 
     pub fn reject(&mut self, code: impl ToString, message: impl ToString, location: Location) {
         self.action = Action::Rejected;
-        self.findings.push(Diagnostic {
-            severity: Severity::Error,
-            code: code.to_string(),
-            message: message.to_string(),
-            hint: None,
-            location,
-        });
+        self.findings.push(Diagnostic { severity: Severity::Error, ..Diagnostic::warning(code, message, location) });
+    }
+
+    pub fn warn(&mut self, code: &str, message: String, location: Location) {
+        self.findings.push(Diagnostic::warning(code, message, location));
     }
 }
 
 impl Report {
-    pub fn count(&self, action: Action) -> usize {
-        self.entries.iter().filter(|it| it.action == action).count()
+    /// The entries, and then the removed resources.
+    pub fn resources(&self) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().chain(&self.removed)
     }
 
-    pub fn totals(&self) -> [(&'static str, usize); 6] {
-        use Action::{Create, Rejected, Unchanged, Unknown, Update, Valid};
+    pub fn count(&self, action: Action) -> usize {
+        self.resources().filter(|it| it.action == action).count()
+    }
+
+    pub fn totals(&self) -> [(&'static str, usize); 7] {
+        use Action::{Create, Rejected, Remove, Unchanged, Unknown, Update, Valid};
         [
             ("new", Create),
             ("changed", Update),
+            ("removed", Remove),
             ("unchanged", Unchanged),
             ("valid", Valid),
             ("rejected", Rejected),
@@ -110,23 +197,40 @@ impl Report {
         .map(|(word, it)| (word, self.count(it)))
     }
 
-    pub fn findings(&self) -> impl Iterator<Item = (&Entry, &Diagnostic)> {
-        self.entries.iter().flat_map(|entry| entry.findings.iter().map(move |it| (entry, it)))
+    pub fn file_totals(&self) -> [(&'static str, usize); 5] {
+        Status::ALL.map(|(status, word)| (word, self.files.iter().filter(|it| it.status == status).count()))
+    }
+
+    /// The files for a format that programs read. A large repository has thousands of unrelated ones.
+    pub fn related_files(&self) -> impl Iterator<Item = &FileEntry> {
+        self.files.iter().filter(|it| self.is_verbose || !it.is_unrelated)
+    }
+
+    /// Each finding, with the resource that it concerns.
+    pub fn findings(&self) -> impl Iterator<Item = (Option<&Entry>, &Diagnostic)> {
+        let of_resources = self.resources().flat_map(|entry| entry.findings.iter().map(move |it| (Some(entry), it)));
+        of_resources.chain(self.files.iter().flat_map(|it| &it.findings).map(|it| (None, it)))
     }
 
     pub fn fails(&self, finding: &Diagnostic) -> bool {
-        finding.severity == Severity::Error || self.fails_on_advice
+        finding.severity == Severity::Error || self.fail_on.iter().any(|it| it == "advice" || *it == finding.code)
     }
 
     pub fn exit_code(&self, is_plan: bool) -> u8 {
+        let deletes = self.removed.iter().any(|it| !it.findings.is_empty());
         if self.count(Action::Unknown) > 0 {
             2
         } else if self.count(Action::Rejected) > 0 || self.findings().any(|it| self.fails(it.1)) {
             1
-        } else if is_plan && self.count(Action::Create) + self.count(Action::Update) > 0 {
+        } else if is_plan && (deletes || self.count(Action::Create) + self.count(Action::Update) > 0) {
             3
         } else {
             0
         }
     }
+}
+
+/// A finding's text for a format that shows it away from its resource.
+pub fn in_context(entry: Option<&Entry>, finding: &Diagnostic) -> String {
+    entry.map_or_else(|| finding.text(), |it| format!("{}: {}", it.title(), finding.text()))
 }

@@ -1,5 +1,7 @@
 //! Adds locations, the structural diff and counterexamples to the engine's result.
 
+use std::rc::Rc;
+
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::cli::counterexample::{Party, Searches};
 use crate::cli::input::catalog::{Catalog, Resource};
@@ -12,7 +14,7 @@ use crate::compat::explain::locate::{Side, locate_all};
 use crate::compat::formats;
 use crate::compat::model::direction::Direction;
 use crate::compat::model::levels::directions;
-use crate::compat::model::profile::CONFLUENT_7_9;
+use crate::compat::model::profile::{CONFLUENT_7_9, CONFLUENT_8_3};
 use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::observed::Explained;
@@ -24,7 +26,7 @@ const MAX_LISTED: usize = 50;
 
 pub struct Details<'a> {
     pub catalog: &'a Catalog,
-    pub resource: &'a Resource,
+    pub resource: &'a Rc<Resource>,
     pub work: Option<&'a Work>,
     pub entry: &'a mut Entry,
     pub searches: &'a mut Searches,
@@ -37,24 +39,16 @@ pub fn in_text(catalog: &Catalog, resource: &Resource, offset: Option<usize>) ->
 }
 
 /// The location for an error with this reason.
-pub fn of_reason(catalog: &Catalog, resource: &Resource, reason: &str) -> Location {
+pub fn of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Location {
     let is_about_references = [Reason::ReferenceNotFound, Reason::ReferenceCycle, Reason::DependencyNotReady]
         .iter()
         .any(|it| it.as_str() == reason);
     if is_about_references {
         resource.document.locate("/spec/references")
     } else {
-        in_text(catalog, resource, syntax_error(catalog, resource))
+        let snapshot = resource.schema().and_then(|it| catalog.snapshot(resource, it).ok());
+        in_text(catalog, resource, snapshot.and_then(|it| super::invalid::find(&it, &CONFLUENT_8_3, true)?.offset))
     }
-}
-
-/// The byte offset of a JSON syntax error.
-fn syntax_error(catalog: &Catalog, resource: &Resource) -> Option<usize> {
-    let text =
-        catalog.text(resource, resource.schema().filter(|it| it.spec.schema_type != SchemaType::Protobuf)?).ok()?;
-    let error = serde_json::from_str::<serde::de::IgnoredAny>(&text).err()?;
-    let line: usize = text.split_inclusive('\n').take(error.line().checked_sub(1)?).map(str::len).sum();
-    Some((line + error.column().saturating_sub(1)).min(text.trim_end().len()))
 }
 
 impl Details<'_> {
@@ -64,6 +58,7 @@ impl Details<'_> {
 
     pub fn add_violations(&mut self, all: Vec<Explained>) {
         let mut shown = Vec::new();
+        self.entry.is_incompatible = true;
         if all.len() > MAX_LISTED {
             self.entry.summary += &format!(" (the first {MAX_LISTED} of {} violations)", all.len());
         }
@@ -147,8 +142,9 @@ fn changes(work: &Work) -> Option<Vec<String>> {
 pub fn structural_diff(old: &Stored, schema_type: SchemaType, text: &str) -> Option<Vec<String>> {
     let (old, new) =
         (CanonicalForm::read(old.schema_type, &old.text).ok()?, CanonicalForm::read(schema_type, text).ok()?);
-    let diff = Content::of(&old)?.changes_to(&Content::of(&new)?);
-    let signed = [('+', diff.added), ('-', diff.removed), ('~', diff.changed)];
+    let (old, new) = (Content::of(&old)?, Content::of(&new)?);
+    let diff = old.changes_to(&new);
+    let signed = [('+', diff.added), ('-', diff.removed), ('~', old.changed_values(&new))];
     let mut lines: Vec<_> =
         signed.iter().flat_map(|(sign, all)| all.iter().map(move |it| format!("{sign} {it}"))).collect();
     if let Some(more @ 1..) = lines.len().checked_sub(MAX_LISTED) {

@@ -6,14 +6,15 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::details::{Details, of_reason};
+use super::offer;
 use super::preflight::Checked;
 use crate::api::{
     DriftPolicy, ManagedKind, Schema, SchemaRegistry, SchemaRegistrySpec, SubjectConfig, ViolationStatus,
 };
-use crate::cli::connect::{RegistryFlags, Remote};
+use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::{Catalog, Object};
+use crate::cli::input::catalog::{Catalog, Object, Resource, Role};
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::conditions::Verdict;
@@ -26,12 +27,12 @@ use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::schema::Version;
 
-/// Returns the notes for the report.
+/// Returns the notes for the report. `base` has the earlier revision of each resource.
 pub async fn review(
     catalog: &Catalog,
     checked: &mut Checked,
-    base: Option<&Catalog>,
-    flags: &RegistryFlags,
+    base: Option<(&Catalog, &Checked)>,
+    remote: &Remote,
 ) -> Result<Vec<String>, CliError> {
     let mut used: Vec<Address> = Vec::new();
     for address in checked.iter().filter_map(|it| catalog.registry(&it.0)).map(|it| Address::unprobed(&it.spec)) {
@@ -45,20 +46,20 @@ pub async fn review(
             used.len()
         )));
     }
-    let remote = flags.connect().await?;
-    let mut input = manifests(catalog, checked, &remote);
+
+    let mut input = manifests(catalog, checked, remote);
     if let Some(base) = base {
-        take_statuses(&mut input, base, &remote).await?;
+        take_statuses(&mut input, base, remote).await?;
     }
     let has_status = input.schemas.iter().all(|it| it.status.is_some());
-    let Planned { predictions, .. } = plan(input, &remote, base.is_none()).await?;
+    let Planned { predictions, .. } = plan(input, remote, base.is_none()).await?;
     let (mut searches, mut notes) = (Searches::default(), Vec::new());
     for (resource, entry) in checked.iter_mut().filter(|it| it.1.action == Action::Valid) {
         let prediction = match &resource.object {
             Object::Schema(_) => predictions.get(&(ManagedKind::Schema, resource.key.clone())).cloned(),
             Object::Config(_) => predictions.get(&(ManagedKind::SubjectConfig, resource.key.clone())).cloned(),
             Object::Registry(it) if used.iter().all(|used| used.is_same_tenant(&Address::unprobed(&it.spec))) => {
-                predict_global(&it.spec, entry, &remote).await?
+                predict_global(&it.spec, entry, remote).await?
             }
             _ => None,
         };
@@ -87,7 +88,13 @@ async fn plan(input: Manifests, remote: &Remote, assumes_ownership: bool) -> Res
 fn manifests(catalog: &Catalog, checked: &Checked, remote: &Remote) -> Manifests {
     let (mut all, mut registries) = (Manifests::default(), BTreeMap::new());
     let valid = checked.iter().filter(|it| it.1.action == Action::Valid).map(|it| &it.0);
-    for resource in valid.chain(catalog.resources.iter().filter(|it| !it.document.is_ours())) {
+    // A copy of a declared subject would only conflict with it.
+    let is_copy = |it: &Resource| {
+        it.source.role == Role::Incidental
+            && catalog.of_subject("Schema", it.document.text("/spec/subject")).count() > 1
+    };
+    for resource in valid.filter(|it| !is_copy(it)).chain(catalog.resources.iter().filter(|it| !it.document.is_ours()))
+    {
         // Without annotations: a paused resource is checked for when it is resumed.
         let metadata = metadata(&resource.key);
         match &resource.object {
@@ -117,8 +124,12 @@ fn metadata(key: &ObjectKey) -> ObjectMeta {
 }
 
 /// Gives each Schema the `lastApplied` that its base revision has in the cluster.
-async fn take_statuses(input: &mut Manifests, base: &Catalog, remote: &Remote) -> Result<(), CliError> {
-    let mut before = manifests(base, &crate::cli::review::preflight::check(base), remote);
+async fn take_statuses(
+    input: &mut Manifests,
+    (base, checked): (&Catalog, &Checked),
+    remote: &Remote,
+) -> Result<(), CliError> {
+    let mut before = manifests(base, checked, remote);
     before.configs.clear();
     let specs: HashMap<_, _> = before.schemas.iter().map(|it| (key_of(it), &it.spec)).collect();
     input.unedited = input.schemas.iter().filter(|it| specs.get(&key_of(*it)) == Some(&&it.spec)).map(key_of).collect();
@@ -142,7 +153,13 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
         Expected::Unknown => Action::Unknown,
     };
     if !prediction.violations.is_empty() {
-        details.entry.summary = prediction.compatibility().to_owned();
+        let message = prediction.compatibility();
+        let offered = prediction.offer.as_ref().and_then(|(pair, text)| Some((pair, message.strip_suffix(text)?)));
+        details.entry.summary = offered.map_or(message, |it| it.1).to_owned();
+        details.entry.offer = offered.and_then(|(pair, _)| {
+            let pair = details.work.and_then(offer::with_references).unwrap_or_else(|| pair.clone());
+            offer::offer(details.resource, details.entry.subject.as_deref()?, pair)
+        });
         let explained = |it: ViolationStatus| Explained {
             rule: it.rule,
             path: it.path,

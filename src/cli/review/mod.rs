@@ -1,26 +1,42 @@
 //! `check` and `plan`: validates resources, and compares them with a registry or an earlier revision.
 
-pub mod baseline;
+pub mod accounts;
+pub mod base;
 pub mod details;
+mod invalid;
+pub mod judge;
+mod levels;
+pub mod lineage;
 mod live;
+mod merge;
+mod offer;
 pub mod offline;
-pub mod preflight;
+mod preflight;
+pub mod revision;
+mod warnings;
 
-use std::path::PathBuf;
-use std::rc::Rc;
+use std::collections::{HashMap, HashSet};
+use std::path::{Path, PathBuf};
 
-use self::baseline::Baseline;
-
+use self::base::{Base, Past};
+use self::judge::Judge;
+use self::lineage::Loader;
+use self::offline::{Case, Terms};
+use self::preflight::Checked;
+use self::revision::Revision;
 use super::connect::{RegistryFlags, block_on};
 use super::error::CliError;
-use super::input::catalog::{Catalog, Resource};
-use super::input::git::Repository;
-use super::input::project::Project;
-use super::input::tree::{Selection, Tree};
-use super::report::model::Report;
+use super::input::catalog::{Resource, Role};
+use super::input::inventory::reader::Reader;
+use super::input::inventory::{Inventory, State};
+use super::input::paths;
+use super::input::projects::Scope;
+use super::input::source::shown;
+use super::input::tree::disk::Disk;
+use super::report::model::{Action, Entry, Report, Severity};
 use super::report::render::{Format, render};
-use super::{output, values};
-use crate::api::{Level, Reason};
+use super::{codes, output, values};
+use crate::api::Level;
 use crate::compat::model::profile::Profile;
 
 #[derive(clap::Args, Debug)]
@@ -31,9 +47,12 @@ pub struct ReviewArguments {
     /// A directory or file with the previous manifests.
     #[arg(long, value_name = "DIR")]
     against: Option<PathBuf>,
-    /// The git revision with the previous manifests. Its history serves transitive levels.
+    /// The git revision that the change will be merged into. Only changes since the merge base are judged.
     #[arg(long, value_name = "REV", conflicts_with = "against")]
     against_git: Option<String>,
+    /// Accepts a base that is empty, or that lacks a rendered file. Their Schemas count as new.
+    #[arg(long)]
+    allow_empty_base: bool,
     /// Without --registry: the level of subjects that declare none. Default: registrar.yaml's, or BACKWARD.
     #[arg(long, value_parser = values::level, conflicts_with = "registry")]
     level: Option<Level>,
@@ -43,101 +62,186 @@ pub struct ReviewArguments {
     /// Only the resources whose registryRef has this name.
     #[arg(long, value_name = "NAME")]
     registry_name: Option<String>,
-    /// The project file. Default: registrar.yaml, if it exists.
+    /// The project file. Default: the nearest registrar.yaml of each file.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// The output format.
     #[arg(long, short, value_enum, default_value_t, value_name = "FORMAT")]
     output: Format,
-    /// The findings that cause exit code 1.
-    #[arg(long, value_parser = ["error", "advice"], default_value = "error")]
-    fail_on: String,
+    /// The findings that cause exit code 1: error, advice for all warnings too, or the codes of some warnings.
+    #[arg(long, value_name = "WHAT", value_delimiter = ',', value_parser = values::fail_on, default_value = "error")]
+    fail_on: Vec<String>,
+    /// Lists every candidate file with its outcome.
+    #[arg(long, short)]
+    verbose: bool,
     #[command(flatten)]
     connection: RegistryFlags,
 }
 
 pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
-    let (selection, tree) =
-        Selection::discover(&arguments.paths, Project::load(arguments.config.as_deref(), &arguments.paths)?)?;
-    let catalog = arguments.catalog(selection.resources(&tree).into_iter().collect::<Result<_, _>>()?);
-    if let Some(name) =
-        arguments.registry_name.as_ref().filter(|_| catalog.resources.iter().all(|it| it.registry().is_none()))
-    {
-        return Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")));
-    }
-    let terms = offline::Defaults {
-        level: arguments.level.or(selection.project.compatibility).unwrap_or(Level::Backward),
-        profile: arguments.profile,
-    };
+    let terms = Terms { level: arguments.level, profile: arguments.profile };
     let is_live = is_plan || arguments.connection.registry.is_some();
-    let baseline = arguments.baseline(&selection, |base| !is_live && offline::needs_history(&catalog, base, &terms))?;
-    let mut checked = preflight::check(&catalog);
-    for (resource, entry) in &mut checked {
-        if let Some(why) = baseline.as_ref().and_then(|it| preflight::immutable_change(&catalog, &it.latest, resource))
-        {
-            entry.reject(Reason::InvalidSubject, why, resource.document.locate("/spec/subject"));
+    let disk = Disk::without(arguments.against.as_deref().map(paths::absolute));
+    let (head, mut base) = arguments.read(&disk)?;
+
+    let (mut pasts, mut notes) = (Vec::new(), Vec::new());
+    if let Some(base) = &mut base {
+        pasts = base.pasts(&head, &disk)?;
+        if !is_live {
+            let is_transitive =
+                |placed: &_, past: &Past| Case::new(placed, past, terms).is_some_and(|it| it.needs_history());
+            notes.extend(base.add_history(&head, &mut pasts, is_transitive)?);
+            base.add_doubts(&head, &mut pasts, arguments.allow_empty_base);
         }
     }
-    let mut notes = match is_live {
-        true => block_on(live::review(
-            &catalog,
-            &mut checked,
-            baseline.as_ref().map(|it| &it.latest),
-            &arguments.connection,
-        ))?,
-        false => offline::review(&catalog, &mut checked, baseline.as_ref(), &terms),
+    let mut judge = Judge::new(&head, base.as_ref().map(|it| (&it.tip, &pasts[..])), terms);
+    let (mut checked, more) = match is_live {
+        true => block_on(async { judge.live(&arguments.connection.connect().await?).await })?,
+        false => (judge.offline(), Vec::new()),
     };
-    notes.extend(baseline.iter().flat_map(|it| it.removed(&catalog)).chain(selection.unread()));
-    let report = Report {
-        entries: checked.into_iter().map(|it| it.1).collect(),
-        notes,
-        fails_on_advice: arguments.fail_on == "advice",
-    };
+    let skipped = drop_undeclared(&head, &judge, &mut checked, is_live);
+    let (removed, renamed) = base.as_ref().map(|it| warnings::removed(&it.tip, &head, &pasts)).unwrap_or_default();
+    notes.extend(more.into_iter().chain(renamed));
+    if !is_live {
+        notes.extend(
+            assumption(base.as_ref(), &checked).map(str::to_owned).into_iter().chain(arguments.level_notes(&head)),
+        );
+    }
+
+    let files = accounts::files(&head, base.as_ref().map(Base::before), &checked, &removed, &skipped);
+    let entries =
+        |all: Checked| all.into_iter().map(|(resource, entry)| without_acknowledged(&head, &resource, entry)).collect();
+    let (fail_on, is_verbose) = (arguments.fail_on.clone(), arguments.verbose);
+    let report = Report { entries: entries(checked), removed: entries(removed), files, notes, fail_on, is_verbose };
     output::print(&render(&report, arguments.output)?)?;
     Ok(report.exit_code(is_plan))
 }
 
 impl ReviewArguments {
-    fn catalog(&self, mut resources: Vec<Rc<Resource>>) -> Catalog {
-        resources
-            .retain(|it| it.registry().zip(self.registry_name.as_ref()).is_none_or(|(key, name)| key.name == *name));
-        Catalog::new(resources)
+    /// The working tree as it will be after the merge, and the base.
+    fn read(&self, disk: &Disk) -> Result<(Revision, Option<Base>), CliError> {
+        let (scope, mut reader) = (Scope::new(&self.paths, self.config.as_deref())?, Reader::default());
+        let mut head = Inventory::load(disk, &mut reader, &scope)?.complete()?;
+        if !head.resources.iter().any(|it| it.is_reported()) {
+            let names: Vec<_> = self.paths.iter().map(|it| shown(it)).collect();
+            let skipped = head.files.values().find_map(|it| {
+                if let State::Skipped(why) = &it.state { Some(format!("; skipped {}: {why}", it.name)) } else { None }
+            });
+            return Err(CliError::file(
+                names.join(", "),
+                format!(
+                    "found no schemaregistrar.dev resource and no Avro, Protobuf or JSON Schema file{}",
+                    skipped.unwrap_or_default()
+                ),
+            ));
+        }
+        let registry = self.registry_name.as_deref();
+        if let Some(name) =
+            registry.filter(|name| !head.resources.iter().any(|it| it.registry().is_some_and(|key| key.name == *name)))
+        {
+            return Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")));
+        }
+        let loader = Loader {
+            reader,
+            scope: Scope { later: Some(head.projects.clone()), ..scope },
+            registry: self.registry_name.clone(),
+        };
+        let base = match (&self.against, &self.against_git) {
+            (Some(directory), _) => Some(Base::directory(directory, &head, loader, self.allow_empty_base)?),
+            (_, Some(revision)) => Some(Base::git(revision, &mut head, loader)?),
+            _ => None,
+        };
+        if let Some(Base { fork: Some(fork), tip, .. }) = &base {
+            head.resources = merge::merge(&head.resources, &fork.resources, &tip.inventory.resources);
+        }
+        Ok((Revision::new(head, registry), base))
     }
 
-    /// Reads git history only if the last revision is not enough.
-    fn baseline(
-        &self,
-        selection: &Selection,
-        needs_history: impl Fn(&Baseline) -> bool,
-    ) -> Result<Option<Baseline>, CliError> {
-        // Roots and subject names may have been different in the base.
-        let file = selection.project.file.as_ref().filter(|_| !selection.roots.is_empty());
-        let earlier = file.and_then(|file| match &self.against {
-            Some(base) => Project::parse(file, &super::input::source::read_text(&base.join(file), 1).ok()?).ok(),
-            None => super::input::git::project_at(file, self.against_git.as_ref()?),
-        });
-        let selection =
-            &earlier.filter(|it| !it.include.is_empty()).map_or_else(|| selection.clone(), |it| selection.under(it));
-        let catalog = |tree: &Tree| self.catalog(selection.resources(tree).into_iter().flatten().collect());
-        if let Some(directory) = &self.against {
-            if !selection.reads_manifests && directory.is_file() {
-                return Err(CliError::Usage(
-                    "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
-                ));
-            }
-            return Ok(Some(Baseline::of(
-                directory.display().to_string(),
-                catalog(&selection.within(directory).read()?),
-            )));
-        }
-        let Some(revision) = &self.against_git else { return Ok(None) };
-        let mut repository = Repository::open(selection, revision)?;
-        let last = repository.tree()?.map(|tree| Baseline::of(revision.clone(), catalog(&tree)));
-        if last.as_ref().is_some_and(|it| !it.has_gaps && !needs_history(it)) {
-            return Ok(last);
-        }
-        let mut all = Baseline::default();
-        repository.replay(|commit, tree| all.add(&format!("commit {commit}"), catalog(tree)))?;
-        Ok(Some(all))
+    /// Says which of two settings applies.
+    fn level_notes(&self, head: &Revision) -> Vec<String> {
+        let note = |project: &std::rc::Rc<super::input::project::Project>| {
+            let (flag, level) = self.level.zip(project.compatibility).filter(|it| it.0 != it.1)?;
+            Some(format!(
+                "{} sets {level} for its plain files; --level {flag} applies only to resources that declare no level",
+                paths::display(&project.file)
+            ))
+        };
+        head.inventory.projects.all().iter().filter_map(note).collect()
     }
+}
+
+fn assumption(base: Option<&Base>, checked: &Checked) -> Option<&'static str> {
+    match base {
+        None => Some("compatibility was not checked; add --registry, --against or --against-git"),
+        Some(_) if checked.iter().any(|it| it.1.is_incompatible) => Some(
+            "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
+        ),
+        Some(base) if base.tip.schemas.is_empty() && checked.iter().all(|it| it.1.action == Action::Create) => {
+            Some("the base has no resources at these paths, so every Schema counts as new")
+        }
+        Some(_) => None,
+    }
+}
+
+/// Removes the entries that say nothing about what is deployed. Returns the reason for each file that lost one.
+///
+/// A plain file that merely lies beside resources may be anything, such as a gRPC definition with foreign imports.
+fn drop_undeclared<'a>(
+    head: &'a Revision,
+    judge: &Judge<'_>,
+    checked: &mut Checked,
+    is_live: bool,
+) -> HashMap<&'a Path, String> {
+    let is_compared = |resource| judge.past(resource).is_some_and(|it| !it.versions.is_empty());
+    let text = |it: &'a revision::Placed| Some((it.resource.schema()?.spec.schema.trim(), &it.resource));
+    let declared: HashSet<_> = head
+        .schemas
+        .iter()
+        .filter_map(text)
+        .filter(|it| it.1.source.role != Role::Incidental && is_compared(it.1))
+        .map(|it| it.0)
+        .collect();
+    let mut skipped = HashMap::new();
+    checked.retain_mut(|(resource, entry)| {
+        let path = head.inventory.files.get_key_value(&resource.source.path).map(|it| &**it.0);
+        let is_quiet = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();
+        match resource.source.role {
+            // The latter comes from a base that has moved on.
+            _ if is_quiet
+                && (resource.source.role == Role::Generated
+                    && head.of_subject(entry.subject.as_deref().unwrap_or_default()).count() > 1
+                    || path.is_none()) =>
+            {
+                return false;
+            }
+            Role::Incidental if !resource.schema().is_some_and(|it| declared.contains(it.spec.schema.trim())) => {}
+            Role::Incidental => return false,
+            _ => return true,
+        }
+        let has_versions = judge.past(resource).is_some_and(|it| !it.versions.is_empty());
+        match entry.action {
+            Action::Rejected | Action::Unknown if !entry.is_incompatible && !has_versions => {
+                let first = entry.findings.iter().find(|it| it.severity == Severity::Error);
+                skipped.extend(path.zip(first.map(|it| format!("no resource declares it, and {}", it.text()))));
+                return false;
+            }
+            Action::Create | Action::Update if is_live => {
+                (entry.action, entry.summary) = (Action::Valid, String::new())
+            }
+            _ => {}
+        }
+        true
+    });
+    skipped
+}
+
+/// Applies `acknowledge` of the project file to the warnings that the operator does not know.
+fn without_acknowledged(head: &Revision, resource: &Resource, mut entry: Entry) -> Entry {
+    let project =
+        resource.source.project.as_ref().unwrap_or_else(|| head.inventory.projects.nearest(&resource.source.path));
+    let subject = entry.subject.clone().unwrap_or_else(|| entry.name.clone());
+    entry.findings.retain(|it| {
+        !codes::OF_THE_GATE.contains(&&*it.code) || project.acknowledged(&subject).all(|known| known.code != it.code)
+    });
+    entry
 }

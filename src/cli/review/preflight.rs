@@ -3,31 +3,23 @@
 use std::rc::Rc;
 
 use crate::api::Reason;
-use crate::cli::input::catalog::{Catalog, Object, Resource};
+use crate::cli::codes;
+use crate::cli::input::catalog::{Catalog, Object, Resource, Role};
+use crate::cli::input::plain::Plain;
 use crate::cli::input::validate::Validator;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::index::access::{self, Denied, Labels};
 use crate::reconcile::index::authorize::{Managed as _, denial};
-use crate::schema::Subject;
+use crate::schema::{CanonicalForm, Subject};
 
 /// Each of our resources with its result so far.
 pub type Checked = Vec<(Rc<Resource>, Entry)>;
 
-pub fn check(catalog: &Catalog) -> Checked {
-    let mut validator = Validator::new();
+pub fn check(validator: &mut Validator, catalog: &Catalog, resources: &[Rc<Resource>]) -> Checked {
     let one = |resource: &Rc<Resource>| {
-        let (document, ObjectKey { namespace, name }) = (&resource.document, resource.key.clone());
-        let subject = catalog.subject(resource).and_then(Result::ok);
-        let mut entry = Entry {
-            kind: resource.kind.clone(),
-            namespace,
-            name,
-            file: document.file().to_owned(),
-            subject,
-            ..Entry::default()
-        };
+        let (document, mut entry) = (&resource.document, entry(catalog, resource));
         for (pointer, why) in validator.validate(&document.value) {
             entry.reject(
                 Reason::InvalidResource,
@@ -40,21 +32,40 @@ pub fn check(catalog: &Catalog) -> Checked {
         {
             entry.reject(reason, why, document.locate(pointer));
         }
+        // A syntax error explains more, and is reported later.
+        let parses = |it: &&Rc<Plain>| CanonicalForm::read(it.body.schema_type, &it.body.text).is_ok();
+        if let Some(why) =
+            resource.source.problem.as_ref().filter(|_| resource.source.plain.iter().any(|it| parses(&it)))
+        {
+            entry.reject(codes::NOT_CHECKED, why, document.locate("/spec/schema"));
+            entry.action = Action::Unknown;
+        }
         (resource.clone(), entry)
     };
-    catalog.resources.iter().filter(|it| it.document.is_ours()).map(one).collect()
+    resources.iter().filter(|it| it.document.is_ours()).map(one).collect()
+}
+
+/// An entry without a result.
+pub fn entry(catalog: &Catalog, resource: &Resource) -> Entry {
+    let (ObjectKey { namespace, name }, subject) =
+        (resource.key.clone(), catalog.subject(resource).and_then(Result::ok));
+    let (kind, file, is_plain) =
+        (resource.kind.clone(), resource.document.file().to_owned(), resource.source.plain.is_some());
+    Entry { kind, namespace, name, file, subject, is_plain, ..Entry::default() }
 }
 
 fn problem(catalog: &Catalog, resource: &Rc<Resource>) -> Option<(Reason, String, &'static str)> {
     if let Object::Invalid(why) = &resource.object {
         return Some((Reason::InvalidResource, why.clone(), "/metadata"));
     }
-    let is_other = |it: &&Rc<Resource>| !Rc::ptr_eq(it, resource);
+    let is_declared = |it: &Resource| it.source.role != Role::Incidental;
+    let is_other = |it: &&Rc<Resource>| !Rc::ptr_eq(it, resource) && is_declared(it) && is_declared(resource);
     if let Some(other) = catalog.named(&resource.kind, resource.key.clone()).find(is_other) {
-        let why = format!(
-            "{} defines it too; remove one of them, or check each environment separately",
-            other.document.locate("/metadata/name")
-        );
+        let remedy = match resource.source.plain {
+            Some(_) => "exclude one of them in registrar.yaml, or add a rule with another subject",
+            None => "remove one of them, or check each environment separately",
+        };
+        let why = format!("{} defines it too; {remedy}", other.document.locate("/metadata/name"));
         return Some((Reason::InvalidResource, why, "/metadata/name"));
     }
     let subject = match catalog
@@ -111,12 +122,13 @@ fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<S
 }
 
 /// The error for an edit that the API server or the operator rejects because it would move the resource.
-pub fn immutable_change(catalog: &Catalog, base: &Catalog, resource: &Resource) -> Option<String> {
-    let old = base.named(&resource.kind, resource.key.clone()).next()?;
+pub fn immutable_change(
+    (catalog, resource): (&Catalog, &Resource),
+    (base, old): (&Catalog, &Resource),
+) -> Option<String> {
     let (from, to) = (base.subject(old)?.ok()?, catalog.subject(resource)?.ok()?);
-    let is_moved = from != to
-        || old.registry() != resource.registry()
-        || old.document.text("/spec/subject") != resource.document.text("/spec/subject");
+    let naming = |it: &Resource| it.document.value["spec"]["subjectNaming"].is_object();
+    let is_moved = from != to || old.registry() != resource.registry() || naming(old) != naming(resource);
     is_moved.then(|| {
         format!(
             "the subject ({from:?}) and registryRef are immutable; restore them, or create a resource with another name"

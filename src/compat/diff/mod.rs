@@ -18,6 +18,9 @@ const MAX_BYTES: usize = 8 << 20;
 /// Java's generated classes add this property to every string. It does not affect the data.
 const JAVA_STRING: &str = "property avro.java.string";
 
+/// Maximum number of characters shown of an old or new value.
+const MAX_VALUE: usize = 80;
+
 /// Maximum number of names listed for each kind of change.
 const MAX_LISTED: usize = 3;
 
@@ -68,6 +71,16 @@ impl Content {
         self.changes_where(later, |_| true)
     }
 
+    /// Describes each element that `later` changes, with its old and new value.
+    pub(crate) fn changed_values(&self, later: &Content) -> Vec<String> {
+        let pairs =
+            self.elements.iter().filter_map(|(element, old)| Some((element, old, later.elements.get(element)?)));
+        pairs
+            .filter(|it| it.1 != it.2)
+            .map(|(element, old, new)| format!("{element}: {}", old_and_new(old, new)))
+            .collect()
+    }
+
     /// Returns the changes from `base` to this schema that `third` lacks. Returns `None` if the diff detects no change
     /// from `base`, so the answer is unknown.
     pub fn changes_that_are_not_in(&self, base: &Content, third: &Content) -> Option<Changes> {
@@ -93,6 +106,22 @@ impl Content {
         }
         changes
     }
+}
+
+/// `old -> new`, for each key that differs if both are JSON objects.
+fn old_and_new(old: &str, new: &str) -> String {
+    let shown = |value: &str| match value.trim().char_indices().nth(MAX_VALUE) {
+        Some((end, _)) => format!("{}…", &value.trim()[..end]),
+        None if value.trim().is_empty() => "(none)".to_owned(),
+        None => value.trim().to_owned(),
+    };
+    let read = |text| serde_json::from_str::<serde_json::Map<_, _>>(text).ok();
+    let Some((old, new)) = read(old).zip(read(new)) else { return format!("{} -> {}", shown(old), shown(new)) };
+    let keys: BTreeSet<_> = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key)).collect();
+    let value = |it: Option<&serde_json::Value>| shown(&it.map(ToString::to_string).unwrap_or_default());
+    listed(&Vec::from_iter(
+        keys.into_iter().map(|key| format!("{key} {} -> {}", value(old.get(key)), value(new.get(key)))),
+    ))
 }
 
 /// Names the keys that differ between two JSON objects, as a prefix such as `the default of `.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{AdviceStatus, Reason, SchemaStatus, SubjectConfigStatus, ViolationStatus};
 use crate::reconcile::schema::evaluate::Work;
-use crate::reconcile::schema::report::status;
+use crate::reconcile::schema::report::{status, verdicts};
 use crate::reconcile::schema::{self, Plan};
 use crate::reconcile::{Progress, Truth, Verdict, subject_config};
 
@@ -40,6 +40,8 @@ pub struct Prediction {
     pub is_unverified: bool,
     /// The inputs of the comparison.
     pub compared: Option<Arc<Work>>,
+    /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
+    pub offer: Option<((String, String), String)>,
 }
 
 impl Prediction {
@@ -65,6 +67,7 @@ impl Prediction {
             caveat: None,
             is_unverified: false,
             compared: None,
+            offer: None,
         }
     }
 
@@ -85,6 +88,10 @@ impl Prediction {
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
             compared: outcome.compared.clone(),
+            offer: observed
+                .override_pair()
+                .filter(|_| observed.is_pending() && !observed.is_overridden())
+                .map(|(new, old)| ((new.to_owned(), old.to_owned()), verdicts::how_to_override(observed))),
             ..base
         }
     }

@@ -18,7 +18,7 @@ mod skema;
 mod source;
 #[cfg(test)]
 mod tests;
-mod uri;
+pub(crate) mod uri;
 mod value;
 
 use super::reference::{Reading, Reference};

@@ -42,7 +42,7 @@ fn is_about_reserved_fields(rejection: &Rejection) -> bool {
     messages.any(|message| message.contains("reserved field"))
 }
 
-fn how_to_override(observed: &Observed) -> String {
+pub fn how_to_override(observed: &Observed) -> String {
     let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
     let lead = match &observed.settings.requested_override {
         None => "to register it anyway, add to spec:",

@@ -1,0 +1,24 @@
+//! The codes of the warnings that only the command line reports. docs/check.md explains each.
+
+pub const LEVEL_LOOSENED: &str = "LevelLoosened";
+pub const SUBJECT_CHANGED: &str = "SubjectChanged";
+pub const SUBJECT_DELETED: &str = "SubjectDeleted";
+pub const SUBJECT_SHARED: &str = "SubjectShared";
+pub const FILE_SKIPPED: &str = "FileSkipped";
+pub const STALE_OUTPUT: &str = "StaleOutput";
+pub const UNUSED_RULE: &str = "UnusedRule";
+pub const REMOTE_REFERENCE: &str = "RemoteReference";
+
+pub const OF_THE_GATE: [&str; 8] = [
+    LEVEL_LOOSENED,
+    SUBJECT_CHANGED,
+    SUBJECT_DELETED,
+    SUBJECT_SHARED,
+    FILE_SKIPPED,
+    STALE_OUTPUT,
+    UNUSED_RULE,
+    REMOTE_REFERENCE,
+];
+
+/// The error for a change that got no verdict.
+pub const NOT_CHECKED: &str = "NotChecked";

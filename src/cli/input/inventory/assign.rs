@@ -1,0 +1,239 @@
+//! Gives each file its project and its role, and builds the resources.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::derive::{self, Member};
+use super::reader::Reader;
+use super::scan::{Builder, is_listed};
+use super::{Inventory, State, kustomize};
+use crate::cli::error::CliError;
+use crate::cli::input::catalog::{Resource, Role, Source};
+use crate::cli::input::classify::Content;
+use crate::cli::input::plain::Plain;
+use crate::cli::input::project::Project;
+use crate::cli::input::projects::{Projects, Scope, touches};
+use crate::cli::input::references::buf::Modules;
+use crate::cli::input::tree::{Listing, Tree};
+use crate::cli::input::{paths, source};
+
+/// A project that derives resources from a plain file.
+pub struct Owner {
+    project: Rc<Project>,
+    root: PathBuf,
+    role: Role,
+}
+
+impl Inventory {
+    /// The resources and plain files below the scope's paths, and those of each project that the paths touch.
+    pub fn load(tree: &dyn Tree, reader: &mut Reader, scope: &Scope) -> Result<Inventory, CliError> {
+        let mut builder =
+            Builder { tree, reader, scope, only: None, found: BTreeMap::new(), result: Inventory::default() };
+        let mut listing = Listing::new();
+        builder.list(&scope.paths, &mut listing)?;
+        let projects = Rc::new(Projects::find(tree, scope, &listing)?);
+        let includes: Vec<_> = projects.active.iter().flat_map(|it| it.include.clone()).collect();
+        builder.list(&includes, &mut listing)?;
+        let outputs: Vec<_> = projects.active.iter().flat_map(|it| it.output.clone()).collect();
+        let roots = [&scope.paths[..], &includes].concat();
+        for output in &outputs {
+            if !is_listed(output, &listing) {
+                listing.extend(tree.list(output)?);
+            }
+        }
+        builder.result.projects = projects;
+        builder.read(&listing, &roots, &outputs);
+        builder.skip_links();
+        let (manifests, generated) = builder.manifests();
+        builder.result.resources = manifests;
+        let (attached, errors) = kustomize::attach_files(tree, listing.keys(), &mut builder.result.resources);
+        builder.result.errors.extend(errors);
+        builder.plain_files(&attached, &generated);
+        builder.generated_files(generated);
+        Ok(builder.result)
+    }
+
+    /// Only the plain files below the scope's paths, with the settings of one project.
+    pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CliError> {
+        let (reader, mut listing) = (&mut Reader::default(), Listing::new());
+        let mut builder =
+            Builder { tree, reader, scope, only: Some(project), found: BTreeMap::new(), result: Inventory::default() };
+        builder.list(&scope.paths, &mut listing)?;
+        builder.read(&listing, &scope.paths, &[]);
+        builder.skip_links();
+        builder.plain_files(&HashSet::new(), &[]);
+        Ok(builder.result)
+    }
+}
+
+impl Builder<'_> {
+    /// The hand-written resources, and the generated ones if their sources may be among the files.
+    fn manifests(&self) -> (Vec<Rc<Resource>>, Vec<Rc<Resource>>) {
+        let (mut written, mut generated) = (Vec::new(), Vec::new());
+        for found in self.found.values() {
+            if let Content::Resources { all, is_generated } = &found.read.content {
+                let list = if *is_generated && !self.result.projects.active.is_empty() {
+                    &mut generated
+                } else {
+                    &mut written
+                };
+                list.extend(all.iter().map(|it| match it.source.path == found.entry.real {
+                    true => it.clone(),
+                    false => Resource::new(
+                        it.document.clone(),
+                        Source { inputs: vec![found.entry.real.clone()], ..it.source.clone() },
+                    ),
+                }));
+            }
+        }
+        (written, generated)
+    }
+
+    /// Empty for a file that its project does not include.
+    pub fn owners(&self, path: &Path, found_in: &Path) -> Vec<Owner> {
+        let (nearest, named) = (self.project_of(path), self.scope.paths.iter().find(|it| path.starts_with(it)));
+        let owner = |project: &Rc<Project>, root: &Path, role| Owner {
+            project: project.clone(),
+            root: if root == path { paths::parent(path) } else { root }.to_owned(),
+            role,
+        };
+        if self.only.is_some() {
+            return vec![owner(
+                nearest,
+                nearest.root_of(path).or(named.map(|it| &**it)).unwrap_or(found_in),
+                Role::Included,
+            )];
+        }
+        let is_claimed = path.starts_with(nearest.directory()) && nearest.root_of(path).is_some();
+        let including = self.result.projects.active.iter().filter_map(|project| {
+            let root = project.root_of(path).filter(|root| !project.excludes(path, root))?;
+            let is_outer =
+                nearest.directory() != project.directory() && nearest.directory().starts_with(project.directory());
+            let is_shadowed = is_outer && (is_claimed || nearest.include.is_empty());
+            Some(owner(project, root, if is_shadowed { Role::Shadowed } else { Role::Included }))
+        });
+        let mut all: Vec<_> = including.collect();
+        let is_left_out = touches(nearest, found_in) && path.starts_with(nearest.directory());
+        if all.iter().all(|it| it.role == Role::Shadowed) && !is_left_out {
+            let root = named.map_or(found_in, |it| it);
+            let is_nested = path.starts_with(nearest.directory())
+                && nearest.directory().starts_with(root)
+                && !nearest.file.as_os_str().is_empty();
+            all.push(owner(nearest, if is_nested { nearest.directory() } else { root }, Role::Loose));
+        }
+        all
+    }
+
+    /// `attached` are the files that kustomize puts into ConfigMaps.
+    fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
+        let files = self
+            .found
+            .iter()
+            .filter(|it| !matches!(it.1.read.content, Content::Resources { .. }) && !attached.contains(it.0));
+        let files: Vec<_> = files.map(|(path, it)| (path.clone(), self.owners(path, &it.root))).collect();
+        let modules =
+            Modules::above(self.tree, files.iter().map(|it| &*it.0).filter(|it| source::extension(it) == "proto"));
+
+        let resources =
+            self.result.resources.iter().chain(generated).filter(|it| it.document.is_ours()).map(|it| &it.source.path);
+        let included = files.iter().filter(|it| it.1.iter().any(|it| it.role == Role::Included)).map(|it| &it.0);
+        let with_resources: HashSet<PathBuf> = resources
+            .chain(included)
+            .flat_map(|it| it.ancestors())
+            .collect::<HashSet<_>>()
+            .into_iter()
+            .map(Path::to_owned)
+            .collect();
+
+        let mut groups: BTreeMap<(bool, PathBuf), (Rc<Project>, Vec<Member>)> = BTreeMap::new();
+        for (path, owners) in files {
+            if owners.is_empty() {
+                let why = format!(
+                    "it is outside include in {}; add its directory there, or to exclude",
+                    paths::display(&self.project_of(&path).file)
+                );
+                self.finish(&path, State::Skipped(why));
+            }
+            for mut owner in owners {
+                if owner.role == Role::Loose
+                    && with_resources.contains(&owner.root)
+                    && !self.scope.paths.contains(&path)
+                {
+                    owner.role = Role::Incidental;
+                }
+                let members = self.members(&path, &owner);
+                let key = (owner.role >= Role::Loose, owner.project.file.clone());
+                groups.entry(key).or_insert_with(|| (owner.project, Vec::new())).1.extend(members);
+            }
+        }
+        for (project, members) in groups.values() {
+            self.result.resources.extend(derive::resources(project, members, &modules.roots));
+        }
+    }
+
+    fn members(&mut self, path: &Path, owner: &Owner) -> Vec<Member> {
+        let Some((read, real)) = self.found.get(path).map(|it| (it.read.clone(), it.entry.real.clone())) else {
+            return Vec::new();
+        };
+        let bodies = match &read.content {
+            Content::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
+            Content::InvalidSchema(why) => Err(why.clone()),
+            _ => self.reader.compile(
+                self.tree,
+                path,
+                &[std::slice::from_ref(&owner.root), &owner.project.include].concat(),
+            ),
+        };
+        let (bodies, mut inputs) = match bodies {
+            Ok(found) if !found.0.is_empty() => found,
+            other => {
+                match other {
+                    Ok(_) => self.finish(
+                        path,
+                        State::Unrelated("it declares no record, so it is checked where it is imported".into()),
+                    ),
+                    Err(why) if owner.role == Role::Incidental => self.finish(path, State::Skipped(why)),
+                    Err(why) => self.fail(path, &why),
+                }
+                return Vec::new();
+            }
+        };
+        inputs.push(real);
+        let name = path.strip_prefix(&owner.root).unwrap_or(path).display().to_string();
+        let member = |(part, body)| Member {
+            plain: Rc::new(Plain { path: path.to_owned(), name: name.clone(), part, body }),
+            shown: self.tree.name(path),
+            role: owner.role,
+            inputs: inputs.clone(),
+        };
+        bodies.into_iter().map(member).collect()
+    }
+
+    /// A generated file that equals what its source generates needs no check of its own.
+    fn generated_files(&mut self, generated: Vec<Rc<Resource>>) {
+        let mut sources: HashMap<_, Vec<Rc<Resource>>> = HashMap::new();
+        for resource in self.result.resources.iter().filter(|it| it.group().0 == Role::Included) {
+            sources.entry(resource.key.name.clone()).or_default().push(resource.clone());
+        }
+        let projects = self.result.projects.clone();
+        let mut counts: HashMap<&Path, usize> = HashMap::new();
+        generated.iter().for_each(|it| *counts.entry(&it.source.path).or_default() += 1);
+        for resource in &generated {
+            let path = &resource.source.path;
+            let writer = projects.active.iter().find(|it| it.output.as_deref() == Some(paths::parent(path)));
+            let is_source = |it: &&Rc<Resource>| {
+                it.source.role == Role::Included && writer.is_none_or(|writer| it.group().1 == writer.file)
+            };
+            let same_name: Vec<_> = sources.get(&resource.key.name).into_iter().flatten().filter(is_source).collect();
+            match same_name.iter().find(|it| it.document.value == resource.document.value) {
+                Some(source) if counts[&**path] == 1 => self.set(path, State::Covered(source.source.path.clone())),
+                _ => {
+                    let project = writer.or(same_name.first().and_then(|it| it.source.project.as_ref())).cloned();
+                    let source = Source { role: Role::Generated, project, ..resource.source.clone() };
+                    self.result.resources.push(Resource::new(resource.document.clone(), source));
+                }
+            }
+        }
+    }
+}

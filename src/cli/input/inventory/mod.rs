@@ -1,0 +1,69 @@
+//! Everything that a command reads from one revision: each candidate file is used, or skipped with a reason.
+//!
+//! `scan` lists and classifies the files, and `assign` turns them into resources.
+
+mod assign;
+mod derive;
+mod kustomize;
+pub mod reader;
+mod scan;
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::catalog::Resource;
+use super::paths;
+use super::plain::Plain;
+use super::projects::Projects;
+use super::tree::Omission;
+use crate::cli::error::CliError;
+
+#[derive(Default)]
+pub struct Inventory {
+    pub files: BTreeMap<PathBuf, File>,
+    pub resources: Vec<Rc<Resource>>,
+    pub projects: Rc<Projects>,
+    /// One for each file that is needed and cannot be read. They end a command, but only leave a gap in git history.
+    pub errors: Vec<CliError>,
+}
+
+pub struct File {
+    /// Its name in messages.
+    pub name: String,
+    pub digest: u64,
+    pub state: State,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub enum State {
+    Used,
+    /// It has the same content as this file, or is generated from it.
+    Covered(PathBuf),
+    /// It holds no schema and none of our resources.
+    Unrelated(String),
+    Excluded,
+    /// It holds a schema that is not checked, for this reason.
+    Skipped(String),
+    Omitted(Omission),
+    Failed,
+}
+
+impl Inventory {
+    /// Fails with every file that could not be read.
+    pub fn complete(mut self) -> Result<Inventory, CliError> {
+        if self.errors.is_empty() { Ok(self) } else { Err(CliError::Several(std::mem::take(&mut self.errors))) }
+    }
+
+    pub fn plain_files(&self) -> impl Iterator<Item = &Plain> {
+        self.resources.iter().filter_map(|it| it.source.plain.as_deref())
+    }
+
+    pub fn omit(&mut self, path: &Path, why: Omission) {
+        self.files.insert(path.to_owned(), File { name: paths::display(path), digest: 0, state: State::Omitted(why) });
+    }
+
+    pub fn state(&self, path: &Path) -> Option<&State> {
+        self.files.get(path).map(|it| &it.state)
+    }
+}

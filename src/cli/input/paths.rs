@@ -1,0 +1,65 @@
+//! Path arithmetic that does not read the file system.
+
+use std::path::{Component, Path, PathBuf};
+use std::sync::LazyLock;
+
+static CURRENT: LazyLock<PathBuf> = LazyLock::new(|| std::env::current_dir().unwrap_or_default());
+
+pub fn current() -> &'static Path {
+    &CURRENT
+}
+
+/// Removes `.` and `..`.
+pub fn normalize(path: &Path) -> PathBuf {
+    let mut clean = PathBuf::new();
+    for part in path.components().filter(|it| *it != Component::CurDir) {
+        if part == Component::ParentDir && clean.file_name().is_some() {
+            clean.pop();
+        } else {
+            clean.push(part);
+        }
+    }
+    clean
+}
+
+pub fn absolute(path: &Path) -> PathBuf {
+    normalize(&current().join(path))
+}
+
+pub fn parent(path: &Path) -> &Path {
+    path.parent().unwrap_or(path)
+}
+
+pub fn file_name(path: &Path) -> &str {
+    path.file_name().and_then(|it| it.to_str()).unwrap_or_default()
+}
+
+pub fn overlap(one: &Path, other: &Path) -> bool {
+    one.starts_with(other) || other.starts_with(one)
+}
+
+/// The number of leading components that two paths share.
+pub fn shared(one: &Path, other: &Path) -> usize {
+    one.components().zip(other.components()).take_while(|(a, b)| a == b).count()
+}
+
+/// An absolute path for messages: relative to the current directory, unless that takes more than three `..`.
+pub fn display(path: &Path) -> String {
+    let common = shared(path, current());
+    let steps_up = current().components().count() - common;
+    if path.is_relative() || steps_up > 3 || (steps_up > 0 && common <= 1) {
+        return path.display().to_string();
+    }
+    let relative: PathBuf =
+        std::iter::repeat_n(Component::ParentDir, steps_up).chain(path.components().skip(common)).collect();
+    if relative.as_os_str().is_empty() { ".".to_owned() } else { relative.display().to_string() }
+}
+
+/// The items with the highest score.
+pub fn best<T, S: Ord>(mut items: Vec<T>, score: impl Fn(&T) -> S) -> Vec<T> {
+    if items.len() > 1 {
+        let highest = items.iter().map(&score).max();
+        items.retain(|it| Some(score(it)) == highest);
+    }
+    items
+}

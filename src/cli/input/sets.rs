@@ -1,0 +1,67 @@
+//! Splits resources into sets within which names and subjects are unique. No IO.
+//!
+//! One repository may hold a subject several times without a conflict: in two projects, as a plain file beside its
+//! resource, or as a source and its outdated output.
+
+use std::collections::{BTreeMap, HashSet};
+use std::rc::Rc;
+
+use super::catalog::{Catalog, Resource, Role};
+
+pub struct Set {
+    /// Its own resources, and those of other sets that they may need.
+    pub catalog: Rc<Catalog>,
+    pub own: Vec<Rc<Resource>>,
+}
+
+/// A resource's kind with its name, and with its declared subject.
+fn claims(resource: &Resource) -> [(&str, bool, &str); 2] {
+    let subject = Some(resource.document.text("/spec/subject")).filter(|it| !it.is_empty());
+    [(&resource.kind, false, &resource.key.name), (&resource.kind, true, subject.unwrap_or(&resource.key.name))]
+}
+
+fn claimed<'a>(resources: impl IntoIterator<Item = &'a Rc<Resource>>) -> HashSet<(&'a str, bool, &'a str)> {
+    resources.into_iter().flat_map(|it| claims(it)).collect()
+}
+
+pub fn split(resources: &[Rc<Resource>]) -> Vec<Set> {
+    let mut groups: BTreeMap<_, Vec<Rc<Resource>>> = BTreeMap::new();
+    resources.iter().for_each(|it| groups.entry(it.group()).or_default().push(it.clone()));
+    let (mut main, mut others) = (Vec::new(), Vec::new());
+    let (mut of_manifests, mut of_files) = (HashSet::new(), HashSet::new());
+    for ((role, _), members) in &groups {
+        let own = claimed(members);
+        // A manifest for the subject of an included file is a conflict, which only one set can show.
+        let joins = match role {
+            Role::Manifest => true,
+            Role::Included => own.is_disjoint(&of_files),
+            Role::Generated => own.is_disjoint(&of_files) && own.is_disjoint(&of_manifests),
+            _ => false,
+        };
+        if joins {
+            main.extend(members.iter().cloned());
+            if *role == Role::Manifest { &mut of_manifests } else { &mut of_files }.extend(own);
+        } else {
+            others.push(members);
+        }
+    }
+    let with_context = |members: &Vec<Rc<Resource>>| {
+        let project = members[0].source.project.as_ref().and_then(|it| groups.get(&(Role::Included, &*it.file)));
+        let (mut all, mut taken) = (members.clone(), claimed(members));
+        // Only a generated file can refer to a Schema outside its group.
+        let may_refer = members[0].source.role == Role::Generated;
+        for context in [project, Some(&main).filter(|_| may_refer)].into_iter().flatten() {
+            all.extend(
+                context
+                    .iter()
+                    .filter(|it| it.kind == "Schema" && claims(it).iter().all(|it| !taken.contains(it)))
+                    .cloned(),
+            );
+            taken.extend(claimed(context));
+        }
+        all.extend(main.iter().filter(|it| it.kind != "Schema").cloned());
+        Set { catalog: Catalog::new(all).into(), own: members.clone() }
+    };
+    let others: Vec<_> = others.into_iter().map(with_context).collect();
+    [Set { catalog: Catalog::new(main.clone()).into(), own: main }].into_iter().chain(others).collect()
+}

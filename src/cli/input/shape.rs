@@ -1,0 +1,128 @@
+//! Tells schemas from example messages and configuration, by the shape of their JSON.
+
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+use super::unwrap::is_keyword;
+use crate::api::SchemaType;
+use crate::schema::json_text::{Json, Value};
+
+const JSON_TYPES: [&str; 7] = ["object", "array", "string", "number", "integer", "boolean", "null"];
+const AVRO_PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
+
+/// None for data. An invalid schema is still a schema, so that its error is reported.
+pub fn schema_type(json: &Json) -> Option<SchemaType> {
+    if is_avro(json) {
+        Some(SchemaType::Avro)
+    } else {
+        (is_declared(json) || has_only_keywords(json)).then_some(SchemaType::Json)
+    }
+}
+
+fn is_avro(json: &Json) -> bool {
+    let is_definition = |it: &Json| {
+        matches!(it.get_text("type"), Some("record" | "enum" | "fixed"))
+            && ["fields", "symbols", "size", "namespace"].iter().any(|key| it.get(key).is_some())
+    };
+    let is_full_name = |name: &str| {
+        name.rsplit_once('.').is_some_and(|it| it.1.starts_with(char::is_uppercase))
+            && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '_'))
+    };
+    let is_name = |it: &Json| it.as_text().is_some_and(|name| AVRO_PRIMITIVES.contains(&name) || is_full_name(name));
+    match json.as_list() {
+        Some(branches) => branches.iter().any(is_definition) || (!branches.is_empty() && branches.iter().all(is_name)),
+        None => is_definition(json),
+    }
+}
+
+/// Whether it names a JSON Schema draft, or uses keywords in a way that data hardly does.
+pub fn is_declared(json: &Json) -> bool {
+    let is_other = ["apiVersion", "openapi", "swagger", "asyncapi"].iter().any(|key| json.get_text(key).is_some())
+        || (json.get_text("subject").is_some() && json.get_text("schema").or(json.get_text("definition")).is_some());
+    let members = ["properties", "definitions", "$defs", "patternProperties"].iter().filter_map(|key| json.get(key));
+    let members: Vec<_> = members.flat_map(|it| it.by_key().into_values()).collect();
+    // An Elasticsearch mapping has properties with types too, such as `keyword`.
+    let has_foreign_type = members.iter().any(|it| it.get_text("type").is_some() && !has_type(it));
+    let has_members = members.iter().any(|it| is_subschema(it)) && (has_type(json) || !has_foreign_type);
+    let has_branches =
+        ["allOf", "anyOf", "oneOf"].iter().filter_map(|key| json.get(key)?.as_list()).flatten().any(is_subschema);
+    let draft = json.get_text("$schema");
+    // Any other `$schema` marks a document that follows a schema, unless it is a vendor's own draft.
+    draft.is_some_and(|it| it.contains("//json-schema.org/"))
+        || (!is_other && (has_members || has_branches) && (draft.is_none() || has_type(json)))
+}
+
+fn is_subschema(json: &Json) -> bool {
+    has_type(json)
+        || ["$ref", "enum", "const", "allOf", "anyOf", "oneOf", "properties", "pattern"]
+            .iter()
+            .any(|key| json.get(key).is_some())
+}
+
+/// Tolerates one typo.
+fn has_type(json: &Json) -> bool {
+    let is_type = |it: &Json| {
+        it.as_text().is_some_and(|word| {
+            word.len() < 10 && JSON_TYPES.iter().any(|known| strsim::damerau_levenshtein(known, word) <= 1)
+        })
+    };
+    json.get("type").is_some_and(|it| is_type(it) || it.as_list().is_some_and(|all| all.iter().any(is_type)))
+}
+
+/// Beside a valid `type`, vendors' keywords are allowed too.
+fn has_only_keywords(json: &Json) -> bool {
+    let Value::Object(members) = &json.value else { return false };
+    let known = members.iter().filter(|it| is_keyword(&it.key)).count();
+    let is_foreign = json.get("$schema").is_some() || json.get("items").and_then(Json::as_list).is_some();
+    if json.get("type").is_some() {
+        has_type(json) && known * 2 >= members.len()
+    } else {
+        known == members.len() && !is_foreign
+    }
+}
+
+/// The type of a text that is not valid JSON, if it was meant as a schema.
+pub fn intended_type(text: &str) -> Option<SchemaType> {
+    static SIGNS: LazyLock<Vec<(Regex, SchemaType)>> = LazyLock::new(|| {
+        let signs = [
+            (r#""type"\s*:\s*"(record|enum|fixed)""#, SchemaType::Avro),
+            (r#"//json-schema\.org/|"type"\s*:\s*"object"|"properties"\s*:\s*\{\s*"[^"]*"\s*:\s*\{"#, SchemaType::Json),
+        ];
+        signs.into_iter().filter_map(|(pattern, it)| Some((Regex::new(pattern).ok()?, it))).collect()
+    });
+    SIGNS.iter().find(|it| it.0.is_match(text)).map(|it| it.1)
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+
+    use super::*;
+
+    #[rstest]
+    #[case::draft(r#"{"$schema": "http://json-schema.org/draft-07/schema#", "x": 1}"#, Some(SchemaType::Json))]
+    #[case::vendor_draft(
+        r#"{"$schema": "urn:v", "self": {}, "type": "object", "properties": {"a": {"type": "string"}}}"#,
+        Some(SchemaType::Json)
+    )]
+    #[case::only_definitions(r#"{"definitions": {"a": {"type": "string"}}, "version": 1}"#, Some(SchemaType::Json))]
+    #[case::misspelt_type(r#"{"type": "strng"}"#, Some(SchemaType::Json))]
+    #[case::vendor_keyword(r#"{"type": "string", "javaType": "X"}"#, Some(SchemaType::Json))]
+    #[case::accepts_everything("{}", Some(SchemaType::Json))]
+    #[case::record(r#"{"type": "record", "name": "A", "fields": []}"#, Some(SchemaType::Avro))]
+    #[case::union(r#"["null", "shop.Order"]"#, Some(SchemaType::Avro))]
+    #[case::example_message(r#"{"type": "packed", "grams": 3}"#, None)]
+    #[case::example_with_items(r#"{"items": [{"sku": "a"}]}"#, None)]
+    #[case::geojson(r#"{"type": "Feature", "properties": {"name": "x"}}"#, None)]
+    #[case::follows_a_schema(r#"{"$schema": "./renovate.json", "extends": []}"#, None)]
+    #[case::swagger(r#"{"swagger": "2.0", "definitions": {"a": {"type": "string"}}}"#, None)]
+    #[case::search_mapping(
+        r#"{"dynamic": false, "properties": {"a": {"type": "integer"}, "b": {"type": "keyword"}}}"#,
+        None
+    )]
+    #[case::list_of_messages(r#"[{"id": 1}]"#, None)]
+    fn schemas_are_told_from_data(#[case] text: &str, #[case] expected: Option<SchemaType>) {
+        assert_eq!(schema_type(&Json::read(text).unwrap()), expected);
+    }
+}

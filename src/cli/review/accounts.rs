@@ -1,0 +1,188 @@
+//! Gives every candidate file its outcome, so that none is left out without a word. No IO.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::Path;
+
+use super::preflight::Checked;
+use super::revision::Revision;
+use crate::cli::codes;
+use crate::cli::input::catalog::Role;
+use crate::cli::input::inventory::{File, Inventory, State};
+use crate::cli::input::paths;
+use crate::cli::input::pinpoint::Location;
+use crate::cli::input::project::Project;
+use crate::cli::report::model::{Action, Diagnostic, FileEntry, Severity, Status};
+
+/// `before` has the files without the change. `skipped` has the files that gave no resource a verdict, with the reason.
+pub fn files(
+    head: &Revision,
+    before: Option<&Inventory>,
+    checked: &Checked,
+    removed: &Checked,
+    skipped: &HashMap<&Path, String>,
+) -> Vec<FileEntry> {
+    let mut actions: HashMap<&Path, Vec<Action>> = HashMap::new();
+    for (resource, entry) in checked.iter().chain(removed) {
+        resource
+            .source
+            .inputs
+            .iter()
+            .chain([&resource.source.path])
+            .for_each(|it| actions.entry(it).or_default().push(entry.action));
+    }
+    let were_plain: HashSet<_> = before.iter().flat_map(|it| it.plain_files()).map(|it| &*it.path).collect();
+    let mut all = BTreeMap::new();
+    for (path, file) in &head.inventory.files {
+        let old = before.and_then(|it| it.files.get(path));
+        let is_changed = before.is_some() && old.is_none_or(|it| it.digest != file.digest);
+        let mut entry = FileEntry::new(&file.name, Status::Skipped);
+        let state = skipped
+            .get(&**path)
+            .filter(|_| !actions.contains_key(&**path))
+            .map_or(file.state.clone(), |it| State::Skipped(it.clone()));
+        match &state {
+            State::Used => {
+                entry.status = status(actions.get(&**path).map_or(&[], |it| it), before.map(|_| old), is_changed)
+            }
+            State::Covered(other) => {
+                entry.status = status(actions.get(&**other).map_or(&[], |it| it), before.map(|_| old), is_changed);
+                entry.reason = Some(format!("as {}", paths::display(other)));
+            }
+            State::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
+            State::Excluded => entry.reason = Some("excluded in registrar.yaml".to_owned()),
+            State::Skipped(why) => entry.reason = Some(why.clone()),
+            State::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
+            State::Failed => entry.reason = Some("cannot be read".to_owned()),
+        }
+        let was_used = old.is_some_and(|it| it.state == State::Used);
+        let (severity, code, lead) = match state {
+            State::Unrelated(_) | State::Omitted(_) if were_plain.contains(&**path) => {
+                (Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
+            }
+            State::Skipped(_) if is_changed => {
+                (Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
+            }
+            State::Excluded if is_changed && was_used => {
+                (Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
+            }
+            _ => (Severity::Warning, "", ""),
+        };
+        if !code.is_empty() {
+            let message = format!("{lead}: {}", entry.reason.as_deref().unwrap_or_default());
+            entry
+                .findings
+                .push(Diagnostic { severity, ..Diagnostic::warning(code, message, Location::start_of(&file.name)) });
+        }
+        all.insert(path.clone(), entry);
+    }
+    let earlier = before
+        .iter()
+        .flat_map(|it| &it.resources)
+        .filter(|it| it.is_reported())
+        .map(|it| (&it.source.path, it.document.file()));
+    for (path, name) in earlier {
+        all.entry(path.clone()).or_insert_with(|| FileEntry::new(name, Status::Removed));
+    }
+    for (path, finding) in stale_output(&head.inventory)
+        .into_iter()
+        .chain(head.inventory.projects.active.iter().flat_map(|it| unused_entries(it, head)))
+    {
+        all.entry(path.to_owned())
+            .or_insert_with(|| FileEntry::new(&paths::display(path), Status::Checked))
+            .findings
+            .push(finding);
+    }
+    all.into_values().collect()
+}
+
+/// `old` is None without a base, and holds None if the base lacks the file.
+fn status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> Status {
+    let all_are = |action| !actions.is_empty() && actions.iter().all(|it| *it == action);
+    match old {
+        _ if all_are(Action::Create) => Status::New,
+        _ if all_are(Action::Unchanged) && !is_changed => Status::Unchanged,
+        Some(Some(_)) if !is_changed && actions.iter().all(|it| matches!(it, Action::Unchanged | Action::Valid)) => {
+            Status::Unchanged
+        }
+        _ => Status::Checked,
+    }
+}
+
+/// The generated files that `generate` would change. A project that commits none of its output has none.
+fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
+    let remedy = |project: &Project| match project.directory() == paths::current() {
+        true => "run schema-registrar generate".to_owned(),
+        false => format!("run schema-registrar generate in {}", paths::display(project.directory())),
+    };
+    let mut all = Vec::new();
+    for resource in &head.resources {
+        let (source, file) = (&resource.source, resource.document.file());
+        let Some(project) = &source.project else { continue };
+        let is_generated = |it: &Path| matches!(head.state(it), Some(State::Used | State::Covered(_)));
+        let has_output = |directory: &&std::path::PathBuf| {
+            head.files
+                .range((*directory).clone()..)
+                .take_while(|it| it.0.starts_with(directory))
+                .any(|it| matches!(it.1.state, State::Covered(_)))
+        };
+        let message = match source.role {
+            Role::Generated => {
+                "this generated file differs from what its sources generate, and it is what gets deployed"
+            }
+            Role::Included
+                if project
+                    .output
+                    .as_ref()
+                    .filter(|it| !is_generated(&it.join(format!("{}.yaml", resource.key.name))))
+                    .is_some_and(|it| has_output(&it)) =>
+            {
+                "no resource has been generated for this file"
+            }
+            _ => continue,
+        };
+        all.push((
+            &*source.path,
+            Diagnostic::warning(
+                codes::STALE_OUTPUT,
+                format!("{message}; {}", remedy(project)),
+                Location::start_of(file),
+            ),
+        ));
+    }
+    all
+}
+
+/// The entries of a project file that match nothing, which usually means a typo.
+pub fn unused_entries<'a>(project: &'a Project, head: &Revision) -> Vec<(&'a Path, Diagnostic)> {
+    let own = || {
+        head.inventory
+            .resources
+            .iter()
+            .filter(|it| it.source.project.as_ref().is_some_and(|it| it.file == project.file))
+    };
+    let files: Vec<_> = own().filter_map(|it| it.source.plain.as_deref()).collect();
+    let subjects: Vec<_> = own()
+        .map(|it| it.document.text("/spec/subject").to_owned())
+        .chain(head.schemas.iter().map(|it| it.subject.clone()))
+        .collect();
+    let rules = project
+        .unused_rules(&files)
+        .into_iter()
+        .map(|it| (it, format!("the rule for {it:?} matches no file, so its settings are not applied")));
+    let entries =
+        project.unused_subjects(&subjects).into_iter().map(|it| (it, format!("no Schema has the subject {it:?}")));
+    let codes =
+        project.acknowledged_codes().filter(|it| crate::cli::explain::code(it).ok().is_none_or(|known| known != *it));
+    let all = rules.chain(entries).chain(codes.map(|it| (it, format!("{it:?} is not an advice code"))));
+    all.map(|(value, why)| {
+        (
+            &*project.file,
+            Diagnostic::warning(
+                codes::UNUSED_RULE,
+                format!("{why}; correct or remove the entry"),
+                project.locate(value),
+            ),
+        )
+    })
+    .collect()
+}

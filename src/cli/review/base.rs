@@ -1,0 +1,321 @@
+//! Opens what the working tree is compared with, and finds the earlier versions of each Schema in it.
+
+use std::collections::HashSet;
+use std::path::{Path, PathBuf};
+
+use super::lineage::{self, Depth, Loader, Trail, Version};
+use super::revision::{Pair, Placed, Relatives, Revision};
+use crate::cli::error::CliError;
+use crate::cli::input::catalog::Role;
+use crate::cli::input::document::{self, GROUP_STEM};
+use crate::cli::input::inventory::{Inventory, State};
+use crate::cli::input::paths;
+use crate::cli::input::source::{is_standard_input, read_text};
+use crate::cli::input::tree::commit::{Commit, SUBMODULE_MODE};
+use crate::cli::input::tree::disk::Disk;
+use crate::cli::input::tree::git;
+use crate::cli::input::tree::{MAX_MIB, Omission, Tree};
+
+pub struct Base {
+    /// Its name in messages.
+    label: String,
+    /// The files that the paths select.
+    pub tip: Revision,
+    /// The same at the merge base, if that is an earlier commit.
+    pub fork: Option<Inventory>,
+    loader: Loader,
+    origin: Origin,
+}
+
+enum Origin {
+    /// With the directory of the working tree that it is a copy of.
+    Directory(Disk, Option<PathBuf>),
+    /// The hash is None before the first commit.
+    Git(Commit, Option<String>, Index),
+}
+
+/// The paths in git's index.
+struct Index {
+    files: HashSet<PathBuf>,
+    submodules: Vec<(PathBuf, String)>,
+}
+
+/// What the base knows about a Schema.
+#[derive(Default)]
+pub struct Past {
+    /// Oldest first.
+    pub versions: Vec<Version>,
+    /// Further candidates for the latest version, if the base declares the subject several times.
+    pub rivals: Vec<Version>,
+    /// Its Schemas in the base. They may be invalid, or have another subject.
+    pub predecessors: Vec<Placed>,
+    /// The same subject in other files, which still declare it.
+    pub others: Vec<Version>,
+    /// Why a Schema without versions cannot be called new.
+    pub doubt: Option<String>,
+}
+
+impl Base {
+    pub fn directory(named: &Path, head: &Inventory, mut loader: Loader, allows_empty: bool) -> Result<Base, CliError> {
+        let copy = paths::absolute(named);
+        if !copy.exists() {
+            return Err(CliError::file(named, "no such file or directory"));
+        } else if !copy.is_dir() && head.resources.iter().all(|it| it.is_loose()) {
+            return Err(CliError::Usage(
+                "plain files are matched by name, so --against needs a directory; use compare for two files".into(),
+            ));
+        }
+        let original = original_of(&copy, head, &loader.scope.paths);
+        let tree = Disk::mounted(original.clone().unwrap_or_else(|| copy.clone()), copy.clone());
+        let inside = |it: &PathBuf| original.as_ref().filter(|original| original.starts_with(it)).unwrap_or(it).clone();
+        loader.scope.paths =
+            if original.is_some() { loader.scope.paths.iter().map(inside).collect() } else { vec![copy.clone()] };
+        let mut tip = loader.load(&tree)?;
+        tip.inventory = tip.inventory.complete()?;
+        if tip.inventory.resources.is_empty() && !allows_empty && is_empty(&copy)? {
+            return Err(CliError::file(
+                named,
+                "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base",
+            ));
+        }
+        Ok(Base {
+            label: named.display().to_string(),
+            tip,
+            fork: None,
+            loader,
+            origin: Origin::Directory(tree, original),
+        })
+    }
+
+    pub fn git(revision: &str, head: &mut Inventory, mut loader: Loader) -> Result<Base, CliError> {
+        if loader.scope.paths.iter().any(|it| is_standard_input(it)) {
+            return Err(CliError::Usage(
+                "standard input has no git history; render the base revision too, and use --against".into(),
+            ));
+        }
+        let top = git::top(loader.scope.paths.first().map_or(paths::current(), |it| it))?;
+        let hash = git::resolve(&top, revision)?;
+        let (commit, index) = (Commit::open(&top, hash.as_deref())?, Index::read(&top)?);
+        // A shallow clone may lack the merge base. Then every difference from the revision counts as a change.
+        let fork =
+            hash.as_ref().and_then(|hash| git::run(&top, &["merge-base", "HEAD", hash]).ok().filter(|it| it != hash));
+        let fork = fork.map(|it| Commit::open(&top, Some(&it))).transpose()?;
+        index.report_missing_submodules(fork.as_ref().unwrap_or(&commit), &loader.scope.paths, head)?;
+        let fork = fork.map(|it| loader.load(&it).map(|it| it.inventory)).transpose()?;
+        Ok(Base {
+            label: revision.to_owned(),
+            tip: loader.load(&commit)?,
+            fork,
+            loader,
+            origin: Origin::Git(commit, hash, index),
+        })
+    }
+
+    /// The files as they were before the change.
+    pub fn before(&self) -> &Inventory {
+        self.fork.as_ref().unwrap_or(&self.tip.inventory)
+    }
+
+    /// One for each Schema of `head`. Reads the rest of the base only for Schemas that the paths do not show.
+    pub fn pasts(&mut self, head: &Revision, disk: &Disk) -> Result<Vec<Past>, CliError> {
+        let wanted: Vec<_> = head.schemas.iter().collect();
+        let mut found = Pair { earlier: &self.tip, later: head, later_tree: None }.relatives(&wanted, |_| true);
+        let missing: Vec<_> = (0..found.len()).filter(|it| found[*it].predecessors.is_empty()).collect();
+        let whole: Option<(&dyn Tree, &Path)> = match &self.origin {
+            Origin::Directory(tree, original) => original.as_deref().map(|it| (tree as &dyn Tree, it)),
+            Origin::Git(commit, ..) => Some((commit, &commit.top)),
+        };
+        if let Some((tree, top)) =
+            whole.filter(|it| !missing.is_empty() && !self.loader.scope.paths.iter().any(|path| path == it.1))
+        {
+            let (earlier, wanted) =
+                (self.loader.load_all(tree, top)?, Vec::from_iter(missing.iter().map(|it| wanted[*it])));
+            let pair = Pair { earlier: &earlier, later: head, later_tree: Some(disk) };
+            missing.iter().zip(pair.relatives(&wanted, |_| true)).for_each(|(at, it)| found[*at] = it);
+        }
+        Ok(wanted.into_iter().zip(found).map(|(placed, it)| self.past(placed, it)).collect())
+    }
+
+    fn past(&self, placed: &Placed, Relatives { mut predecessors, mut others }: Relatives) -> Past {
+        // A rendered file stands for its source, which stays where it is.
+        if predecessors.is_empty() && self.is_uncommitted(placed) {
+            predecessors = std::mem::take(&mut others);
+        }
+        let versions = |all: &[Placed], is_named: bool| -> Vec<_> {
+            let label = |it: &Placed| {
+                if is_named { format!("{} of {}", it.resource.document.file(), self.label) } else { self.label.clone() }
+            };
+            all.iter().filter_map(|it| Version::of(it, placed, &label(it))).collect()
+        };
+        let mut latest = versions(&predecessors, predecessors.len() > 1);
+        let rivals = latest.split_off(latest.len().min(1));
+        Past { versions: latest, rivals, others: versions(&others, true), predecessors, doubt: None }
+    }
+
+    fn is_uncommitted(&self, placed: &Placed) -> bool {
+        let Origin::Git(commit, _, index) = &self.origin else { return false };
+        let is_tracked = |path: PathBuf| path.ancestors().any(|it| index.files.contains(it));
+        placed.resource.source.role == Role::Manifest
+            && commit.file(placed.path()).is_none()
+            && !commit.enter(placed.path()).is_some_and(is_tracked)
+    }
+
+    /// Adds versions from git history: all of them where `is_transitive`, and the last one of a Schema that the base lacks.
+    /// Returns a note if the history is incomplete.
+    pub fn add_history(
+        &mut self,
+        head: &Revision,
+        pasts: &mut [Past],
+        is_transitive: impl Fn(&Placed, &Past) -> bool,
+    ) -> Result<Option<String>, CliError> {
+        let Origin::Git(commit, Some(hash), _) = &self.origin else { return Ok(None) };
+        let (mut trails, mut owners) = (Vec::new(), Vec::new());
+        for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
+            let depth = if is_transitive(placed, past) { Depth::Subject } else { Depth::Latest };
+            let is_unknown = past.versions.is_empty() && placed.resource.schema().is_some();
+            if depth == Depth::Subject
+                || (is_unknown && (placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()))
+            {
+                trails.push(Trail::new(placed, past.predecessors.first(), depth));
+                owners.push(at);
+            }
+        }
+        if trails.is_empty() {
+            return Ok(None);
+        }
+        let is_shallow = git::is_shallow(&commit.top);
+        let is_known = |at: &usize| {
+            !pasts[*at].predecessors.is_empty()
+                || self.tip.inventory.state(head.schemas[*at].path()) == Some(&State::Failed)
+        };
+        if is_shallow && owners.iter().any(is_known) {
+            return Err(CliError::Git(SHALLOW.into()));
+        }
+        lineage::follow(&mut trails, commit.clone(), hash, &mut self.loader)?;
+        for (at, trail) in owners.into_iter().zip(trails) {
+            pasts[at].versions = trail.versions.into_iter().rev().collect();
+        }
+        Ok(is_shallow.then(|| {
+            "this shallow clone cannot show whether a new subject existed before; check out with depth 0".to_owned()
+        }))
+    }
+
+    /// Marks the Schemas that only look new.
+    pub fn add_doubts(&self, head: &Revision, pasts: &mut [Past], allows_empty: bool) {
+        let has_templates = std::cell::LazyCell::new(|| self.has_templates());
+        let mut ignored = std::collections::HashMap::new();
+        for (placed, past) in head.schemas.iter().zip(pasts).filter(|it| it.1.versions.is_empty()) {
+            let omitted = placed.path().ancestors().find_map(|it| match self.tip.inventory.state(it)? {
+                State::Omitted(why @ (Omission::Outside | Omission::Submodule)) => Some((paths::display(it), *why)),
+                _ => None,
+            });
+            let mut is_ignored = || {
+                *ignored.entry(placed.path()).or_insert_with(|| {
+                    git::run(paths::parent(placed.path()), &["check-ignore", "--", paths::file_name(placed.path())])
+                        .is_ok()
+                })
+            };
+            past.doubt = match omitted {
+                Some((path, Omission::Submodule)) => Some(format!(
+                    "the commit of submodule {path:?} in {} is not available; run git fetch in it",
+                    self.label
+                )),
+                Some((path, _)) => Some(format!(
+                    "{path:?} leads outside the repository, so {} does not have it; use --against or --registry",
+                    self.label
+                )),
+                None if !allows_empty && self.is_uncommitted(placed) && (*has_templates || is_ignored()) => {
+                    Some(format!(
+                        "this file is not in git, so {} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add",
+                        self.label
+                    ))
+                }
+                None => None,
+            };
+        }
+    }
+
+    /// Whether the base has sources of resources that only another tool can read.
+    fn has_templates(&self) -> bool {
+        let Origin::Git(commit, Some(hash), _) = &self.origin else { return false };
+        let found = git::run(
+            &commit.top,
+            &["grep", "-z", "-l", "-I", "-e", GROUP_STEM, "-e", "^namePrefix:", "-e", "^nameSuffix:", hash],
+        );
+        let is_template = |path: PathBuf| {
+            let text = commit.text(&path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
+            let is_resource = document::parse("", &text).is_ok_and(|all| all.iter().any(|it| it.is_ours()))
+                && !text.contains("{{")
+                && !text.contains("${");
+            !text.contains(GROUP_STEM)
+                || (text.contains("Schema") && !is_resource && path.extension().is_none_or(|it| it != "md"))
+        };
+        found
+            .iter()
+            .flat_map(|it| it.split('\0'))
+            .filter_map(|it| Some(commit.top.join(it.split_once(':')?.1)))
+            .any(is_template)
+    }
+}
+
+pub const SHALLOW: &str =
+    "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
+
+impl Index {
+    fn read(top: &Path) -> Result<Index, CliError> {
+        let mut index = Index { files: HashSet::new(), submodules: Vec::new() };
+        for (entry, name) in
+            git::run(top, &["ls-files", "--stage", "-z"])?.split('\0').filter_map(|it| it.split_once('\t'))
+        {
+            index.files.insert(top.join(name));
+            if let [SUBMODULE_MODE, id, _] = entry.split(' ').collect::<Vec<_>>()[..] {
+                index.submodules.push((top.join(name), id.to_owned()));
+            }
+        }
+        Ok(index)
+    }
+
+    /// A submodule that is not checked out is an empty directory. That is only harmless while its commit stays the same.
+    fn report_missing_submodules(
+        &self,
+        base: &Commit,
+        named: &[PathBuf],
+        head: &mut Inventory,
+    ) -> Result<(), CliError> {
+        let projects = head.projects.clone();
+        let roots: Vec<_> = named.iter().chain(projects.active.iter().flat_map(|it| &it.include)).collect();
+        for (path, id) in self.submodules.iter().filter(|it| !it.0.join(".git").exists()) {
+            let Some(root) = roots.iter().find(|it| paths::overlap(path, it)) else { continue };
+            if base.submodules.get(path) != Some(id) && !projects.nearest(path).excludes(path, root) {
+                let why = "this submodule changed, but is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml";
+                return Err(CliError::file(paths::display(path), why));
+            }
+            head.omit(path, Omission::Submodule);
+        }
+        Ok(())
+    }
+}
+
+/// The directory of the working tree that `copy` is a copy of: the one that has the most files in common with it.
+fn original_of(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathBuf> {
+    if !copy.is_dir() || named.iter().any(|it| is_standard_input(it)) {
+        return None;
+    }
+    let includes = head.projects.active.iter().flat_map(|it| &it.include).chain(named).map(|it| &**it);
+    let candidates: Vec<_> = [paths::current()].into_iter().chain(includes).filter(|it| it.is_dir()).collect();
+    let used: Vec<_> = head.files.iter().filter(|it| it.1.state == State::Used).map(|it| it.0).collect();
+    let is_copied = |original: &Path, path: &Path| path.strip_prefix(original).is_ok_and(|it| copy.join(it).exists());
+    let common = |original: &&Path| used.iter().filter(|it| is_copied(original, it)).count();
+    let best = paths::best(candidates, common).first().copied().filter(|it| common(it) > 0);
+    let has_paths = named.iter().any(|it| is_copied(paths::current(), it));
+    best.or(has_paths.then(paths::current)).map(Path::to_owned)
+}
+
+/// Whether a base holds nothing at all, as after a failed render. One that only lacks Schemas is not empty.
+fn is_empty(base: &Path) -> Result<bool, CliError> {
+    if base.is_dir() {
+        return Ok(Disk::default().list(base)?.keys().all(|it| it.metadata().is_ok_and(|it| it.len() == 0)));
+    }
+    let documents = base.is_file().then(|| document::parse("", &read_text(base, MAX_MIB).ok()?).ok()).flatten();
+    Ok(documents.is_none_or(|all| all.iter().all(|it| it.text("/kind").is_empty())))
+}
