@@ -39,8 +39,11 @@ impl<'v> Resources<'v> {
             return Err(wrong(&format!("{id} is not a URI")));
         }
         let mut bases = Bases::new(Some(root_id.unwrap_or(NAMELESS)));
-        let mut mapped = HashMap::new();
-        for (reference, value) in references.iter().zip(values) {
+        let (mut mapped, mut by_text) = (HashMap::new(), HashMap::new());
+        // One document under two names is not two schemas with one `$id`.
+        let values: Vec<_> =
+            references.iter().zip(values).map(|(it, value)| *by_text.entry(it.text).or_insert(value)).collect();
+        for (reference, &value) in references.iter().zip(&values) {
             let name = bases.resolved_by(root_id, reference.name)?;
             mapped.entry(uri::key(&name).into_owned()).or_insert(value);
         }

@@ -72,6 +72,24 @@ fn references_of_references_are_found_among_them() {
 }
 
 #[test]
+fn a_later_draft_finds_an_indirect_reference_by_its_written_name_and_loads_one_id_once() {
+    let unit = r#"{"$id":"http://a.test/core/unit.json","type":"null"}"#;
+    let references = [
+        Reference { name: "unit.json", text: unit },
+        Reference {
+            name: "../core/size.json",
+            text: r#"{"$id":"http://a.test/core/size.json","items":{"$ref":"unit.json"}}"#,
+        },
+        Reference { name: "../core/unit.json", text: unit },
+    ];
+    let root = |items: &str| format!(r#"{{"$schema":"{LATER}","$id":"http://a.test/air/p.json","allOf":[{items}]}}"#);
+    assert!(parse(&root(r#"{"$ref":"../core/size.json"}"#), &references[..2], Reading::New).is_ok());
+    assert!(
+        parse(&root(r#"{"$ref":"../core/size.json"},{"$ref":"../core/unit.json"}"#), &references, Reading::New).is_ok()
+    );
+}
+
+#[test]
 fn what_the_registry_cannot_load_is_rejected() {
     let rows = [
         "[]",
