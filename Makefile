@@ -41,7 +41,7 @@ test-oauth:
 
 ## test-release: the tests of optimised code, from one build: resource limits, and the image
 test-release:
-	cargo test --locked --no-fail-fast --release --test bombs --test image
+	cargo test --locked --no-fail-fast --release --test bombs --test limits --test image
 
 ## test-long: the export and adoption of 2,000 subjects
 test-long:
@@ -53,7 +53,7 @@ test-soak:
 
 ## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
 test-random:
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness --test gate
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 

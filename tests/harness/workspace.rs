@@ -26,6 +26,14 @@ impl Workspace {
         std::fs::read_to_string(self.0.join(name)).expect(name)
     }
 
+    pub fn remove(&self, name: &str) {
+        std::fs::remove_file(self.0.join(name)).expect(name);
+    }
+
+    pub fn link(&self, name: &str, target: &str) {
+        std::os::unix::fs::symlink(target, self.0.join(name)).expect(name);
+    }
+
     pub fn git(&self, line: &str) {
         let mut git = Command::new("git");
         git.current_dir(self.0.path()).env("GIT_CONFIG_GLOBAL", "/dev/null").args([
@@ -46,6 +54,12 @@ impl Workspace {
         let mut command = Command::new(super::operator::binary());
         command.current_dir(self.0.path()).args(line.split(' '));
         tools::run("schema-registrar", command, stdin).await
+    }
+
+    /// The report of a command with `-o json`.
+    pub async fn report(&self, line: &str) -> Value {
+        let ran = self.pipe(&format!("{line} -o json"), "").await;
+        ran.stdout.parse().unwrap_or_else(|_| panic!("{line}: {}", ran.stderr))
     }
 
     /// Asserts the exit code and a part of the output, and returns the output.

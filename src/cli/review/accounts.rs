@@ -114,6 +114,8 @@ fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
         true => "run schema-registrar generate".to_owned(),
         false => format!("run schema-registrar generate in {}", paths::display(project.directory())),
     };
+    let generated: HashSet<_> =
+        head.resources.iter().filter(|it| it.source.role == Role::Generated).map(|it| &it.source.path).collect();
     let mut all = Vec::new();
     for resource in &head.resources {
         let (source, file) = (&resource.source, resource.document.file());
@@ -123,7 +125,7 @@ fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
             head.files
                 .range((*directory).clone()..)
                 .take_while(|it| it.0.starts_with(directory))
-                .any(|it| matches!(it.1.state, State::Covered(_)))
+                .any(|it| generated.contains(it.0) || matches!(it.1.state, State::Covered(_)))
         };
         let message = match source.role {
             Role::Generated => {

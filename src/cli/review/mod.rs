@@ -37,7 +37,8 @@ use super::report::model::{Action, Entry, Report, Severity};
 use super::report::render::{Format, render};
 use super::{codes, output, values};
 use crate::api::Level;
-use crate::compat::model::profile::Profile;
+use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
+use crate::schema::Reading;
 
 #[derive(clap::Args, Debug)]
 pub struct ReviewArguments {
@@ -218,9 +219,10 @@ fn drop_undeclared<'a>(
             Role::Incidental => return false,
             _ => return true,
         }
-        let has_versions = judge.past(resource).is_some_and(|it| !it.versions.is_empty());
+        let is_valid = |it: &lineage::Version| it.snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok();
+        let was_valid = || judge.past(resource).and_then(|it| it.versions.last()).is_some_and(is_valid);
         match entry.action {
-            Action::Rejected | Action::Unknown if !entry.is_incompatible && !has_versions => {
+            Action::Rejected | Action::Unknown if !entry.is_incompatible && !was_valid() => {
                 let first = entry.findings.iter().find(|it| it.severity == Severity::Error);
                 skipped.extend(path.zip(first.map(|it| format!("no resource declares it, and {}", it.text()))));
                 return false;

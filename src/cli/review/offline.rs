@@ -84,8 +84,9 @@ impl<'a> Case<'a> {
 
     /// Whether the base has it under this subject, so that the registry has it too.
     fn is_registered(&self) -> bool {
-        let is_deleted = self.past.is_some_and(|it| it.predecessors.is_empty());
-        !is_deleted && self.versions().last().is_some_and(|it| self.placed.has_subject_of(&it.snapshot))
+        let is_declared =
+            self.predecessor().is_some_and(|it| !it.resource.is_loose() || self.placed.resource.is_loose());
+        is_declared && self.versions().last().is_some_and(|it| self.placed.has_subject_of(&it.snapshot))
     }
 
     fn review(&self, entry: &mut Entry, searches: &mut Searches) {
@@ -164,7 +165,7 @@ impl<'a> Case<'a> {
     /// The summary of a Schema that is new, but could be compared with something.
     fn as_new(&self, verdict: &str) -> String {
         match self.predecessor() {
-            Some(old) => format!("new subject; compared with {}: {verdict}", old.resource.document.file()),
+            Some(old) => format!("new; compared with {}: {verdict}", old.resource.document.file()),
             None => {
                 format!("added again; compared with {}: {verdict}", self.versions().last().map_or("", |it| &it.label))
             }

@@ -18,6 +18,7 @@ mod naming;
 pub mod overrides;
 mod ownership;
 mod pinned_levels;
+mod plain_files;
 pub mod predictions;
 mod read_only_settings;
 pub mod references;

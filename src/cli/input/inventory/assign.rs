@@ -33,7 +33,12 @@ impl Inventory {
         let mut listing = Listing::new();
         builder.list(&scope.paths, &mut listing)?;
         let projects = Rc::new(Projects::find(tree, scope, &listing)?);
-        let includes: Vec<_> = projects.active.iter().flat_map(|it| it.include.clone()).collect();
+        let includes: Vec<_> = projects
+            .active
+            .iter()
+            .chain(scope.later.iter().flat_map(|it| &it.active))
+            .flat_map(|it| it.include.clone())
+            .collect();
         builder.list(&includes, &mut listing)?;
         let outputs: Vec<_> = projects.active.iter().flat_map(|it| it.output.clone()).collect();
         let roots = [&scope.paths[..], &includes].concat();
@@ -114,6 +119,10 @@ impl Builder<'_> {
             Some(owner(project, root, if is_shadowed { Role::Shadowed } else { Role::Included }))
         });
         let mut all: Vec<_> = including.collect();
+        // A file that the change starts to include is compared with the text that it had.
+        let later =
+            self.scope.later.iter().flat_map(|it| &it.active).filter(|it| all.is_empty() && it.file == nearest.file);
+        all.extend(later.filter_map(|it| it.root_of(path)).next().map(|root| owner(nearest, root, Role::Loose)));
         let is_left_out = touches(nearest, found_in) && path.starts_with(nearest.directory());
         if all.iter().all(|it| it.role == Role::Shadowed) && !is_left_out {
             let root = named.map_or(found_in, |it| it);
