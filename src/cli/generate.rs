@@ -6,11 +6,11 @@ use std::rc::Rc;
 
 use super::error::CliError;
 use super::files;
-use super::input::catalog::Role;
 use super::input::inventory::{Inventory, State};
 use super::input::paths;
 use super::input::project::{GENERATED, Project};
 use super::input::projects::Scope;
+use super::input::resource::Role;
 use super::input::source::extension;
 use super::input::tree::disk::Disk;
 use super::output::{self, bounded};
@@ -40,15 +40,18 @@ pub struct GenerateArguments {
 
 pub fn run(arguments: &GenerateArguments) -> Result<u8, CliError> {
     let mut scope = Scope::new(&arguments.paths, arguments.config.as_deref())?;
-    let project = scope.single_project(&Disk::default())?;
+    let mut project = scope.single_project(&Disk::default())?;
+    if let Some(directory) = &arguments.dir {
+        Rc::make_mut(&mut project).output = Some(paths::absolute(directory));
+    }
     // Only the whole project shows which generated files are obsolete.
     let is_whole = scope.paths.iter().all(|it| it.exists() && project.root_of(it).is_some());
     if is_whole {
         scope.paths = project.include.clone();
     }
     let resources = resources(&scope, &project, is_whole)?;
-    match arguments.dir.as_deref().map(paths::absolute).or(project.output.clone()) {
-        Some(directory) => synchronize(&directory, resources, is_whole, arguments.check),
+    match &project.output {
+        Some(directory) => synchronize(directory, resources, is_whole, arguments.check),
         None if arguments.check => Err(CliError::Usage("--check needs --dir, or output in registrar.yaml".into())),
         None => Ok(output::print(&resources.into_values().collect::<Vec<_>>().join("---\n")).map(|()| 0)?),
     }

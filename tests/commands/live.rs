@@ -228,3 +228,17 @@ async fn settings_of_the_same_change_apply_first(
     it.expect(&plan, code, "Schema a: ").await;
     it.expect("check --against-git HEAD", i32::from(code == 1), "Schema a: ").await;
 }
+
+#[tokio::test]
+async fn a_new_plain_file_beside_resources_is_checked_against_the_registry_too() {
+    let (servers, it) = (servers().await, Workspace::new());
+    let registered = Workspace::new();
+    registered.write("out/a.yaml", manifest("beside-key", "", "\"string\""));
+    servers.connect("beside").await;
+    servers.apply(&registered, "beside", 0).await;
+    it.write("a.yaml", manifest("beside-other", "", "\"int\""));
+    it.commit();
+    it.write("beside-key.avsc", "\"long\"");
+    it.expect(&format!("check --against-git HEAD {}", servers.flags()), 1, "beside-key.avsc: Schema beside-key: not")
+        .await;
+}

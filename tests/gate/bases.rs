@@ -194,3 +194,51 @@ async fn the_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
     let ran = tools::run("bash", shell, "").await;
     assert!(ran.code == 1 && ran.stdout.contains("TYPE_MISMATCH"), "{}{}", ran.stdout, ran.stderr);
 }
+
+#[tokio::test]
+async fn edits_of_one_file_on_both_branches_are_merged_first() {
+    let it = committed(&[("a.avsc", &avro("a:int b:int c:int d:int e:int"))]);
+    it.git("branch topic");
+    it.write("a.avsc", avro("a:long b:int c:int d:int e:int"));
+    it.commit();
+    it.git("tag tip");
+    it.git("checkout --quiet topic");
+    it.write("a.avsc", avro("a:int b:int c:int d:int e:long"));
+    it.expect("check --against-git tip", 0, "1 changed").await;
+    it.write("a.avsc", avro("a:int b:int c:int d:int e:string"));
+    it.expect("check --against-git tip", 1, "a.avsc:6:").await;
+}
+
+#[tokio::test]
+async fn a_rendered_file_is_compared_with_its_source_in_another_namespace() {
+    let it = committed(&[("base/a.yaml", &resource("a", GOOD))]);
+    it.write("out.yaml", resource("a, namespace: shop", BROKEN));
+    it.expect(&format!("{CHECK} out.yaml"), 1, "TYPE_MISMATCH").await;
+}
+
+#[tokio::test]
+async fn the_base_may_be_standard_input() {
+    let it = committed(&[("a.yaml", &resource("a", BROKEN))]);
+    for (base, code) in [(&*resource("a", GOOD), 1), ("kind: Deployment", 0), ("", 2)] {
+        assert_eq!(it.pipe("check --against -", base).await.code, code, "{base}");
+    }
+}
+
+#[tokio::test]
+async fn renamed_environments_keep_their_own_versions() {
+    let it = committed(&[("staging/a.yaml", &resource("a", BROKEN)), ("prod/a.yaml", &resource("a", GOOD))]);
+    it.git("mv staging stage");
+    it.git("mv prod production");
+    it.expect(&format!("{CHECK} production"), 0, "1 unchanged").await;
+    it.write("production/a.yaml", resource("a", BROKEN));
+    it.expect(&format!("{CHECK} production"), 1, "prod/a.yaml of HEAD").await;
+}
+
+#[tokio::test]
+async fn another_event_with_the_same_envelope_is_new() {
+    let event = |name, own| record(name, &format!("{own} trace:string source:string time:long tenant:string"));
+    let it = committed(&[("created-value.avsc", &event("Created", "total:long"))]);
+    it.remove("created-value.avsc");
+    it.write("viewed-value.avsc", event("Viewed", "page:string"));
+    it.expect(CHECK, 0, "1 new, 1 removed").await;
+}

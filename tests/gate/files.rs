@@ -164,3 +164,34 @@ async fn every_output_format_accounts_for_the_files() {
         assert!(expected.iter().all(|[name, status]| output.contains(name) && output.contains(status)), "{output}");
     }
 }
+
+#[tokio::test]
+async fn a_plain_file_that_takes_the_text_of_another_resource_is_still_compared() {
+    let it = committed(&[("v2.yaml", &resource("v2-value", BROKEN)), ("v1-value.avsc", &avro(GOOD))]);
+    it.write("v1-value.avsc", avro(BROKEN));
+    it.expect(CHECK, 1, "v1-value.avsc:2:16: error").await;
+}
+
+#[tokio::test]
+async fn a_part_of_an_api_description_is_only_a_warning() {
+    let it =
+        committed(&[("a.avsc", &avro(GOOD)), ("api/User.yaml", "type: object\nproperties:\n  a: {type: string}\n")]);
+    it.write("api/User.yaml", it.read("api/User.yaml") + "  b: {type: string}\n");
+    it.expect(CHECK, 0, "api/User.yaml:1:1: warning[FileSkipped]").await;
+}
+
+#[tokio::test]
+async fn invalid_idl_is_an_error_unless_it_is_unchanged() {
+    let it = committed(&[("a.avsc", &avro(GOOD)), ("b.avdl", "protocol P { import idl \"from-a-jar.avdl\"; }")]);
+    it.expect(CHECK, 0, "1 skipped").await;
+    it.expect("check", 1, "import \"from-a-jar.avdl\" was not found").await;
+    it.write("b.avdl", "protocol P { record }");
+    it.expect(CHECK, 1, "invalid Avro IDL").await;
+}
+
+#[tokio::test]
+async fn a_changed_patch_of_a_schema_is_a_warning() {
+    let it = committed(&[("a.yaml", &resource("a", GOOD))]);
+    it.write("patch.yaml", "- {op: replace, path: /spec/schema, value: '\"int\"'}");
+    it.expect(CHECK, 0, "warning[FileSkipped]: this file changed, but is not checked: it patches a Schema").await;
+}

@@ -103,3 +103,16 @@ async fn generate_names_every_invalid_file_with_its_line_and_column() {
     let output = committed(&files.map(|it| (it.0, it.1))).expect("generate .", 2, "").await;
     assert!(files.iter().all(|it| output.contains(it.2)) && output.lines().count() == files.len(), "{output}");
 }
+
+#[tokio::test]
+async fn yaml_schemas_have_the_booleans_of_yaml_1_2() {
+    let it = committed(&[("a.yaml", "$schema: http://json-schema.org/draft-07/schema#\nenum: [SE, NO, true]\n")]);
+    assert!(it.expect("generate .", 0, "\"NO\",").await.contains(" true\n"));
+}
+
+#[tokio::test]
+async fn another_record_does_not_take_the_subject_of_an_idl_file() {
+    let it = committed(&[("a-value.avdl", "protocol P { record Order { int n; } }")]);
+    it.write("a-value.avdl", "protocol P { record Order { int n; } record Extra { int n; } }");
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "1 new, 1 unchanged").await;
+}

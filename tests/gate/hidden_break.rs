@@ -148,6 +148,9 @@ impl Schema {
                 if self.has_optional_field {
                     event["properties"]["note"] = json!({"type": "string"});
                 }
+                if is_translated {
+                    event["$schema"] = "http://json-schema.org/draft-07/schema#".into();
+                }
                 let outer = if is_translated {
                     (format!("{stem}.yaml"), serde_saphyr::to_string(&event).expect("YAML"))
                 } else {

@@ -68,3 +68,25 @@ async fn an_existing_project_file_is_never_overwritten() {
     it.expect("init", 2, "exists already").await;
     assert_eq!(it.read("registrar.yaml"), "# mine");
 }
+
+#[tokio::test]
+async fn copies_stay_checked_and_build_output_is_left_out() {
+    let text = avro(GOOD);
+    let names =
+        ["app/src/main/avro", "model/src/main/avro", "model/build/resources"].map(|it| format!("{it}/Order.avsc"));
+    let it = committed(&[("model/build.gradle", ""), (&names[0], &text), (&names[1], &text), (&names[2], &text)]);
+    it.expect("init", 0, "model/build: left out, because it is build output").await;
+    assert_eq!(subjects(&it, ".").await, json!(["Order.avsc", names[1]]));
+}
+
+#[tokio::test]
+async fn existing_resources_keep_their_subjects_and_their_directory() {
+    let it = committed(&[("s/x/Money.avsc", &record("Money", GOOD))]);
+    it.expect("generate . -d deploy", 0, "").await;
+    it.write("s/x/a-value.avsc", avro(GOOD));
+    it.write("a.yaml", crate::resource("a-value", GOOD));
+    it.commit();
+    it.expect("init", 0, "s/x/a-value.avsc: left out, because a Schema resource already declares it").await;
+    it.expect("generate --check", 0, "up to date: 1").await;
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "2 unchanged").await;
+}

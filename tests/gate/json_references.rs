@@ -69,6 +69,7 @@ async fn a_break_in_an_indirect_file_of_the_same_name_reaches_its_users(
 #[case::typo("szie.json", 1, "$ref \"szie.json\" matches no file")]
 #[case::typo_in_a_url("http://127.0.0.1:9/szie.json", 1, "matches no file")]
 #[case::missing_file("file:///nowhere/size.json", 1, "matches no file")]
+#[case::own_file("./#/properties", 1, "means this file")]
 #[case::another_host("http://localhost:9/size.json", 0, "warning[RemoteReference]")]
 #[case::map_of_definitions("types.json#/grams", 0, "3 valid")]
 #[tokio::test]

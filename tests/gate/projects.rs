@@ -132,3 +132,45 @@ async fn acknowledged_advice_is_silent_and_reaches_the_resource() {
     it.expect("generate", 0, "").await;
     assert!(it.read("out/a-value.yaml").contains("reason: never filled"));
 }
+
+#[tokio::test]
+async fn regenerated_output_is_compared_with_the_stale_output_that_was_deployed() {
+    let it = committed(&[("registrar.yaml", PROJECT), ("s/a-value.avsc", &avro("id:string x:string"))]);
+    it.expect("generate", 0, "").await;
+    it.write("s/a-value.avsc", avro(GOOD));
+    it.commit();
+    it.write("s/a-value.avsc", avro("id:string x:int=0"));
+    it.expect("generate", 0, "").await;
+    it.expect(CHECK, 1, "field \"x\" changed from string to int").await;
+}
+
+#[tokio::test]
+async fn a_move_is_noticed_before_the_output_is_regenerated() {
+    let it = committed(&[("registrar.yaml", PROJECT), ("s/a/Order.avsc", &avro(GOOD))]);
+    it.expect("generate", 0, "").await;
+    it.commit();
+    it.git("mv s/a s/b");
+    it.write("s/b/Order.avsc", avro(BROKEN));
+    it.expect(CHECK, 1, "warning[SubjectChanged]").await;
+}
+
+#[tokio::test]
+async fn a_file_with_a_generated_resource_stays_a_source() {
+    let forced = format!("{PROJECT}rules: [{{files: '*.json', schemaType: JSON}}]");
+    let it = committed(&[
+        ("registrar.yaml", &forced),
+        ("s/a.avsc", &avro(GOOD)),
+        ("s/odd.json", r#"{"maxLength": 5, "a": 1}"#),
+    ]);
+    it.write("s/built/b-value.avsc", record("B", GOOD));
+    it.expect("generate", 0, "up to date: 3").await;
+    it.write("registrar.yaml", PROJECT);
+    it.write(".gitignore", "built");
+    it.write("s/built/copy.avsc", avro(GOOD));
+    it.commit();
+    it.expect("generate --check", 0, "up to date: 3").await;
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "3 unchanged").await;
+    it.write("s/built/b-value.avsc", record("B", BROKEN));
+    it.write("s/odd.json", r#"{"maxLength": 4, "a": 1}"#);
+    it.expect(CHECK, 1, "2 rejected").await;
+}

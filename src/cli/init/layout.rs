@@ -2,25 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
-use regex::Regex;
-
+use super::survey::{Existing, File, declared_subjects, schema_files};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
-use crate::cli::input::classify::{Content, Hint, is_candidate};
-use crate::cli::input::inventory::reader::Reader;
 use crate::cli::input::paths;
-use crate::cli::input::plain::Body;
 use crate::cli::input::project::{FILE_NAME, names_a_subject};
 use crate::cli::input::references::buf::Modules;
 use crate::cli::input::source::extension;
+use crate::cli::input::tree::Tree;
 use crate::cli::input::tree::disk::{Disk, is_hidden};
-use crate::cli::input::tree::{Listing, Tree};
 
 /// Directories whose schemas are usually not meant for a registry.
-const NOT_SOURCES: [&str; 10] =
-    ["test", "tests", "testdata", "fixtures", "example", "examples", "samples", "vendor", "third_party", "target"];
+const NOT_SOURCES: [&str; 9] =
+    ["test", "tests", "testdata", "fixtures", "example", "examples", "samples", "vendor", "third_party"];
+
+const BUILD_FILES: [&str; 3] = ["pom.xml", "build.gradle", "build.gradle.kts"];
 
 /// With more files, a rule for each would hide the rest of the project file.
 const MAX_PINNED: usize = 50;
@@ -44,13 +41,6 @@ pub struct Root {
     pub description: String,
 }
 
-/// A schema file.
-struct File {
-    path: PathBuf,
-    /// None for Avro IDL, and for a file that cannot be decoded.
-    body: Option<Rc<Body>>,
-}
-
 impl Layout {
     pub fn inspect(top: &Path) -> Result<Layout, CliError> {
         let disk = Disk::default();
@@ -68,7 +58,10 @@ impl Layout {
 
         let mut files = schema_files(&disk, &listing, top);
         let modules = Modules::above(&disk, files.iter().map(|it| &*it.path).filter(|it| extension(it) == "proto"));
-        let declared = declared_subjects(&disk, &listing);
+        let existing = Existing::find(&disk, top, &files);
+        layout.output = existing.output.as_deref().map_or(layout.output, relative);
+        let declared: HashMap<_, _> =
+            declared_subjects(&disk, &listing).into_iter().chain(existing.subjects.clone()).collect();
         let projects: Vec<_> =
             listing.keys().filter(|it| paths::file_name(it) == FILE_NAME).map(|it| paths::parent(it)).collect();
         let reason = |path: &Path| {
@@ -76,6 +69,12 @@ impl Layout {
                 .take_while(|it| *it != top)
                 .filter_map(|it| match paths::file_name(it) {
                     _ if projects.contains(&it) => Some((it.to_owned(), "it has its own registrar.yaml")),
+                    "build" | "target" if BUILD_FILES.iter().any(|name| it.with_file_name(name).exists()) => {
+                        Some((it.to_owned(), "it is build output"))
+                    }
+                    _ if it == path && existing.declared.contains(path) => {
+                        Some((it.to_owned(), "a Schema resource already declares it"))
+                    }
                     _ if modules.excluded.iter().any(|excluded| excluded == it) => {
                         Some((it.to_owned(), "buf excludes it"))
                     }
@@ -94,14 +93,16 @@ impl Layout {
         let mut omitted: HashMap<_, _> =
             files.iter().filter_map(|it| Some((it.path.clone(), reason(&it.path)?))).collect();
         if omitted.len() == files.len() {
-            omitted.retain(|_, it| projects.contains(&&*it.0));
+            omitted.retain(|path, it| projects.contains(&&*it.0) || existing.declared.contains(path));
         }
         files.retain(|it| !omitted.contains_key(&it.path));
 
         let roots = roots(top, &files, &modules, &disk);
         let root_of = |path: &Path| roots.iter().find(|it| path.starts_with(&it.0)).map(|it| &*it.0);
         for (path, why) in omitted.into_values() {
-            layout.exclude.extend(root_of(&path).map(|_| format!("{}/*", relative(&path))));
+            layout.exclude.extend(
+                root_of(&path).map(|_| if path.is_dir() { format!("{}/*", relative(&path)) } else { relative(&path) }),
+            );
             layout.left_out.insert(relative(&path), why);
         }
         layout.exclude.sort();
@@ -113,7 +114,7 @@ impl Layout {
                 description: format!("{count} schema file{}{origin}", if count == 1 { "" } else { "s" }),
             });
         }
-        let mut taken: HashMap<String, &File> = HashMap::new();
+        let mut taken = BTreeSet::new();
         for file in &files {
             let (path, own_name) = (relative(&file.path), paths::file_name(&file.path));
             let stem = file.path.file_stem().unwrap_or_default().to_string_lossy();
@@ -132,76 +133,21 @@ impl Layout {
             }
             let Some(body) = &file.body else { continue };
             let subject = declared.get(&file.path).unwrap_or(&default);
-            match taken.get(subject) {
-                Some(first) if first.body.as_ref().is_some_and(|it| it.text == body.text) => {
-                    layout.left_out.insert(path.clone(), "another file has the same subject and text");
-                    layout.exclude.push(path);
-                }
-                Some(_) => layout.subjects.push((path.clone(), path)),
-                None => {
-                    taken.insert(subject.clone(), file);
-                    // A Protobuf file's subject is its import path, by the convention of Confluent's serializers.
-                    let is_movable = !names_a_subject(&stem)
-                        && body.schema_type != SchemaType::Protobuf
-                        && files.len() <= MAX_PINNED;
-                    let is_unique = || {
-                        path != own_name
-                            && files.iter().filter(|it| paths::file_name(&it.path) == own_name).count() == 1
-                    };
-                    if *subject != default || is_movable {
-                        layout
-                            .subjects
-                            .push((if is_unique() { format!("*/{own_name}") } else { path.clone() }, subject.clone()));
-                    }
-                }
+            // A Protobuf file's subject is its import path, by the convention of Confluent's serializers.
+            let is_movable =
+                !names_a_subject(&stem) && body.schema_type != SchemaType::Protobuf && files.len() <= MAX_PINNED;
+            let is_unique =
+                || path != own_name && files.iter().filter(|it| paths::file_name(&it.path) == own_name).count() == 1;
+            if !taken.insert(subject.clone()) {
+                layout.subjects.push((path.clone(), path));
+            } else if *subject != default || is_movable {
+                layout
+                    .subjects
+                    .push((if is_unique() { format!("*/{own_name}") } else { path.clone() }, subject.clone()));
             }
         }
         Ok(layout)
     }
-}
-
-fn schema_files(disk: &Disk, listing: &Listing, top: &Path) -> Vec<File> {
-    let (mut reader, real_top) = (Reader::default(), top.canonicalize().unwrap_or_default());
-    let mut all = Vec::new();
-    for (path, entry) in listing {
-        let is_linked_directory =
-            !entry.is_link && entry.real.strip_prefix(&real_top).is_ok_and(|it| top.join(it) != *path);
-        let is_json = || {
-            path.extension().is_none() && disk.read(entry, 100).is_ok_and(|it| it.trim_ascii_start().starts_with(b"{"))
-        };
-        if is_linked_directory || !(is_candidate(path) || is_json()) {
-            continue;
-        }
-        match &reader.read(disk, path, entry, Hint::default()).content {
-            Content::Schema(body) if is_candidate(path) || body.schema_type == SchemaType::Json => {
-                all.push(File { path: path.clone(), body: Some(body.clone()) })
-            }
-            Content::Idl | Content::InvalidSchema(_) => all.push(File { path: path.clone(), body: None }),
-            _ => {}
-        }
-    }
-    all
-}
-
-/// The subjects that the registry plugins of Maven and Gradle give to files.
-fn declared_subjects(disk: &Disk, listing: &Listing) -> HashMap<PathBuf, String> {
-    let maven = Regex::new(r"<([\w.-]+)>\s*(?:\$\{(?:project\.)?basedir\}/)?([^<\s]+)\s*</");
-    let gradle = Regex::new(r#"\b[sS]ubject\s*\(\s*["']([^"'$]+)["']\s*,\s*["'](?:\$\{?projectDir\}?/)?([^"']+)["']"#);
-    let mut all = HashMap::new();
-    for path in listing.keys() {
-        let text = || disk.text(path, 1).and_then(Result::ok).unwrap_or_default();
-        let (pattern, text) = match paths::file_name(path) {
-            "pom.xml" => {
-                (&maven, text().split("<subjects>").skip(1).filter_map(|it| it.split("</subjects>").next()).collect())
-            }
-            "build.gradle" | "build.gradle.kts" => (&gradle, text()),
-            _ => continue,
-        };
-        for (_, [subject, file]) in pattern.iter().flat_map(|it| it.captures_iter(&text)).map(|it| it.extract()) {
-            all.entry(paths::normalize(&path.with_file_name(file))).or_insert_with(|| subject.to_owned());
-        }
-    }
-    all
 }
 
 /// The source directory of Maven's and Gradle's convention that holds a path.

@@ -1,6 +1,7 @@
 //! `init`: writes a `registrar.yaml` for the schema files of a repository.
 
 mod layout;
+mod survey;
 mod template;
 
 use std::io::Write;
@@ -38,8 +39,7 @@ pub fn run(arguments: &InitArguments) -> Result<u8, CliError> {
     lines.extend(layout.left_out.iter().map(|(path, why)| format!("  {path}: left out, because {why}")));
     if layout.roots.is_empty() {
         lines.push(
-            "Found no Avro, Protobuf or JSON Schema file. When you add some, list their directory under include."
-                .into(),
+            "Found no schema file that needs a resource. When you add some, list their directory under include.".into(),
         );
     }
     lines.extend([String::new(), if place == "." { "Next:".into() } else { format!("Next, in {place}:") }]);

@@ -1,18 +1,11 @@
 //! A set of resources with their subjects, texts and references resolved among themselves. No IO.
 
 use std::collections::{HashMap, HashSet};
-use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use k8s_openapi::api::core::v1::ConfigMap;
-use serde::Deserialize;
-
-use super::document::Document;
-use super::plain::Plain;
-use super::project::Project;
-use super::validate::{API_VERSION, prune};
-use crate::api::{RegistryRef, Schema, SchemaReference, SchemaRegistry, SubjectConfig};
+use super::resource::{Object, Resource};
+use crate::api::{Schema, SchemaReference, SchemaRegistry};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
 use crate::reconcile::common::input_error::InputError;
@@ -24,133 +17,6 @@ use crate::reconcile::resources::schema_text;
 use crate::reconcile::schema::references::pinned_version;
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Reading, SchemaId, Subject, Version};
-
-pub struct Resource {
-    pub document: Document,
-    pub key: ObjectKey,
-    pub kind: String,
-    pub object: Object,
-    pub source: Source,
-}
-
-/// Where a resource comes from.
-#[derive(Clone)]
-pub struct Source {
-    pub path: PathBuf,
-    pub role: Role,
-    /// The other files whose change may change the resource.
-    pub inputs: Vec<PathBuf>,
-    /// The project that derives or generated it.
-    pub project: Option<Rc<Project>>,
-    pub plain: Option<Rc<Plain>>,
-    /// Why no reliable resource can be derived from the plain file.
-    pub problem: Option<String>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Role {
-    Manifest,
-    /// A plain file below a project's `include`.
-    Included,
-    /// The same, but a nearer project owns it. It only serves references and `generate`.
-    Shadowed,
-    /// A generated file that differs from what its sources generate.
-    Generated,
-    /// A plain file that no project includes.
-    Loose,
-    /// The same, beside resources. Nothing says that it is meant for a registry, so only a break in it is an error.
-    Incidental,
-}
-
-pub enum Object {
-    Schema(Box<Schema>),
-    Config(Box<SubjectConfig>),
-    Registry(Box<SchemaRegistry>),
-    ConfigMap(Box<ConfigMap>),
-    Namespace,
-    Invalid(String),
-}
-
-impl Resource {
-    /// None for a kind that does not affect schemas.
-    pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
-        let source = Source {
-            path: path.to_owned(),
-            role: Role::Manifest,
-            inputs: Vec::new(),
-            project: None,
-            plain: None,
-            problem: None,
-        };
-        (document.is_ours() || matches!(document.text("/kind"), "ConfigMap" | "Namespace"))
-            .then(|| Resource::new(document, source))
-    }
-
-    pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
-        let kind = document.text("/kind").to_owned();
-        let namespace = match (&*kind, document.text("/metadata/namespace")) {
-            ("ClusterSchemaRegistry" | "Namespace", _) => "",
-            (_, "") => "default",
-            (_, namespace) => namespace,
-        };
-        let key = ObjectKey { namespace: namespace.to_owned(), name: document.text("/metadata/name").to_owned() };
-        prune(&mut document.value);
-        let value = &document.value;
-        let object = match (&*kind, document.is_ours()) {
-            ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
-            (_, false) => Ok(Object::Namespace),
-            _ if document.text("/apiVersion") != API_VERSION => {
-                Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))
-            }
-            ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
-            ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
-            _ => Deserialize::deserialize(value).map(Object::Registry),
-        };
-        Rc::new(Resource {
-            object: object.unwrap_or_else(|error| Object::Invalid(error.to_string())),
-            document,
-            key,
-            kind,
-            source,
-        })
-    }
-
-    /// Whether it is a plain file that no project includes.
-    pub fn is_loose(&self) -> bool {
-        matches!(self.source.role, Role::Loose | Role::Incidental)
-    }
-
-    /// Resources of one group are deployed together, so their names and subjects must differ.
-    pub fn group(&self) -> (Role, &Path) {
-        let project = self.source.project.as_ref().map_or(Path::new(""), |it| &it.file);
-        match self.source.role {
-            Role::Included | Role::Shadowed => (Role::Included, project),
-            Role::Generated => (Role::Generated, super::paths::parent(&self.source.path)),
-            Role::Loose | Role::Incidental => (Role::Loose, project),
-            Role::Manifest => (Role::Manifest, project),
-        }
-    }
-
-    /// Whether it gets an entry in the report.
-    pub fn is_reported(&self) -> bool {
-        self.document.is_ours() && self.source.role != Role::Shadowed
-    }
-
-    pub fn schema(&self) -> Option<&Schema> {
-        if let Object::Schema(it) = &self.object { Some(it) } else { None }
-    }
-
-    pub fn config(&self) -> Option<&SubjectConfig> {
-        if let Object::Config(it) = &self.object { Some(it) } else { None }
-    }
-
-    /// The key of the registry resource of a Schema or SubjectConfig.
-    pub fn registry(&self) -> Option<ObjectKey> {
-        let reference: &RegistryRef =
-            self.schema().map(|it| &it.spec.registry_ref).or(self.config().map(|it| &it.spec.registry_ref))?;
-        Some(self.key.registry(reference))
-    }
-}
 
 /// A Schema's text with everything that it references.
 #[derive(Clone)]

@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
-use super::catalog::Resource;
-use super::document::{self, GROUP_STEM, Original};
+use super::document::{self, GROUP_STEM};
+use super::outline::Original;
 use super::plain::Body;
 use super::project::{FILE_NAME, GENERATED};
+use super::resource::Resource;
 use super::source::{self, decode_text, extension};
 use super::tree::MAX_MIB;
 use super::{paths, shape};
@@ -20,6 +21,8 @@ use crate::schema::json_text::Json;
 const FOREIGN_NAMES: [&str; 3] = ["package.json", "package-lock.json", "values.schema.json"];
 
 pub const NOT_A_SCHEMA: &str = "neither a schema nor a resource";
+
+pub const OTHER_KINDS: &str = "only other kinds of resource";
 
 pub enum Content {
     /// Our resources, ConfigMaps and Namespaces.
@@ -34,6 +37,8 @@ pub enum Content {
     InvalidSchema(String),
     /// A file that may hold our resources, and cannot be read.
     Invalid(String),
+    /// A kustomize patch of a Schema's text.
+    Patch,
     /// With the reason for skipping it.
     Other(String),
 }
@@ -130,27 +135,41 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
             None => {}
         }
     }
-    let is_wanted = is_named || is_ours;
+    let (is_wanted, mut why) = (is_named || is_ours, NOT_A_SCHEMA);
     if is_wanted || ["ConfigMap", "Namespace", "Schema", "SubjectConfig"].iter().any(|it| text.contains(it)) {
-        match document::parse(name, text)
-            .map(|all| all.into_iter().filter_map(|it| Resource::of_manifest(it, path)).collect::<Vec<_>>())
-        {
-            Ok(all) if !all.is_empty() => return Content::Resources { all, is_generated: text.starts_with(GENERATED) },
+        match document::parse(name, text) {
+            Ok(documents) => {
+                why = if documents.iter().all(|it| it.text("/kind").is_empty()) { why } else { OTHER_KINDS };
+                let all: Vec<_> = documents.into_iter().filter_map(|it| Resource::of_manifest(it, path)).collect();
+                if !all.is_empty() {
+                    return Content::Resources { all, is_generated: text.starts_with(GENERATED) };
+                }
+            }
             Err(error) if is_wanted => return Content::Invalid(error.to_string()),
-            _ => {}
+            Err(_) => {}
         }
     }
+    let is_pointer = text.match_indices("/spec/schema").any(|(at, it)| {
+        text[..at].trim_end_matches([' ', ':', '"', '\'']).ends_with("path")
+            && !text[at + it.len()..].starts_with(char::is_alphanumeric)
+    });
+    let is_inline = paths::file_name(path).starts_with("kustomization.") && is_ours && text.contains(" schema:");
+    if is_small && (is_pointer || is_inline) {
+        return Content::Patch;
+    }
     let has_keyword = || ["$schema", "properties", "definitions", "$defs", "Of:"].iter().any(|it| text.contains(it));
-    if is_yaml && is_small && has_keyword() {
+    if is_yaml && is_small && why == NOT_A_SCHEMA && has_keyword() {
         yaml_schema(name, text, false)
     } else {
-        Content::Other(NOT_A_SCHEMA.into())
+        Content::Other(why.into())
     }
 }
 
 /// The registry takes only JSON, so the text is converted.
 fn yaml_schema(name: &str, text: &str, is_certain: bool) -> Content {
-    let json = match document::values(text).as_deref() {
+    // Unlike Kubernetes, JSON Schema tools read YAML 1.2, in which `NO` is a string.
+    let documents = serde_saphyr::from_multiple_with_options(text, serde_saphyr::options! { strict_booleans: true });
+    let json = match documents.map_err(|it| document::invalid_yaml(&it)).as_deref() {
         Ok([one @ Value::Object(_)]) => format!("{one:#}\n"),
         Err(why)
             if is_certain || text.lines().any(|it| it.starts_with("$schema:") && it.contains("//json-schema.org/")) =>
@@ -159,7 +178,8 @@ fn yaml_schema(name: &str, text: &str, is_certain: bool) -> Content {
         }
         _ => return Content::Other(NOT_A_SCHEMA.into()),
     };
-    if !is_certain && !Json::read(&json).is_ok_and(|it| shape::is_declared(&it)) {
+    let is_openapi = json.contains("\"#/components/");
+    if !is_certain && (is_openapi || !Json::read(&json).is_ok_and(|it| shape::is_declared(&it))) {
         return Content::Other(NOT_A_SCHEMA.into());
     }
     Content::Schema(Rc::new(Body::new(SchemaType::Json, &json, Some(Original::Yaml(text.into())))))

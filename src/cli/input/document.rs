@@ -1,18 +1,16 @@
 //! Splits a file into resources, and maps their fields back to lines and columns.
 
 use std::cell::OnceCell;
-use std::collections::HashMap;
+
 use std::rc::Rc;
 
-use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
-use serde_saphyr::Spanned;
 
 use super::manifest;
+use super::outline::{Outline, SchemaFile};
 use super::pinpoint::Location;
 use super::position::{Lines, Position};
 use crate::cli::error::CliError;
-use crate::schema::json_text::{self, Json};
 
 const GROUP: &str = "schemaregistrar.dev";
 
@@ -46,19 +44,6 @@ struct Origin {
     lines_before: usize,
     /// Built only if something is reported.
     outline: OnceCell<Outline>,
-}
-
-pub struct SchemaFile {
-    pub name: String,
-    pub text: Rc<str>,
-    pub original: Option<Original>,
-}
-
-/// The text of a file that was converted to JSON.
-#[derive(Clone)]
-pub enum Original {
-    Yaml(Rc<str>),
-    Idl(Rc<str>),
 }
 
 /// Parses each document separately, so that the parser's limits apply per document and not per stream.
@@ -97,9 +82,11 @@ pub fn values(text: &str) -> Result<Vec<Value>, String> {
         within_limits(measure_json(text))?;
     }
     let parsed = serde_json::from_str(text).map(|it| vec![it]).or_else(|_| serde_saphyr::from_multiple(text));
-    parsed.map_err(|error| {
-        format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
-    })
+    parsed.map_err(|error| invalid_yaml(&error))
+}
+
+pub fn invalid_yaml(error: &serde_saphyr::Error) -> String {
+    format!("invalid YAML: {}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
 }
 
 fn within_limits((containers, values): (usize, usize)) -> Result<(), String> {
@@ -135,6 +122,16 @@ impl Document {
     pub fn generated(value: Value, file: SchemaFile) -> Document {
         let origin = Origin { file: file.name.clone(), outline: Outline::default().into(), ..Origin::default() };
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: Some(Rc::new(file)) }
+    }
+
+    /// The same resource with other content. Positions in a plain file then count in the new text.
+    pub fn with_value(&self, value: Value) -> Document {
+        let text = || value["spec"]["schema"].as_str().unwrap_or_default().into();
+        let schema_file = self
+            .schema_file
+            .as_ref()
+            .map(|it| Rc::new(SchemaFile { name: it.name.clone(), text: text(), original: it.original.clone() }));
+        Document { value, origin: self.origin.clone(), prefix: self.prefix.clone(), schema_file }
     }
 
     /// The same Schema with the text of a file instead of `schemaFrom`.
@@ -190,105 +187,5 @@ impl Document {
             file: self.origin.file.clone(),
             position: Position { line: self.origin.lines_before + line, column },
         }
-    }
-}
-
-impl SchemaFile {
-    fn position(&self, offset: usize) -> Position {
-        let Some((original, json)) = self.original.as_ref().zip(Json::read(&self.text).ok()) else {
-            return Lines::of(&self.text).position(offset);
-        };
-        let (mut steps, mut node) = (Vec::new(), &json);
-        while let Some((step, inner)) = child_at(node, offset) {
-            steps.push((step, inner));
-            node = inner;
-        }
-        match original {
-            Original::Yaml(text) => {
-                serde_saphyr::from_str::<Outline>(text).unwrap_or_default().position(steps.iter().map(|it| &*it.0))
-            }
-            Original::Idl(text) => {
-                let nodes = [&json].into_iter().chain(steps.iter().map(|it| it.1));
-                Lines::of(text).position(super::idl::offset(text, nodes))
-            }
-        }
-    }
-}
-
-/// The member or item that contains a byte, with its key or index.
-fn child_at<'a, 't>(json: &'a Json<'t>, offset: usize) -> Option<(String, &'a Json<'t>)> {
-    let contains = |it: &Json| it.span().contains(&offset);
-    match &json.value {
-        json_text::Value::Object(members) => members
-            .iter()
-            .find(|it| offset < it.json.span().end && offset > json.span().start)
-            .map(|it| (it.key.to_string(), &it.json)),
-        json_text::Value::List(items) => {
-            items.iter().enumerate().find(|it| contains(it.1)).map(|(at, it)| (at.to_string(), it))
-        }
-        _ => None,
-    }
-}
-
-impl Outline {
-    /// The position of the last step that exists.
-    fn position<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
-        let (mut outline, mut position) = (self, Position { line: 1, column: 1 });
-        for step in steps {
-            let Some((at, inner)) = outline.0.get(step) else { break };
-            (position, outline) =
-                (Position { line: (at.line() as usize).max(1), column: (at.column() as usize).max(1) }, inner);
-        }
-        position
-    }
-}
-
-/// The positions of a YAML node's keys or items.
-#[derive(Default)]
-struct Outline(HashMap<String, (serde_saphyr::Location, Outline)>);
-
-impl<'de> Deserialize<'de> for Outline {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Outline::default())
-    }
-}
-
-macro_rules! accept_scalars {
-    ($($visit:ident($($scalar:ty)?)),*) => {$(
-        fn $visit<E>(self $(, _: $scalar)?) -> Result<Outline, E> {
-            Ok(self)
-        }
-    )*};
-}
-
-impl<'de> Visitor<'de> for Outline {
-    type Value = Outline;
-
-    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("any value")
-    }
-
-    accept_scalars!(
-        visit_unit(),
-        visit_none(),
-        visit_bool(bool),
-        visit_i64(i64),
-        visit_u64(u64),
-        visit_f64(f64),
-        visit_str(&str)
-    );
-
-    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Outline, A::Error> {
-        while let Some((key, value)) = map.next_entry::<Spanned<String>, Outline>()? {
-            self.0.insert(key.value, (key.referenced, value));
-        }
-        Ok(self)
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<Outline, A::Error> {
-        while let Some(item) = items.next_element::<Spanned<Outline>>()? {
-            self.0.insert(self.0.len().to_string(), (item.referenced, item.value));
-        }
-        Ok(self)
     }
 }

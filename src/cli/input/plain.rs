@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-use super::document::Original;
 use super::json_links::Links;
+use super::outline::Original;
 use crate::api::SchemaType;
 use crate::reconcile::common::naming::record_name;
 use crate::schema::json_text::Json;

@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, HashSet};
 use std::rc::Rc;
 
-use super::catalog::{Catalog, Resource, Role};
+use super::catalog::Catalog;
+use super::resource::{Resource, Role};
 
 pub struct Set {
     /// Its own resources, and those of other sets that they may need.

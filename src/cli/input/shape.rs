@@ -16,7 +16,7 @@ pub fn schema_type(json: &Json) -> Option<SchemaType> {
     if is_avro(json) {
         Some(SchemaType::Avro)
     } else {
-        (is_declared(json) || has_only_keywords(json)).then_some(SchemaType::Json)
+        (is_declared(json) || has_keywords(json)).then_some(SchemaType::Json)
     }
 }
 
@@ -25,21 +25,20 @@ fn is_avro(json: &Json) -> bool {
         matches!(it.get_text("type"), Some("record" | "enum" | "fixed"))
             && ["fields", "symbols", "size", "namespace"].iter().any(|key| it.get(key).is_some())
     };
-    let is_full_name = |name: &str| {
-        name.rsplit_once('.').is_some_and(|it| it.1.starts_with(char::is_uppercase))
-            && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '_'))
-    };
+    let is_word = |name: &str| name.chars().all(|c| c.is_alphanumeric() || matches!(c, '.' | '_'));
+    let is_full_name = |name: &str| name.rsplit_once('.').is_some_and(|it| it.1.starts_with(char::is_uppercase));
     let is_name = |it: &Json| it.as_text().is_some_and(|name| AVRO_PRIMITIVES.contains(&name) || is_full_name(name));
     match json.as_list() {
-        Some(branches) => branches.iter().any(is_definition) || (!branches.is_empty() && branches.iter().all(is_name)),
+        Some(branches) => {
+            branches.iter().any(is_definition)
+                || (branches.iter().any(is_name) && branches.iter().all(|it| it.as_text().is_some_and(is_word)))
+        }
         None => is_definition(json),
     }
 }
 
 /// Whether it names a JSON Schema draft, or uses keywords in a way that data hardly does.
 pub fn is_declared(json: &Json) -> bool {
-    let is_other = ["apiVersion", "openapi", "swagger", "asyncapi"].iter().any(|key| json.get_text(key).is_some())
-        || (json.get_text("subject").is_some() && json.get_text("schema").or(json.get_text("definition")).is_some());
     let members = ["properties", "definitions", "$defs", "patternProperties"].iter().filter_map(|key| json.get(key));
     let members: Vec<_> = members.flat_map(|it| it.by_key().into_values()).collect();
     // An Elasticsearch mapping has properties with types too, such as `keyword`.
@@ -48,9 +47,8 @@ pub fn is_declared(json: &Json) -> bool {
     let has_branches =
         ["allOf", "anyOf", "oneOf"].iter().filter_map(|key| json.get(key)?.as_list()).flatten().any(is_subschema);
     let draft = json.get_text("$schema");
-    // Any other `$schema` marks a document that follows a schema, unless it is a vendor's own draft.
-    draft.is_some_and(|it| it.contains("//json-schema.org/"))
-        || (!is_other && (has_members || has_branches) && (draft.is_none() || has_type(json)))
+
+    draft.is_some_and(|it| it.contains("//json-schema.org/")) || (!is_other(json) && (has_members || has_branches))
 }
 
 fn is_subschema(json: &Json) -> bool {
@@ -70,16 +68,29 @@ fn has_type(json: &Json) -> bool {
     json.get("type").is_some_and(|it| is_type(it) || it.as_list().is_some_and(|all| all.iter().any(is_type)))
 }
 
-/// Beside a valid `type`, vendors' keywords are allowed too.
-fn has_only_keywords(json: &Json) -> bool {
+/// Vendors' keywords may stand beside a keyword that decides what the schema accepts.
+fn has_keywords(json: &Json) -> bool {
     let Value::Object(members) = &json.value else { return false };
     let known = members.iter().filter(|it| is_keyword(&it.key)).count();
-    let is_foreign = json.get("$schema").is_some() || json.get("items").and_then(Json::as_list).is_some();
-    if json.get("type").is_some() {
-        has_type(json) && known * 2 >= members.len()
-    } else {
-        known == members.len() && !is_foreign
+    let is_data = json.get("$schema").is_some() || json.get("items").and_then(Json::as_list).is_some();
+    match json.get("type") {
+        Some(kind) => {
+            !is_other(json)
+                && (kind.as_text().is_some_and(|it| JSON_TYPES.contains(&it))
+                    || (has_type(json) && known * 2 >= members.len()))
+        }
+        None => {
+            json.get_text("$ref").is_some()
+                || json.get("enum").and_then(Json::as_list).is_some()
+                || (known == members.len() && !is_data)
+        }
     }
+}
+
+/// A Kubernetes object, an API description, or a registry's answer.
+fn is_other(json: &Json) -> bool {
+    ["apiVersion", "openapi", "swagger", "asyncapi"].iter().any(|key| json.get_text(key).is_some())
+        || (json.get_text("subject").is_some() && json.get_text("schema").or(json.get_text("definition")).is_some())
 }
 
 /// The type of a text that is not valid JSON, if it was meant as a schema.
@@ -109,6 +120,13 @@ mod tests {
     #[case::only_definitions(r#"{"definitions": {"a": {"type": "string"}}, "version": 1}"#, Some(SchemaType::Json))]
     #[case::misspelt_type(r#"{"type": "strng"}"#, Some(SchemaType::Json))]
     #[case::vendor_keyword(r#"{"type": "string", "javaType": "X"}"#, Some(SchemaType::Json))]
+    #[case::many_vendor_keywords(
+        r#"{"type": "string", "connect.name": "a", "connect.version": 1}"#,
+        Some(SchemaType::Json)
+    )]
+    #[case::reference(r#"{"$ref": "a.json", "javaType": "X"}"#, Some(SchemaType::Json))]
+    #[case::enumeration(r#"{"enum": ["A"], "javaEnumNames": ["a"]}"#, Some(SchemaType::Json))]
+    #[case::union_with_a_short_name(r#"["null", "Order"]"#, Some(SchemaType::Avro))]
     #[case::accepts_everything("{}", Some(SchemaType::Json))]
     #[case::record(r#"{"type": "record", "name": "A", "fields": []}"#, Some(SchemaType::Avro))]
     #[case::union(r#"["null", "shop.Order"]"#, Some(SchemaType::Avro))]

@@ -5,12 +5,13 @@ use std::path::Path;
 
 use super::preflight::Checked;
 use super::revision::Revision;
+use crate::api::Reason;
 use crate::cli::codes;
-use crate::cli::input::catalog::Role;
 use crate::cli::input::inventory::{File, Inventory, State};
 use crate::cli::input::paths;
 use crate::cli::input::pinpoint::Location;
 use crate::cli::input::project::Project;
+use crate::cli::input::resource::Role;
 use crate::cli::report::model::{Action, Diagnostic, FileEntry, Severity, Status};
 
 /// `before` has the files without the change. `skipped` has the files that gave no resource a verdict, with the reason.
@@ -19,7 +20,7 @@ pub fn files(
     before: Option<&Inventory>,
     checked: &Checked,
     removed: &Checked,
-    skipped: &HashMap<&Path, String>,
+    skipped: &HashMap<std::path::PathBuf, String>,
 ) -> Vec<FileEntry> {
     let mut actions: HashMap<&Path, Vec<Action>> = HashMap::new();
     for (resource, entry) in checked.iter().chain(removed) {
@@ -50,7 +51,7 @@ pub fn files(
             }
             State::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
             State::Excluded => entry.reason = Some("excluded in registrar.yaml".to_owned()),
-            State::Skipped(why) => entry.reason = Some(why.clone()),
+            State::Skipped(why) | State::Invalid { why, .. } => entry.reason = Some(why.clone()),
             State::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
             State::Failed => entry.reason = Some("cannot be read".to_owned()),
         }
@@ -59,7 +60,12 @@ pub fn files(
             State::Unrelated(_) | State::Omitted(_) if were_plain.contains(&**path) => {
                 (Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
             }
-            State::Skipped(_) if is_changed => {
+            State::Invalid { is_declared, .. }
+                if were_plain.contains(&**path) || (is_declared && (is_changed || before.is_none())) =>
+            {
+                (Severity::Error, Reason::InvalidSchema.as_str(), "this file cannot be read")
+            }
+            State::Skipped(_) | State::Invalid { .. } if is_changed => {
                 (Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
             }
             State::Excluded if is_changed && was_used => {

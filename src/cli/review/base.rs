@@ -1,20 +1,21 @@
 //! Opens what the working tree is compared with, and finds the earlier versions of each Schema in it.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use super::checkout::{self, Index};
 use super::lineage::{self, Depth, Loader, Trail, Version};
 use super::revision::{Pair, Placed, Relatives, Revision};
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::Role;
-use crate::cli::input::document::{self, GROUP_STEM};
+use crate::cli::input::classify::OTHER_KINDS;
 use crate::cli::input::inventory::{Inventory, State};
 use crate::cli::input::paths;
-use crate::cli::input::source::{is_standard_input, read_text};
-use crate::cli::input::tree::commit::{Commit, SUBMODULE_MODE};
+use crate::cli::input::resource::Role;
+use crate::cli::input::source::{is_standard_input, shown};
+use crate::cli::input::tree::commit::Commit;
 use crate::cli::input::tree::disk::Disk;
 use crate::cli::input::tree::git;
-use crate::cli::input::tree::{MAX_MIB, Omission, Tree};
+use crate::cli::input::tree::{Omission, Tree};
 
 pub struct Base {
     /// Its name in messages.
@@ -34,12 +35,6 @@ enum Origin {
     Git(Commit, Option<String>, Index),
 }
 
-/// The paths in git's index.
-struct Index {
-    files: HashSet<PathBuf>,
-    submodules: Vec<(PathBuf, String)>,
-}
-
 /// What the base knows about a Schema.
 #[derive(Default)]
 pub struct Past {
@@ -57,8 +52,8 @@ pub struct Past {
 
 impl Base {
     pub fn directory(named: &Path, head: &Inventory, mut loader: Loader, allows_empty: bool) -> Result<Base, CliError> {
-        let copy = paths::absolute(named);
-        if !copy.exists() {
+        let copy = if is_standard_input(named) { named.to_owned() } else { paths::absolute(named) };
+        if !copy.exists() && !is_standard_input(named) {
             return Err(CliError::file(named, "no such file or directory"));
         } else if !copy.is_dir() && head.resources.iter().all(|it| it.is_loose()) {
             return Err(CliError::Usage(
@@ -72,19 +67,13 @@ impl Base {
             if original.is_some() { loader.scope.paths.iter().map(inside).collect() } else { vec![copy.clone()] };
         let mut tip = loader.load(&tree)?;
         tip.inventory = tip.inventory.complete()?;
-        if tip.inventory.resources.is_empty() && !allows_empty && is_empty(&copy)? {
+        if tip.inventory.resources.is_empty() && !allows_empty && is_empty(&copy, &tip.inventory)? {
             return Err(CliError::file(
                 named,
                 "the base is empty, so every Schema would pass as new; check how it was made, or add --allow-empty-base",
             ));
         }
-        Ok(Base {
-            label: named.display().to_string(),
-            tip,
-            fork: None,
-            loader,
-            origin: Origin::Directory(tree, original),
-        })
+        Ok(Base { label: shown(named), tip, fork: None, loader, origin: Origin::Directory(tree, original) })
     }
 
     pub fn git(revision: &str, head: &mut Inventory, mut loader: Loader) -> Result<Base, CliError> {
@@ -139,8 +128,9 @@ impl Base {
     fn past(&self, placed: &Placed, Relatives { mut predecessors, mut others }: Relatives) -> Past {
         // A rendered file stands for its source, which stays where it is.
         if predecessors.is_empty() && self.is_uncommitted(placed) {
-            predecessors = std::mem::take(&mut others);
+            predecessors = paths::best(std::mem::take(&mut others), |it| it.has_same_registry(placed));
         }
+        others.retain(|it| it.has_same_registry(placed) || it.resource.is_loose() || placed.resource.is_loose());
         let versions = |all: &[Placed], is_named: bool| -> Vec<_> {
             let label = |it: &Placed| {
                 if is_named { format!("{} of {}", it.resource.document.file(), self.label) } else { self.label.clone() }
@@ -154,10 +144,10 @@ impl Base {
 
     fn is_uncommitted(&self, placed: &Placed) -> bool {
         let Origin::Git(commit, _, index) = &self.origin else { return false };
-        let is_tracked = |path: PathBuf| path.ancestors().any(|it| index.files.contains(it));
+
         placed.resource.source.role == Role::Manifest
             && commit.file(placed.path()).is_none()
-            && !commit.enter(placed.path()).is_some_and(is_tracked)
+            && !commit.enter(placed.path()).is_some_and(|it| index.tracks(&it))
     }
 
     /// Adds versions from git history: all of them where `is_transitive`, and the last one of a Schema that the base lacks.
@@ -202,18 +192,18 @@ impl Base {
 
     /// Marks the Schemas that only look new.
     pub fn add_doubts(&self, head: &Revision, pasts: &mut [Past], allows_empty: bool) {
-        let has_templates = std::cell::LazyCell::new(|| self.has_templates());
-        let mut ignored = std::collections::HashMap::new();
+        let Origin::Git(commit, Some(hash), _) = &self.origin else { return };
+        let (has_templates, mut ignored) =
+            (std::cell::LazyCell::new(|| checkout::has_templates(commit, hash)), HashMap::new());
         for (placed, past) in head.schemas.iter().zip(pasts).filter(|it| it.1.versions.is_empty()) {
             let omitted = placed.path().ancestors().find_map(|it| match self.tip.inventory.state(it)? {
                 State::Omitted(why @ (Omission::Outside | Omission::Submodule)) => Some((paths::display(it), *why)),
                 _ => None,
             });
-            let mut is_ignored = || {
-                *ignored.entry(placed.path()).or_insert_with(|| {
-                    git::run(paths::parent(placed.path()), &["check-ignore", "--", paths::file_name(placed.path())])
-                        .is_ok()
-                })
+            let mut is_rendered = || {
+                !past.predecessors.is_empty()
+                    || *has_templates
+                    || *ignored.entry(placed.path()).or_insert_with(|| checkout::is_ignored(placed.path()))
             };
             past.doubt = match omitted {
                 Some((path, Omission::Submodule)) => Some(format!(
@@ -224,77 +214,18 @@ impl Base {
                     "{path:?} leads outside the repository, so {} does not have it; use --against or --registry",
                     self.label
                 )),
-                None if !allows_empty && self.is_uncommitted(placed) && (*has_templates || is_ignored()) => {
-                    Some(format!(
-                        "this file is not in git, so {} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add",
-                        self.label
-                    ))
-                }
+                None if !allows_empty && self.is_uncommitted(placed) && is_rendered() => Some(format!(
+                    "this file is not in git, so {} has no version of it; if it is rendered, render the base too and use --against; if it is new, run git add",
+                    self.label
+                )),
                 None => None,
             };
         }
-    }
-
-    /// Whether the base has sources of resources that only another tool can read.
-    fn has_templates(&self) -> bool {
-        let Origin::Git(commit, Some(hash), _) = &self.origin else { return false };
-        let found = git::run(
-            &commit.top,
-            &["grep", "-z", "-l", "-I", "-e", GROUP_STEM, "-e", "^namePrefix:", "-e", "^nameSuffix:", hash],
-        );
-        let is_template = |path: PathBuf| {
-            let text = commit.text(&path, MAX_MIB).and_then(Result::ok).unwrap_or_default();
-            let is_resource = document::parse("", &text).is_ok_and(|all| all.iter().any(|it| it.is_ours()))
-                && !text.contains("{{")
-                && !text.contains("${");
-            !text.contains(GROUP_STEM)
-                || (text.contains("Schema") && !is_resource && path.extension().is_none_or(|it| it != "md"))
-        };
-        found
-            .iter()
-            .flat_map(|it| it.split('\0'))
-            .filter_map(|it| Some(commit.top.join(it.split_once(':')?.1)))
-            .any(is_template)
     }
 }
 
 pub const SHALLOW: &str =
     "this shallow clone lacks the earlier versions; run git fetch --unshallow, or check out with depth 0";
-
-impl Index {
-    fn read(top: &Path) -> Result<Index, CliError> {
-        let mut index = Index { files: HashSet::new(), submodules: Vec::new() };
-        for (entry, name) in
-            git::run(top, &["ls-files", "--stage", "-z"])?.split('\0').filter_map(|it| it.split_once('\t'))
-        {
-            index.files.insert(top.join(name));
-            if let [SUBMODULE_MODE, id, _] = entry.split(' ').collect::<Vec<_>>()[..] {
-                index.submodules.push((top.join(name), id.to_owned()));
-            }
-        }
-        Ok(index)
-    }
-
-    /// A submodule that is not checked out is an empty directory. That is only harmless while its commit stays the same.
-    fn report_missing_submodules(
-        &self,
-        base: &Commit,
-        named: &[PathBuf],
-        head: &mut Inventory,
-    ) -> Result<(), CliError> {
-        let projects = head.projects.clone();
-        let roots: Vec<_> = named.iter().chain(projects.active.iter().flat_map(|it| &it.include)).collect();
-        for (path, id) in self.submodules.iter().filter(|it| !it.0.join(".git").exists()) {
-            let Some(root) = roots.iter().find(|it| paths::overlap(path, it)) else { continue };
-            if base.submodules.get(path) != Some(id) && !projects.nearest(path).excludes(path, root) {
-                let why = "this submodule changed, but is not checked out; run git submodule update --init, or list it under exclude in registrar.yaml";
-                return Err(CliError::file(paths::display(path), why));
-            }
-            head.omit(path, Omission::Submodule);
-        }
-        Ok(())
-    }
-}
 
 /// The directory of the working tree that `copy` is a copy of: the one that has the most files in common with it.
 fn original_of(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathBuf> {
@@ -312,10 +243,9 @@ fn original_of(copy: &Path, head: &Inventory, named: &[PathBuf]) -> Option<PathB
 }
 
 /// Whether a base holds nothing at all, as after a failed render. One that only lacks Schemas is not empty.
-fn is_empty(base: &Path) -> Result<bool, CliError> {
+fn is_empty(base: &Path, inventory: &Inventory) -> Result<bool, CliError> {
     if base.is_dir() {
         return Ok(Disk::default().list(base)?.keys().all(|it| it.metadata().is_ok_and(|it| it.len() == 0)));
     }
-    let documents = base.is_file().then(|| document::parse("", &read_text(base, MAX_MIB).ok()?).ok()).flatten();
-    Ok(documents.is_none_or(|all| all.iter().all(|it| it.text("/kind").is_empty())))
+    Ok(inventory.state(base) != Some(&State::Unrelated(OTHER_KINDS.into())))
 }

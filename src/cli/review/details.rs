@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use crate::api::{AdviceStatus, Level, Reason, SchemaType};
 use crate::cli::counterexample::{Party, Searches};
-use crate::cli::input::catalog::{Catalog, Resource};
+use crate::cli::input::catalog::Catalog;
 use crate::cli::input::pinpoint::{self, Location};
+use crate::cli::input::resource::Resource;
 use crate::cli::report::model::{Action, Diagnostic, Entry, Severity};
 use crate::compat::advice::Code;
 use crate::compat::assess::Versions;

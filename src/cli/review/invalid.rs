@@ -95,6 +95,10 @@ fn missing_document(snapshot: &Snapshot) -> Option<Invalid> {
     let is_foreign =
         link.is_none_or(|it| uri::is_absolute(&it.document)) && links.id.as_deref().and_then(host) != host(name);
     let is_plain = snapshot.resource.source.plain.is_some();
+    let own_name = snapshot.resource.source.path.file_name().and_then(|it| it.to_str());
+    let is_own = link.is_some_and(|it| {
+        [own_name, links.id.as_deref(), Some("")].contains(&Some(it.document.trim_start_matches("./")))
+    });
     let is_remote = is_url && (is_foreign || !is_plain);
     let written = link.map_or_else(|| format!("{name:?} in a referenced schema"), |it| format!("{:?}", it.document));
     let remedy = if is_plain { "add the file that it means" } else { "add it to spec.references" };
@@ -102,6 +106,9 @@ fn missing_document(snapshot: &Snapshot) -> Option<Invalid> {
         true => format!(
             "$ref {written} is not among the input, so the registry would fetch it and changes cannot be checked offline; {remedy}"
         ),
+        false if is_own => {
+            format!("$ref {written} means this file, which the registry does not resolve; write only the part from #")
+        }
         false if is_plain => format!("$ref {written} matches no file or $id; correct it, or {remedy}"),
         false => format!("$ref {written} matches no reference; correct it, or {remedy}"),
     };

@@ -13,7 +13,8 @@ use crate::api::Reason;
 use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::{Catalog, Resource, Role};
+use crate::cli::input::catalog::Catalog;
+use crate::cli::input::resource::{Resource, Role};
 use crate::cli::input::sets::Set;
 use crate::cli::input::validate::Validator;
 use crate::cli::output::progress;
@@ -61,9 +62,19 @@ impl<'a> Judge<'a> {
     pub async fn live(&mut self, remote: &Remote) -> Result<(Checked, Vec<String>), CliError> {
         let (mut all, mut notes) = (Checked::new(), Vec::new());
         for set in self.head.sets.iter().filter(|it| it.own.iter().any(|it| it.is_reported())) {
-            // Nothing deploys these files, so the base says more about them than the registry.
+            // Nothing deploys these files, so the base says what has changed, and the registry only adds its rejections.
             if self.base.is_some() && set.own.iter().all(|it| it.source.role == Role::Incidental) {
-                all.extend(self.offline_set(set));
+                let mut checked = self.offline_set(set);
+                if checked.iter().any(|it| matches!(it.1.action, Action::Create | Action::Update)) {
+                    let mut asked = self.preflight(set, &set.catalog.resources);
+                    live::review(&set.catalog, &mut asked, None, remote).await?;
+                    let answers = checked
+                        .iter_mut()
+                        .zip(asked)
+                        .filter(|(own, asked)| asked.1.is_incompatible && own.1.action != Action::Unchanged);
+                    answers.for_each(|(own, asked)| *own = asked);
+                }
+                all.extend(checked);
                 continue;
             }
             let mut checked = self.preflight(set, &set.catalog.resources);

@@ -14,7 +14,8 @@ use crate::api::{
 use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::{Catalog, Object, Resource, Role};
+use crate::cli::input::catalog::Catalog;
+use crate::cli::input::resource::{Object, Resource, Role};
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::conditions::Verdict;

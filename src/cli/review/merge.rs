@@ -1,10 +1,13 @@
-//! The resources as they will be after a branch is merged into a base that has moved on. No IO.
+//! The resources as they will be after a branch is merged into a base that has moved on.
 
 use std::collections::{BTreeSet, HashMap};
 use std::rc::Rc;
 
-use crate::cli::input::catalog::{Resource, Role};
+use serde_json::Value;
+
 use crate::cli::input::paths;
+use crate::cli::input::resource::{Resource, Role};
+use crate::cli::input::tree::git;
 use crate::reconcile::common::object::ObjectKey;
 
 /// Finds the same resource in another revision.
@@ -34,7 +37,7 @@ impl<'a> Counterparts<'a> {
     }
 }
 
-/// Takes from `tip` what `head` has not changed since `fork`, field by field.
+/// Takes from `tip` what `head` has not changed since `fork`, field by field and line by line. In a conflict `head` wins.
 pub fn merge(head: &[Rc<Resource>], fork: &[Rc<Resource>], tip: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
     let [in_head, in_fork, in_tip] = [head, fork, tip].map(Counterparts::new);
     let merged = |ours: &Rc<Resource>| {
@@ -52,19 +55,26 @@ pub fn merge(head: &[Rc<Resource>], fork: &[Rc<Resource>], tip: &[Rc<Resource>])
 }
 
 fn merge_fields(ours: &Resource, original: &Resource, theirs: &Resource) -> Rc<Resource> {
-    let mut document = ours.document.clone();
+    let mut value = ours.document.value.clone();
     for section in ["spec", "data"] {
         let [before, after] = [original, theirs].map(|it| &it.document.value[section]);
         let keys: BTreeSet<_> =
             [before, after].into_iter().filter_map(|it| it.as_object()).flat_map(|it| it.keys()).collect();
-        let Some(fields) = document.value.get_mut(section).filter(|it| it.is_object()) else { continue };
-        // The text and its references only make sense together.
-        let is_text_edited = fields["schema"] != before["schema"];
-        for key in keys.into_iter().filter(|it| *it != "references" || !is_text_edited) {
-            if fields[key] == before[key] {
-                fields[key] = after[key].clone();
-            }
+        let Some(fields) = value.get_mut(section).filter(|it| it.is_object()) else { continue };
+        for key in keys.into_iter().filter(|it| before[it] != after[it]) {
+            fields[key] = match (&fields[key], &before[key], &after[key]) {
+                (own, old, new) if own == old => new.clone(),
+                (Value::String(own), Value::String(old), Value::String(new)) => {
+                    git::merge_text([own, old, new]).unwrap_or_else(|| own.clone()).into()
+                }
+                (Value::Array(own), _, Value::Array(new)) if key == "references" => own
+                    .iter()
+                    .chain(new.iter().filter(|it| own.iter().all(|known| known["name"] != it["name"])))
+                    .cloned()
+                    .collect(),
+                (own, ..) => own.clone(),
+            };
         }
     }
-    Resource::new(document, ours.source.clone())
+    Resource::new(ours.document.with_value(value), ours.source.clone())
 }

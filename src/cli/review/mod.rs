@@ -2,6 +2,7 @@
 
 pub mod accounts;
 pub mod base;
+mod checkout;
 pub mod details;
 mod invalid;
 pub mod judge;
@@ -13,10 +14,10 @@ mod offer;
 pub mod offline;
 mod preflight;
 pub mod revision;
+mod undeclared;
 mod warnings;
 
-use std::collections::{HashMap, HashSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use self::base::{Base, Past};
 use self::judge::Judge;
@@ -26,19 +27,18 @@ use self::preflight::Checked;
 use self::revision::Revision;
 use super::connect::{RegistryFlags, block_on};
 use super::error::CliError;
-use super::input::catalog::{Resource, Role};
 use super::input::inventory::reader::Reader;
 use super::input::inventory::{Inventory, State};
 use super::input::paths;
 use super::input::projects::Scope;
+use super::input::resource::Resource;
 use super::input::source::shown;
 use super::input::tree::disk::Disk;
-use super::report::model::{Action, Entry, Report, Severity};
+use super::report::model::{Action, Entry, Report};
 use super::report::render::{Format, render};
 use super::{codes, output, values};
 use crate::api::Level;
-use crate::compat::model::profile::{CONFLUENT_8_3, Profile};
-use crate::schema::Reading;
+use crate::compat::model::profile::Profile;
 
 #[derive(clap::Args, Debug)]
 pub struct ReviewArguments {
@@ -100,7 +100,8 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
         true => block_on(async { judge.live(&arguments.connection.connect().await?).await })?,
         false => (judge.offline(), Vec::new()),
     };
-    let skipped = drop_undeclared(&head, &judge, &mut checked, is_live);
+    let before = base.as_ref().map(Base::before);
+    let skipped = undeclared::drop(&head, before, &judge, &mut checked, is_plan);
     let (removed, renamed) = base.as_ref().map(|it| warnings::removed(&it.tip, &head, &pasts)).unwrap_or_default();
     notes.extend(more.into_iter().chain(renamed));
     if !is_live {
@@ -109,7 +110,7 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
         );
     }
 
-    let files = accounts::files(&head, base.as_ref().map(Base::before), &checked, &removed, &skipped);
+    let files = accounts::files(&head, before, &checked, &removed, &skipped);
     let entries =
         |all: Checked| all.into_iter().map(|(resource, entry)| without_acknowledged(&head, &resource, entry)).collect();
     let (fail_on, is_verbose) = (arguments.fail_on.clone(), arguments.verbose);
@@ -126,7 +127,11 @@ impl ReviewArguments {
         if !head.resources.iter().any(|it| it.is_reported()) {
             let names: Vec<_> = self.paths.iter().map(|it| shown(it)).collect();
             let skipped = head.files.values().find_map(|it| {
-                if let State::Skipped(why) = &it.state { Some(format!("; skipped {}: {why}", it.name)) } else { None }
+                if let State::Skipped(why) | State::Invalid { why, .. } = &it.state {
+                    Some(format!("; skipped {}: {why}", it.name))
+                } else {
+                    None
+                }
             });
             return Err(CliError::file(
                 names.join(", "),
@@ -182,59 +187,6 @@ fn assumption(base: Option<&Base>, checked: &Checked) -> Option<&'static str> {
         }
         Some(_) => None,
     }
-}
-
-/// Removes the entries that say nothing about what is deployed. Returns the reason for each file that lost one.
-///
-/// A plain file that merely lies beside resources may be anything, such as a gRPC definition with foreign imports.
-fn drop_undeclared<'a>(
-    head: &'a Revision,
-    judge: &Judge<'_>,
-    checked: &mut Checked,
-    is_live: bool,
-) -> HashMap<&'a Path, String> {
-    let is_compared = |resource| judge.past(resource).is_some_and(|it| !it.versions.is_empty());
-    let text = |it: &'a revision::Placed| Some((it.resource.schema()?.spec.schema.trim(), &it.resource));
-    let declared: HashSet<_> = head
-        .schemas
-        .iter()
-        .filter_map(text)
-        .filter(|it| it.1.source.role != Role::Incidental && is_compared(it.1))
-        .map(|it| it.0)
-        .collect();
-    let mut skipped = HashMap::new();
-    checked.retain_mut(|(resource, entry)| {
-        let path = head.inventory.files.get_key_value(&resource.source.path).map(|it| &**it.0);
-        let is_quiet = matches!(entry.action, Action::Unchanged | Action::Valid) && entry.findings.is_empty();
-        match resource.source.role {
-            // The latter comes from a base that has moved on.
-            _ if is_quiet
-                && (resource.source.role == Role::Generated
-                    && head.of_subject(entry.subject.as_deref().unwrap_or_default()).count() > 1
-                    || path.is_none()) =>
-            {
-                return false;
-            }
-            Role::Incidental if !resource.schema().is_some_and(|it| declared.contains(it.spec.schema.trim())) => {}
-            Role::Incidental => return false,
-            _ => return true,
-        }
-        let is_valid = |it: &lineage::Version| it.snapshot.parse(Reading::New, &CONFLUENT_8_3).is_ok();
-        let was_valid = || judge.past(resource).and_then(|it| it.versions.last()).is_some_and(is_valid);
-        match entry.action {
-            Action::Rejected | Action::Unknown if !entry.is_incompatible && !was_valid() => {
-                let first = entry.findings.iter().find(|it| it.severity == Severity::Error);
-                skipped.extend(path.zip(first.map(|it| format!("no resource declares it, and {}", it.text()))));
-                return false;
-            }
-            Action::Create | Action::Update if is_live => {
-                (entry.action, entry.summary) = (Action::Valid, String::new())
-            }
-            _ => {}
-        }
-        true
-    });
-    skipped
 }
 
 /// Applies `acknowledge` of the project file to the warnings that the operator does not know.

@@ -1,8 +1,9 @@
 //! The override that permits a rejected change. No IO.
 
 use crate::api::Override;
-use crate::cli::input::catalog::{Resource, Role, Snapshot};
+use crate::cli::input::catalog::Snapshot;
 use crate::cli::input::paths;
+use crate::cli::input::resource::{Resource, Role};
 use crate::cli::report::model::Offer;
 use crate::compat::assess::Versions;
 use crate::reconcile::history::references::{Named, borrowed};

@@ -65,8 +65,7 @@ impl<'a> Case<'a> {
     }
 
     pub fn is_unchanged(&self) -> bool {
-        let rivals = self.past.into_iter().flat_map(|it| &it.rivals);
-        self.versions().last().into_iter().chain(rivals).any(|it| !is_new_version(&it.snapshot, &self.snapshot))
+        self.versions().last().is_some_and(|it| !is_new_version(&it.snapshot, &self.snapshot))
     }
 
     /// Whether its level, or the one that it had, compares the change with all versions.

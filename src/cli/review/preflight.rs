@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use crate::api::Reason;
 use crate::cli::codes;
-use crate::cli::input::catalog::{Catalog, Object, Resource, Role};
+use crate::cli::input::catalog::Catalog;
 use crate::cli::input::plain::Plain;
+use crate::cli::input::resource::{Object, Resource, Role};
 use crate::cli::input::validate::Validator;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::naming::context_of;

@@ -6,9 +6,11 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::api::{Follow, Level};
-use crate::cli::input::catalog::{Catalog, Resource, Role, Snapshot};
-use crate::cli::input::inventory::Inventory;
+use crate::cli::input::catalog::{Catalog, Snapshot};
+use crate::cli::input::inventory::{Inventory, State};
 use crate::cli::input::plain::Plain;
+use crate::cli::input::project::names_a_subject;
+use crate::cli::input::resource::{Resource, Role};
 use crate::cli::input::sets::{self, Set};
 use crate::cli::input::tree::{MAX_MIB, Tree};
 use crate::cli::input::{document, paths};
@@ -39,7 +41,7 @@ pub struct Placed {
 /// The Schemas of an earlier revision that a Schema relates to.
 #[derive(Default)]
 pub struct Relatives {
-    /// Those that it continues. Several, if that revision does not tell them apart.
+    /// Those that it continues. Several if that revision does not tell them apart, the most similar path first.
     pub predecessors: Vec<Placed>,
     /// Those with the same subject that still exist beside it.
     pub others: Vec<Placed>,
@@ -69,7 +71,7 @@ impl Placed {
         self.resource.source.plain.as_deref()
     }
 
-    fn has_same_registry(&self, other: &Placed) -> bool {
+    pub fn has_same_registry(&self, other: &Placed) -> bool {
         self.resource.registry() == other.resource.registry()
     }
 }
@@ -152,14 +154,21 @@ impl<'a> Pair<'a> {
     }
 
     fn by_subject(&self, wanted: &Placed) -> Relatives {
-        if let Some(same) = self.earlier.in_place(wanted) {
+        // If the earlier output was stale, that is what was deployed, and what the regenerated one replaces.
+        let is_replaced = |old: &&Placed| {
+            old.resource.source.role == Role::Generated
+                && matches!(self.later.inventory.state(old.path()), Some(State::Covered(source)) if source == wanted.path())
+        };
+        if let Some(same) =
+            self.earlier.of_subject(&wanted.subject).find(is_replaced).or_else(|| self.earlier.in_place(wanted))
+        {
             return Relatives { predecessors: vec![same.clone()], others: Vec::new() };
         }
         let is_output = |old: &Placed| {
             let roles = [old, wanted].map(|it| it.resource.source.role);
             roles.contains(&Role::Generated) && roles.contains(&Role::Included) && old.has_same_registry(wanted)
         };
-        let (mut gone, mut others): (Vec<_>, Vec<_>) = self
+        let (mut gone, others): (Vec<_>, Vec<_>) = self
             .earlier
             .of_subject(&wanted.subject)
             .cloned()
@@ -169,7 +178,7 @@ impl<'a> Pair<'a> {
             let common = old.path().iter().filter(|it| wanted.path().iter().any(|other| other == *it)).count();
             (old.has_same_registry(wanted), one.is_loose() == other.is_loose(), one.key == other.key, common)
         });
-        others.retain(|old| old.has_same_registry(wanted) || old.resource.is_loose() || wanted.resource.is_loose());
+        gone.sort_by_key(|old| strsim::levenshtein(&old.path().to_string_lossy(), &wanted.path().to_string_lossy()));
         Relatives { predecessors: gone, others }
     }
 
@@ -203,7 +212,8 @@ impl<'a> Pair<'a> {
         let names: HashSet<_> = later.iter().map(|it| paths::file_name(&it.path)).collect();
         let departed = |placed: &'a Placed| {
             let plain = placed.plain()?;
-            let is_gone = self.later.of_subject(&placed.subject).next().is_none() && !self.remains_out_of_scope(placed);
+            let is_gone = self.later.of_subject(&placed.subject).all(|it| it.resource.source.role == Role::Generated)
+                && !self.remains_out_of_scope(placed);
             let record_returns = plain.body.record.as_deref().is_some_and(|it| records.contains(it));
             let is_taken = record_returns || names.contains(paths::file_name(&plain.path));
             is_gone.then(|| Departed {
@@ -251,10 +261,22 @@ fn moved(wanted: &Placed, departed: &[Departed<'_>]) -> Vec<Placed> {
             }
         };
         let similarity = if old.words.is_empty() { 0 } else { percent() };
+        // Different events often share most of their fields.
+        let is_renamed = old.plain.body.record.as_ref().zip(new.body.record.as_ref()).is_some_and(|it| it.0 != it.1);
+        let needed = match (
+            is_renamed,
+            [old.plain, new]
+                .iter()
+                .all(|it| names_a_subject(&it.path.file_stem().unwrap_or_default().to_string_lossy())),
+        ) {
+            (true, true) => 100,
+            (true, false) => 60,
+            (false, _) => 50,
+        };
         let is_related = (is_file && old.plain.path == new.path)
             || has_record
             || (has_name && !old.record_returns)
-            || similarity >= 50;
+            || similarity >= needed;
         (is_related && old.plain.body.schema_type == new.body.schema_type).then(|| {
             (
                 old.plain.path == new.path,

@@ -10,7 +10,7 @@ use super::revision::{Placed, Revision};
 use super::{details, levels, preflight};
 use crate::api::{DeletionPolicy, Level};
 use crate::cli::codes;
-use crate::cli::input::catalog::{Object, Resource, Role};
+use crate::cli::input::resource::{Object, Resource, Role};
 use crate::cli::report::model::{Action, Entry};
 
 pub fn of_schema(placed: &Placed, past: &Past, terms: Terms, entry: &mut Entry) {

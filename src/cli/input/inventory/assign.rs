@@ -9,12 +9,12 @@ use super::reader::Reader;
 use super::scan::{Builder, is_listed};
 use super::{Inventory, State, kustomize};
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::{Resource, Role, Source};
 use crate::cli::input::classify::Content;
 use crate::cli::input::plain::Plain;
-use crate::cli::input::project::Project;
+use crate::cli::input::project::{Project, names_a_subject};
 use crate::cli::input::projects::{Projects, Scope, touches};
 use crate::cli::input::references::buf::Modules;
+use crate::cli::input::resource::{Resource, Role, Source};
 use crate::cli::input::tree::{Listing, Tree};
 use crate::cli::input::{paths, source};
 
@@ -47,8 +47,12 @@ impl Inventory {
                 listing.extend(tree.list(output)?);
             }
         }
-        builder.result.projects = projects;
+        builder.result.projects = projects.clone();
         builder.read(&listing, &roots, &outputs);
+        for (project, output) in projects.active.iter().filter_map(|it| Some((it, it.output.as_ref()?))) {
+            builder.retain_sources(project, output, &listing)?;
+        }
+        builder.skip_data();
         builder.skip_links();
         let (manifests, generated) = builder.manifests();
         builder.result.resources = manifests;
@@ -62,10 +66,18 @@ impl Inventory {
     /// Only the plain files below the scope's paths, with the settings of one project.
     pub fn of_plain_files(tree: &dyn Tree, scope: &Scope, project: Rc<Project>) -> Result<Inventory, CliError> {
         let (reader, mut listing) = (&mut Reader::default(), Listing::new());
-        let mut builder =
-            Builder { tree, reader, scope, only: Some(project), found: BTreeMap::new(), result: Inventory::default() };
+        let mut builder = Builder {
+            tree,
+            reader,
+            scope,
+            only: Some(project.clone()),
+            found: BTreeMap::new(),
+            result: Inventory::default(),
+        };
         builder.list(&scope.paths, &mut listing)?;
         builder.read(&listing, &scope.paths, &[]);
+        project.output.iter().try_for_each(|output| builder.retain_sources(&project, output, &listing))?;
+        builder.skip_data();
         builder.skip_links();
         builder.plain_files(&HashSet::new(), &[]);
         Ok(builder.result)
@@ -136,11 +148,13 @@ impl Builder<'_> {
 
     /// `attached` are the files that kustomize puts into ConfigMaps.
     fn plain_files(&mut self, attached: &HashSet<PathBuf>, generated: &[Rc<Resource>]) {
-        let files = self
-            .found
-            .iter()
-            .filter(|it| !matches!(it.1.read.content, Content::Resources { .. }) && !attached.contains(it.0));
-        let files: Vec<_> = files.map(|(path, it)| (path.clone(), self.owners(path, &it.root))).collect();
+        let files = self.found.iter().filter(|it| !matches!(it.1.read.content, Content::Resources { .. }));
+        let mut files: Vec<_> = files.map(|(path, it)| (path.clone(), self.owners(path, &it.root))).collect();
+        files.retain(|(path, owners)| !attached.contains(path) || owners.iter().any(|it| it.role == Role::Included));
+        for path in attached {
+            self.set(path, State::Used);
+        }
+        self.skip_fragments(&mut files);
         let modules =
             Modules::above(self.tree, files.iter().map(|it| &*it.0).filter(|it| source::extension(it) == "proto"));
 
@@ -181,6 +195,27 @@ impl Builder<'_> {
         }
     }
 
+    /// Parts of API descriptions look like JSON Schema in YAML. Beside other schemas, something has to say that a file is one.
+    fn skip_fragments(&mut self, files: &mut Vec<(PathBuf, Vec<Owner>)>) {
+        let is_vague = |(path, _): &(PathBuf, Vec<Owner>)| {
+            let Content::Schema(body) = &self.found[path].read.content else { return false };
+            let is_declared =
+                body.links.draft.is_some() || names_a_subject(&path.file_stem().unwrap_or_default().to_string_lossy());
+            body.original.is_some()
+                && !is_declared
+                && !self.scope.paths.contains(path)
+                && self.project_of(path).root_of(path).is_none()
+        };
+        if self.result.resources.iter().any(|it| it.document.is_ours()) || !files.iter().all(is_vague) {
+            for (path, _) in files.extract_if(.., |it| is_vague(it)).collect::<Vec<_>>() {
+                self.finish(
+                    &path,
+                    State::Skipped("it may be part of an API description; if it is a JSON Schema, add $schema".into()),
+                );
+            }
+        }
+    }
+
     fn members(&mut self, path: &Path, owner: &Owner) -> Vec<Member> {
         let Some((read, real)) = self.found.get(path).map(|it| (it.read.clone(), it.entry.real.clone())) else {
             return Vec::new();
@@ -202,7 +237,12 @@ impl Builder<'_> {
                         path,
                         State::Unrelated("it declares no record, so it is checked where it is imported".into()),
                     ),
-                    Err(why) if owner.role == Role::Incidental => self.finish(path, State::Skipped(why)),
+                    Err(why)
+                        if owner.role == Role::Incidental
+                            || (self.only.is_none() && matches!(read.content, Content::Idl)) =>
+                    {
+                        self.finish(path, State::Invalid { why, is_declared: owner.role != Role::Incidental })
+                    }
                     Err(why) => self.fail(path, &why),
                 }
                 return Vec::new();

@@ -7,12 +7,13 @@ use std::rc::Rc;
 use serde_json::json;
 
 use crate::cli::codes;
-use crate::cli::input::catalog::{Resource, Role, Source};
-use crate::cli::input::document::{Document, SchemaFile};
+use crate::cli::input::document::Document;
+use crate::cli::input::outline::SchemaFile;
 use crate::cli::input::paths;
 use crate::cli::input::plain::Plain;
 use crate::cli::input::project::{Project, resource_name};
 use crate::cli::input::references::imports::Index;
+use crate::cli::input::resource::{Resource, Role, Source};
 use crate::cli::input::validate::API_VERSION;
 
 /// A plain file with what its resource needs.

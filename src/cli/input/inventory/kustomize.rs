@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::cli::error::CliError;
-use crate::cli::input::catalog::Resource;
-use crate::cli::input::document::{self, SchemaFile};
+use crate::cli::input::document;
+use crate::cli::input::outline::SchemaFile;
+use crate::cli::input::resource::Resource;
 use crate::cli::input::tree::Tree;
 use crate::cli::input::{paths, source};
 

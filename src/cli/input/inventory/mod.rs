@@ -6,16 +6,17 @@ mod assign;
 mod derive;
 mod kustomize;
 pub mod reader;
+mod retained;
 mod scan;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::catalog::Resource;
 use super::paths;
 use super::plain::Plain;
 use super::projects::Projects;
+use super::resource::Resource;
 use super::tree::Omission;
 use crate::cli::error::CliError;
 
@@ -45,6 +46,11 @@ pub enum State {
     Excluded,
     /// It holds a schema that is not checked, for this reason.
     Skipped(String),
+    /// A schema file that cannot be read. That is an error if it is new or changed, and meant for a registry.
+    Invalid {
+        why: String,
+        is_declared: bool,
+    },
     Omitted(Omission),
     Failed,
 }

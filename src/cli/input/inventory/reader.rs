@@ -7,8 +7,8 @@ use std::rc::Rc;
 
 use crate::api::SchemaType;
 use crate::cli::input::classify::{self, Content, Hint};
-use crate::cli::input::document::Original;
 use crate::cli::input::idl;
+use crate::cli::input::outline::Original;
 use crate::cli::input::plain::Body;
 use crate::cli::input::project::names_a_subject;
 use crate::cli::input::source::InputError;
@@ -76,8 +76,11 @@ impl Reader {
     }
 }
 
-/// A file that is named after a subject stands for the record that contains all its others, if there is one.
+/// A file that is named after a subject stands for its outermost record. Records outside that one keep their own subjects.
 fn only_root(all: Bodies) -> Bodies {
-    let is_root = |body: &Body| all.iter().flat_map(|it| &it.0).all(|part| body.defines.contains(part));
-    all.iter().find(|it| is_root(&it.1)).map(|it| vec![(None, it.1.clone())]).unwrap_or(all)
+    let Some((_, root)) = all.iter().min_by_key(|it| std::cmp::Reverse(it.1.defines.len())).cloned() else {
+        return all;
+    };
+    let others = all.into_iter().filter(|it| it.0.as_ref().is_some_and(|part| !root.defines.contains(part)));
+    [(None, root.clone())].into_iter().chain(others).collect()
 }

@@ -122,9 +122,20 @@ impl Builder<'_> {
                     self.finish(path, State::Unrelated("not a plain schema".into()))
                 }
                 Content::Invalid(why) => self.fail(path, why),
+                Content::Patch if self.only.is_some() => {
+                    self.finish(path, State::Unrelated("not a plain schema".into()))
+                }
+                Content::Patch => self.finish(
+                    path,
+                    State::Skipped("it patches a Schema; check the rendered output against that of the base".into()),
+                ),
                 _ => self.set(path, State::Used),
             }
         }
+    }
+
+    /// Reads as schemas the files that references show to be ones, and skips the remaining data.
+    pub fn skip_data(&mut self) {
         self.read_referenced_data();
         let unrelated = self.found.iter().filter_map(|(path, it)| {
             if let Content::Other(why) = &it.read.content { Some((path.clone(), why.clone())) } else { None }

@@ -46,6 +46,14 @@ pub fn resolve(top: &Path, revision: &str) -> Result<Option<String>, CliError> {
     }
 }
 
+/// Merges our text, the common one and theirs. None in a conflict.
+pub fn merge_text(texts: [&str; 3]) -> Option<String> {
+    let (directory, names) = (tempfile::tempdir().ok()?, ["ours", "common", "theirs"]);
+    names.iter().zip(texts).try_for_each(|(name, text)| std::fs::write(directory.path().join(name), text)).ok()?;
+    let output = command(directory.path()).args(["merge-file", "--stdout"]).args(names).output().ok()?;
+    String::from_utf8(output.stdout).ok().filter(|_| output.status.success())
+}
+
 pub fn is_shallow(top: &Path) -> bool {
     run(top, &["rev-parse", "--is-shallow-repository"]).is_ok_and(|it| it == "true")
 }

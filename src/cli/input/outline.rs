@@ -1,0 +1,124 @@
+//! Maps a place in parsed content back to the YAML or IDL text that it was written in.
+
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde_saphyr::Spanned;
+
+use super::position::{Lines, Position};
+use crate::schema::json_text::{self, Json};
+
+/// The plain file that a Schema's text comes from.
+pub struct SchemaFile {
+    pub name: String,
+    pub text: Rc<str>,
+    pub original: Option<Original>,
+}
+
+/// The text of a file that was converted to JSON.
+#[derive(Clone)]
+pub enum Original {
+    Yaml(Rc<str>),
+    Idl(Rc<str>),
+}
+
+impl SchemaFile {
+    pub fn position(&self, offset: usize) -> Position {
+        let Some((original, json)) = self.original.as_ref().zip(Json::read(&self.text).ok()) else {
+            return Lines::of(&self.text).position(offset);
+        };
+        let (mut steps, mut node) = (Vec::new(), &json);
+        while let Some((step, inner)) = child_at(node, offset) {
+            steps.push((step, inner));
+            node = inner;
+        }
+        match original {
+            Original::Yaml(text) => {
+                serde_saphyr::from_str::<Outline>(text).unwrap_or_default().position(steps.iter().map(|it| &*it.0))
+            }
+            Original::Idl(text) => {
+                let nodes = [&json].into_iter().chain(steps.iter().map(|it| it.1));
+                Lines::of(text).position(super::idl::offset(text, nodes))
+            }
+        }
+    }
+}
+
+/// The member or item that contains a byte, with its key or index.
+fn child_at<'a, 't>(json: &'a Json<'t>, offset: usize) -> Option<(String, &'a Json<'t>)> {
+    let contains = |it: &Json| it.span().contains(&offset);
+    match &json.value {
+        json_text::Value::Object(members) => members
+            .iter()
+            .find(|it| offset < it.json.span().end && offset > json.span().start)
+            .map(|it| (it.key.to_string(), &it.json)),
+        json_text::Value::List(items) => {
+            items.iter().enumerate().find(|it| contains(it.1)).map(|(at, it)| (at.to_string(), it))
+        }
+        _ => None,
+    }
+}
+
+impl Outline {
+    /// The position of the last step that exists.
+    pub fn position<'a>(&self, steps: impl Iterator<Item = &'a str>) -> Position {
+        let (mut outline, mut position) = (self, Position { line: 1, column: 1 });
+        for step in steps {
+            let Some((at, inner)) = outline.0.get(step) else { break };
+            (position, outline) =
+                (Position { line: (at.line() as usize).max(1), column: (at.column() as usize).max(1) }, inner);
+        }
+        position
+    }
+}
+
+/// The positions of a YAML node's keys or items.
+#[derive(Default)]
+pub struct Outline(HashMap<String, (serde_saphyr::Location, Outline)>);
+
+impl<'de> Deserialize<'de> for Outline {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(Outline::default())
+    }
+}
+
+macro_rules! accept_scalars {
+    ($($visit:ident($($scalar:ty)?)),*) => {$(
+        fn $visit<E>(self $(, _: $scalar)?) -> Result<Outline, E> {
+            Ok(self)
+        }
+    )*};
+}
+
+impl<'de> Visitor<'de> for Outline {
+    type Value = Outline;
+
+    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("any value")
+    }
+
+    accept_scalars!(
+        visit_unit(),
+        visit_none(),
+        visit_bool(bool),
+        visit_i64(i64),
+        visit_u64(u64),
+        visit_f64(f64),
+        visit_str(&str)
+    );
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Outline, A::Error> {
+        while let Some((key, value)) = map.next_entry::<Spanned<String>, Outline>()? {
+            self.0.insert(key.value, (key.referenced, value));
+        }
+        Ok(self)
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<Outline, A::Error> {
+        while let Some(item) = items.next_element::<Spanned<Outline>>()? {
+            self.0.insert(self.0.len().to_string(), (item.referenced, item.value));
+        }
+        Ok(self)
+    }
+}
