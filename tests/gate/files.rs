@@ -195,3 +195,16 @@ async fn a_changed_patch_of_a_schema_is_a_warning() {
     it.write("patch.yaml", "- {op: replace, path: /spec/schema, value: '\"int\"'}");
     it.expect(CHECK, 0, "warning[FileSkipped]: this file changed, but is not checked: it patches a Schema").await;
 }
+
+#[tokio::test]
+async fn links_that_multiply_are_refused() {
+    let it = committed(&[("a.avsc", &avro(GOOD))]);
+    for level in 0..8 {
+        it.write(&format!("d{level}/keep"), "");
+        (0..8).for_each(|at| it.link(&format!("d{level}/{at}"), &format!("../d{}", level + 1)));
+    }
+    it.expect("check", 2, "more than 20000 symbolic links").await;
+    it.commit();
+    it.git("rm --quiet -r d0 d1 d2 d3 d4 d5 d6 d7");
+    it.expect(CHECK, 2, "more than 20000 symbolic links").await;
+}

@@ -83,6 +83,8 @@ async fn a_config_map_generator_gives_each_schema_its_own_file() {
     it.write("b/avro/order.avsc", avro(BROKEN));
     it.expect(CHECK, 1, "2 resources: 1 unchanged, 1 rejected").await;
     it.expect(&format!("{CHECK} b/s.yaml"), 1, "b/avro/order.avsc:2:16: error[TYPE_MISMATCH]").await;
+    it.write("b/kustomization.yaml", "configMapGenerator: [");
+    it.expect(&format!("{CHECK} b"), 2, "b/kustomization.yaml: invalid YAML").await;
 }
 
 #[tokio::test]

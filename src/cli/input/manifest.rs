@@ -76,7 +76,7 @@ pub enum ManifestError {
     FoldedComment,
     #[error("this is an error response from a registry (error_code {0}), not a schema")]
     ErrorResponse(Value),
-    #[error("Avro IDL is not supported; convert it with `avro-tools idl2schemata` and compare the .avsc files")]
+    #[error("compare does not read Avro IDL; use check --against, or convert it with `avro-tools idl2schemata`")]
     AvroIdl,
 }
 

@@ -64,6 +64,10 @@ pub enum InputError {
     },
     #[error("{file}: larger than the limit of {mib} MiB")]
     TooLarge { file: String, mib: u64 },
+    #[error(
+        "{directory}: leads through more than {limit} symbolic links; remove some, or name a directory without them"
+    )]
+    TooManyLinks { directory: String, limit: usize },
     #[error("{file}: the file is blank; add the schema text")]
     Blank { file: String },
     #[error("{file}: cannot infer the type from the name; add --type AVRO, --type JSON or --type PROTOBUF")]

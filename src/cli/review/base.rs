@@ -162,10 +162,11 @@ impl Base {
         let (mut trails, mut owners) = (Vec::new(), Vec::new());
         for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
             let depth = if is_transitive(placed, past) { Depth::Subject } else { Depth::Latest };
-            let is_unknown = past.versions.is_empty() && placed.resource.schema().is_some();
-            if depth == Depth::Subject
-                || (is_unknown && (placed.resource.source.role != Role::Incidental || past.predecessors.is_empty()))
-            {
+            let is_unknown = past.versions.is_empty();
+            let is_skipped =
+                is_unknown && placed.resource.source.role == Role::Incidental && !past.predecessors.is_empty();
+            // An invalid Schema is rejected whatever its history is.
+            if (depth == Depth::Subject || is_unknown) && !is_skipped && Version::of(placed, placed, "").is_some() {
                 trails.push(Trail::new(placed, past.predecessors.first(), depth));
                 owners.push(at);
             }

@@ -67,7 +67,9 @@ fn missing_import(snapshot: &Snapshot) -> Option<Invalid> {
         return None;
     };
     let remedy = match snapshot.resource.source.plain {
-        Some(_) => "add the file, or list the directory that the import is relative to under include in registrar.yaml",
+        Some(_) => {
+            "add the file, or list the directory that the import is relative to in registrar.yaml or in a valid buf.yaml"
+        }
         None => "add it to spec.references",
     };
     let imports = missing.iter().map(|it| format!("{it:?}")).collect::<Vec<_>>().join(" or ");

@@ -182,7 +182,10 @@ impl Watch {
                     all.into_iter().for_each(|it| watch.by_path.entry(it.to_owned()).or_default().push(at));
                     watch.present.push(at);
                 }
-                Position::Invalid => watch.invalid.push(at),
+                Position::Invalid => {
+                    watch.by_path.entry(current.path().to_owned()).or_default().push(at);
+                    watch.invalid.push(at);
+                }
                 Position::Absent => {
                     // Its file may only have been damaged for a while.
                     watch.by_path.entry(current.path().to_owned()).or_default().push(at);
@@ -216,7 +219,8 @@ impl Watch {
         let mut all = self.by_path.get(path).cloned().unwrap_or_default();
         let is_setting = name == FILE_NAME || name.starts_with("buf.");
         all.extend(self.present.iter().filter(|_| is_setting));
-        all.extend(self.invalid.iter().filter(|_| is_setting || is_candidate(path) || loader.covers(path)));
+        let may_be_referenced = change.before.is_some() && is_candidate(path) && loader.covers(path);
+        all.extend(self.invalid.iter().filter(|_| is_setting || may_be_referenced));
         if self.by_word.is_empty()
             || change.before.is_none()
             || !is_candidate(path)

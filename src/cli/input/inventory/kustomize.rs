@@ -16,11 +16,14 @@ const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kusto
 /// By ConfigMap name and key: the kustomization and the file.
 type Generated = HashMap<(String, String), Vec<(PathBuf, PathBuf)>>;
 
-fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -> Generated {
-    let mut all = Generated::new();
+/// Also returns the kustomizations that cannot be read.
+fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -> (Generated, Vec<CliError>) {
+    let (mut all, mut invalid) = (Generated::new(), Vec::new());
     let directories: BTreeSet<_> = directories.collect();
     for file in directories.into_iter().flat_map(|directory| FILE_NAMES.map(|it| directory.join(it))) {
-        let Some(config) = tree.text(&file, 1).and_then(|it| document::values(&it.ok()?).ok()?.pop()) else { continue };
+        let parse = |text: String| document::values(&text).map_err(|why| CliError::file(tree.name(&file), why));
+        let config = tree.text(&file, 1).map(|it| parse(it?)).transpose().map_err(|error| invalid.push(error));
+        let Some(config) = config.ok().flatten().and_then(|mut it| it.pop()) else { continue };
         for generator in config["configMapGenerator"].as_array().into_iter().flatten() {
             for entry in generator["files"].as_array().into_iter().flatten().filter_map(|it| it.as_str()) {
                 let (key, path) = entry.split_once('=').unwrap_or((paths::file_name(Path::new(entry)), entry));
@@ -30,7 +33,7 @@ fn generated<'a>(tree: &dyn Tree, directories: impl Iterator<Item = &'a Path>) -
             }
         }
     }
-    all
+    (all, invalid)
 }
 
 /// Leaves a Schema alone if its ConfigMap is among the resources. Returns the files that it used, and those that it could not read.
@@ -52,14 +55,20 @@ pub fn attach_files<'a>(
     if !starts.is_empty() {
         starts.extend(listed.filter(|it| FILE_NAMES.contains(&paths::file_name(it))).cloned());
     }
-    let generated = generated(tree, starts.iter().flat_map(|it| it.ancestors().skip(1)));
+    let (generated, mut invalid) = generated(tree, starts.iter().flat_map(|it| it.ancestors().skip(1)));
     let (mut used, mut errors) = (HashSet::new(), Vec::new());
     for resource in resources {
         let candidates = wanted(resource).and_then(|it| generated.get(&it)).into_iter().flatten().collect();
         let distance = |it: &&(PathBuf, PathBuf)| {
             (paths::shared(&it.0, &resource.source.path), std::cmp::Reverse(it.0.components().count()))
         };
-        let [(kustomization, path)] = paths::best(candidates, distance)[..] else { continue };
+        let [(kustomization, path)] = paths::best(candidates, distance)[..] else {
+            // One of them may have the missing generator.
+            if wanted(resource).is_some() {
+                errors.append(&mut invalid);
+            }
+            continue;
+        };
         match tree.text(path, source::MAX_MIB) {
             Some(Ok(text)) => {
                 let file = SchemaFile { name: tree.name(path), text: text.into(), original: None };

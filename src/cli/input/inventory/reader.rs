@@ -1,9 +1,11 @@
-//! Reads and classifies files, each git object only once.
+//! Reads and classifies files, each content only once.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hasher};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+
+use sha2::{Digest, Sha256};
 
 use crate::api::SchemaType;
 use crate::cli::input::classify::{self, Content, Hint};
@@ -13,6 +15,9 @@ use crate::cli::input::plain::Body;
 use crate::cli::input::project::names_a_subject;
 use crate::cli::input::source::InputError;
 use crate::cli::input::tree::{Entry, MAX_MIB, Tree};
+
+/// Larger files are mostly data, which is quicker to classify than to hash.
+const MAX_HASHED: usize = 1 << 18;
 
 pub struct Read {
     pub content: Content,
@@ -25,33 +30,42 @@ pub type Bodies = Vec<(Option<String>, Rc<Body>)>;
 
 #[derive(Default)]
 pub struct Reader {
-    files: HashMap<(Rc<str>, PathBuf, Hint), Rc<Read>>,
+    by_id: HashMap<(Rc<str>, PathBuf, Hint), Rc<Read>>,
+    by_content: HashMap<([u8; 32], String, Hint), Rc<Read>>,
     compiled: HashMap<idl::Sources, Result<Bodies, String>>,
+}
+
+impl Read {
+    fn of(path: &Path, name: &str, bytes: &[u8], hint: Hint) -> Rc<Read> {
+        let (content, mut hasher) = (classify::classify(path, name, bytes, hint), DefaultHasher::new());
+        if !matches!(content, Content::Other(_)) {
+            bytes.split(|it| *it == b'\r').for_each(|it| hasher.write(it));
+        }
+        Rc::new(Read { content, digest: hasher.finish() })
+    }
 }
 
 impl Reader {
     pub fn read(&mut self, tree: &dyn Tree, path: &Path, entry: &Entry, hint: Hint) -> Rc<Read> {
-        let read = || {
-            let name = tree.name(path);
-            Rc::new(match tree.read(entry, (MAX_MIB << 20) + 1) {
-                Ok(bytes) => {
-                    let mut hasher = DefaultHasher::new();
-                    let content = classify::classify(path, &name, &bytes, hint);
-                    if !matches!(content, Content::Other(_)) {
-                        bytes.split(|it| *it == b'\r').for_each(|it| hasher.write(it));
-                    }
-                    Read { content, digest: hasher.finish() }
-                }
-                Err(error) => Read {
-                    content: Content::Invalid(InputError::Unreadable { file: name, error }.to_string()),
-                    digest: 0,
-                },
-            })
-        };
-        match &entry.id {
-            Some(id) => self.files.entry((id.clone(), path.to_owned(), hint)).or_insert_with(read).clone(),
-            None => read(),
+        let key = entry.id.clone().map(|id| (id, path.to_owned(), hint));
+        if let Some(known) = key.as_ref().and_then(|it| self.by_id.get(it)) {
+            return known.clone();
         }
+        let name = tree.name(path);
+        let read = match tree.read(entry, (MAX_MIB << 20) + 1) {
+            // Most files are the same on disk and in the base.
+            Ok(bytes) if bytes.len() <= MAX_HASHED => {
+                let key = (Sha256::digest(&bytes).into(), name.clone(), hint);
+                self.by_content.entry(key).or_insert_with(|| Read::of(path, &name, &bytes, hint)).clone()
+            }
+            Ok(bytes) => Read::of(path, &name, &bytes, hint),
+            Err(error) => Rc::new(Read {
+                content: Content::Invalid(InputError::Unreadable { file: name, error }.to_string()),
+                digest: 0,
+            }),
+        };
+        self.by_id.extend(key.map(|it| (it, read.clone())));
+        read
     }
 
     /// Also returns the files that were read.

@@ -121,7 +121,7 @@ impl Commit {
     }
 
     /// `links` are the real paths of the links that were followed to get here.
-    fn add_to(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>) {
+    fn add_to(&self, listing: &mut Listing, path: &Path, links: &mut Vec<PathBuf>, followed: &mut usize) {
         let real = match self.resolve(path) {
             Ok(real) if links.iter().any(|it| it.starts_with(&real)) => Err(Omission::BrokenLink),
             other => other,
@@ -139,9 +139,11 @@ impl Commit {
                     let is_link = *found == real && real != path;
                     listing.insert(below, Entry { real: found.clone(), is_link, id: Some(id.clone()), omission: None });
                 }
+                _ if *followed > super::MAX_FOLLOWED => return,
                 _ => {
+                    *followed += 1;
                     links.push(found.clone());
-                    self.add_to(listing, &below, links);
+                    self.add_to(listing, &below, links, followed);
                     links.pop();
                 }
             }
@@ -151,9 +153,9 @@ impl Commit {
 
 impl Tree for Commit {
     fn list(&self, path: &Path) -> Result<Listing, InputError> {
-        let mut listing = Listing::new();
-        self.add_to(&mut listing, path, &mut Vec::new());
-        Ok(listing)
+        let (mut listing, mut followed) = (Listing::new(), 0);
+        self.add_to(&mut listing, path, &mut Vec::new(), &mut followed);
+        super::within_limit(followed, path).map(|()| listing)
     }
 
     fn file(&self, path: &Path) -> Option<Entry> {

@@ -57,8 +57,11 @@ impl Disk {
             .filter_entry(is_walked)
             .build();
         let (mut listing, mut directories) = (Listing::new(), HashSet::new());
+        let mut followed = 0;
         // An entry that cannot be walked is found again below.
         for found in walk.flatten() {
+            followed += usize::from(found.path_is_symlink());
+            super::within_limit(followed, root)?;
             if found.file_type().is_some_and(|it| it.is_dir()) {
                 directories.insert(found.into_path());
             } else {

@@ -13,6 +13,14 @@ use super::source::{InputError, decode_text};
 /// The size limit of a file with resources, or of standard input, in MiB.
 pub const MAX_MIB: u64 = 64;
 
+/// The limit on links that one walk follows. A few links to directories with links multiply.
+const MAX_FOLLOWED: usize = 20_000;
+
+fn within_limit(followed: usize, directory: &Path) -> Result<(), InputError> {
+    let error = || InputError::TooManyLinks { directory: super::paths::display(directory), limit: MAX_FOLLOWED };
+    (followed <= MAX_FOLLOWED).then_some(()).ok_or_else(error)
+}
+
 /// Entries by absolute path. A path may lead through symbolic links.
 pub type Listing = BTreeMap<PathBuf, Entry>;
 
