@@ -73,18 +73,25 @@ impl<'a> Resolver<'a> {
             let address = resolve(base.as_deref(), &link.document);
             let by_path = self.by_location(from, &link.document).filter(|it| self.files[*it].path != from.path);
             let is_own = links.addresses.contains(&address) && (by_path.is_none() || uri::is_absolute(&address));
-            let named = || {
-                [&address, &link.document].into_iter().find_map(|it| self.by_id.get(&**it)).cloned().unwrap_or_default()
+            let by_id = |id: &str| {
+                let others =
+                    self.by_id.get(id)?.iter().copied().filter(|it| self.files[*it].path != from.path).collect();
+                let nearness = |it: &usize| {
+                    (
+                        Some(*it) == by_path,
+                        paths::shared(&self.files[*it].path, &from.path),
+                        self.files[*it].body.original.is_none(),
+                    )
+                };
+                paths::best(others, nearness).first().copied()
             };
-            let by_id = paths::best(named(), |it| {
-                (
-                    Some(*it) == by_path,
-                    paths::shared(&self.files[*it].path, &from.path),
-                    self.files[*it].body.original.is_none(),
-                )
-            });
-            let by_id = by_id.into_iter().find(|it| self.files[*it].path != from.path);
-            let target = if uri::is_absolute(&address) { by_id.or(by_path) } else { by_path.or(by_id) };
+            // A relative `$id` is often only a file name, which says less than the path.
+            let by_address = by_id(&address);
+            let target = by_address
+                .filter(|_| uri::is_absolute(&address))
+                .or(by_path)
+                .or(by_address)
+                .or_else(|| by_id(&link.document));
             Some(Edge { link, target: target.filter(|_| !is_own)? })
         };
         links.all.iter().filter_map(edge).collect()
