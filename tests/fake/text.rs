@@ -209,13 +209,17 @@ pub fn karapace(schema_type: &str, text: &str, references: &[(String, String)]) 
     }
 }
 
-/// Karapace keeps comments. The fake knows only those after a field, which move above it.
+/// Karapace keeps comments. The fake knows only those after a field, which move above it, and those above a message.
 fn with_comments(stored: String, source: &str) -> Option<String> {
-    let mut comments = source.lines().filter_map(|line| line.split_once("//"));
+    let lines: Vec<_> = source.lines().collect();
+    let mut comments = lines.iter().enumerate().filter_map(|(at, line)| Some((at, line.split_once("//")?)));
     comments
-        .try_fold(stored, |stored, (field, comment)| {
-            let line = format!("\n  {}\n", field.trim());
-            stored.contains(&line).then(|| stored.replace(&line, &format!("\n  //{comment}{line}")))
+        .try_fold(stored, |stored, (at, (field, comment))| {
+            let (indent, line) = match field.trim() {
+                "" => ("", format!("\n{}{{", lines.get(at + 1)?.split_once('{')?.0)),
+                field => ("  ", format!("\n  {field}\n")),
+            };
+            stored.contains(&line).then(|| stored.replace(&line, &format!("\n{indent}//{comment}{line}")))
         })
         .filter(|_| !source.contains("/*"))
 }
