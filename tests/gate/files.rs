@@ -184,7 +184,9 @@ async fn a_part_of_an_api_description_is_only_a_warning() {
 async fn invalid_idl_is_an_error_unless_it_is_unchanged() {
     let it = committed(&[("a.avsc", &avro(GOOD)), ("b.avdl", "protocol P { import idl \"from-a-jar.avdl\"; }")]);
     it.expect(CHECK, 0, "1 skipped").await;
-    it.expect("check", 1, "import \"from-a-jar.avdl\" was not found").await;
+    for line in ["check", "check b.avdl"] {
+        it.expect(line, 1, "b.avdl:1:25: error[InvalidSchema]: import \"from-a-jar.avdl\" was not found").await;
+    }
     it.write("b.avdl", "protocol P { record }");
     it.expect(CHECK, 1, "invalid Avro IDL").await;
 }

@@ -10,6 +10,7 @@ use regex::Regex;
 use serde_json::Value;
 
 use super::paths;
+use super::pinpoint::{Located, Location};
 use super::position::Lines;
 use super::tree::Tree;
 use crate::schema::json_text::Json;
@@ -48,13 +49,16 @@ fn is_definition(word: &str) -> bool {
 }
 
 /// Imports are relative to the importing file, or else to one of `roots`.
-pub fn gather(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources, String> {
+pub fn gather(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources, Located> {
     let mut sources = Sources { paths: vec![path.to_owned()], own_text: "".into(), texts: Vec::new() };
     let (mut bytes, mut types) = (0, 0);
     while let Some(current) = sources.paths.get(sources.texts.len()).cloned() {
         let name = tree.name(&current);
-        let text =
-            tree.text(&current, 1).ok_or_else(|| format!("{name}: no such file"))?.map_err(|it| it.to_string())?;
+        let at_start = |why: String| Located { location: Location::start_of(&name), why };
+        let text = tree
+            .text(&current, 1)
+            .ok_or_else(|| at_start("no such file".into()))?
+            .map_err(|it| at_start(it.to_string()))?;
         let (tokens, mut copy, mut depth) = (tokens(&text), text.clone(), 0_usize);
         bytes += text.len();
         for (word, _) in &tokens {
@@ -65,9 +69,9 @@ pub fn gather(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources
             };
             types += usize::from(is_definition(word.trim_matches('"')));
             if depth > MAX_DEPTH || types > MAX_TYPES || bytes > MAX_BYTES {
-                return Err(format!(
-                    "{name}: exceeds the limits for Avro IDL with its imports (1 MiB, {MAX_TYPES} types, {MAX_DEPTH} levels); split it"
-                ));
+                return Err(at_start(format!(
+                    "exceeds the limits for Avro IDL with its imports (1 MiB, {MAX_TYPES} types, {MAX_DEPTH} levels); split it"
+                )));
             }
         }
         for (literal, span) in
@@ -77,11 +81,11 @@ pub fn gather(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources
             let directories = [paths::parent(&current)].into_iter().chain(roots.iter().map(|it| &**it));
             let mut candidates = directories.map(|it| paths::normalize(&it.join(import.trim_start_matches('/'))));
             let found = candidates.find(|it| tree.file(it).is_some()).ok_or_else(|| {
-                let at = Lines::of(&text).position(span.start);
-                format!(
-                    "{name}:{}:{}: import {import:?} was not found; correct it, or add its directory to include",
-                    at.line, at.column
-                )
+                let location = Location { file: name.clone(), position: Lines::of(&text).position(span.start) };
+                Located {
+                    location,
+                    why: format!("import {import:?} was not found; correct it, or add its directory to include"),
+                }
             })?;
             let number = sources.paths.iter().position(|it| *it == found).unwrap_or_else(|| {
                 sources.paths.push(found);
@@ -98,9 +102,12 @@ pub fn gather(tree: &dyn Tree, path: &Path, roots: &[PathBuf]) -> Result<Sources
 }
 
 /// Returns the main schema of a file that has one, or else each record that the file itself declares.
-pub fn compile(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, String> {
+pub fn compile(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, Located> {
     let names: Vec<_> = sources.paths.iter().map(|it| tree.name(it)).collect();
-    let failed = |why: &dyn std::fmt::Display| format!("{}: cannot compile it: {why}", names[0]);
+    let failed = |why: &dyn std::fmt::Display| Located {
+        location: Location::start_of(&names[0]),
+        why: format!("cannot compile it: {why}"),
+    };
     let directory = tempfile::tempdir().map_err(|it| failed(&it))?;
     let real = directory.path().canonicalize().map_err(|it| failed(&it))?;
     let texts = &sources.texts;
@@ -111,7 +118,7 @@ pub fn compile(tree: &dyn Tree, sources: &Sources) -> Result<Schemas, String> {
     on_large_stack(run).flatten().unwrap_or_else(|| Err(failed(&"the compiler failed")))
 }
 
-fn compile_in(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, String> {
+fn compile_in(directory: &Path, texts: &[String], names: &[String]) -> Result<Schemas, Located> {
     let (main, tokens) = (directory.join("0"), tokens(&texts[0]));
     let header = tokens.split(|it| it.0 == "{").next().unwrap_or_default();
     let has_main = header.split(|it| it.0 == ";").any(|statement| statement.first().is_some_and(|it| it.0 == "schema"));
@@ -136,18 +143,14 @@ fn compile_in(directory: &Path, texts: &[String], names: &[String]) -> Result<Sc
     let locate = || {
         let label = error.labels()?.next()?;
         let number = *copies.get(error.source_code()?.read_span(label.inner(), 0, 0).ok()?.name()?)?;
-        let at = Lines::of(&texts[number]).position(label.offset());
-        Some(format!("{}:{}:{}", names[number], at.line, at.column))
+        Some(Location { file: names[number].clone(), position: Lines::of(&texts[number]).position(label.offset()) })
     };
     let message = error.chain().map(|it| it.to_string()).collect::<Vec<_>>().join(": ");
     let message = (0..texts.len())
         .rev()
         .fold(message, |message, it| message.replace(&*directory.join(it.to_string()).to_string_lossy(), &names[it]));
-    Err(format!(
-        "{}: invalid Avro IDL: {}",
-        locate().unwrap_or_else(|| names[0].clone()),
-        message.lines().next().unwrap_or_default()
-    ))
+    let why = format!("invalid Avro IDL: {}", message.lines().next().unwrap_or_default());
+    Err(Located { location: locate().unwrap_or_else(|| Location::start_of(&names[0])), why })
 }
 
 fn full_name(schema: &Value) -> String {

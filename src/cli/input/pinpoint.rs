@@ -17,7 +17,15 @@ use crate::schema::json_text::{Json, Value};
 use crate::schema::protobuf::{Body, Schema, outline};
 use crate::schema::{Reading, sanitize};
 
-#[derive(Clone, Debug, Serialize)]
+/// An error at a place in a file.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{location}: {why}")]
+pub struct Located {
+    pub location: Location,
+    pub why: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Location {
     pub file: String,
     #[serde(flatten)]

@@ -51,34 +51,38 @@ pub fn files(
             }
             State::Unrelated(why) => (entry.reason, entry.is_unrelated) = (Some(why.clone()), true),
             State::Excluded => entry.reason = Some("excluded in registrar.yaml".to_owned()),
-            State::Skipped(why) | State::Invalid { why, .. } => entry.reason = Some(why.clone()),
+            State::Skipped(why) => entry.reason = Some(why.clone()),
+            State::Invalid { error, .. } => entry.reason = Some(error.to_string()),
             State::Omitted(why) => (entry.reason, entry.is_unrelated) = (Some(why.to_string()), true),
             State::Failed => entry.reason = Some("cannot be read".to_owned()),
         }
         let was_used = old.is_some_and(|it| it.state == State::Used);
-        let (severity, code, lead) = match state {
+        let skipping = |severity, code, lead: &str| {
+            let message = format!("{lead}: {}", entry.reason.as_deref().unwrap_or_default());
+            Some(Diagnostic { severity, ..Diagnostic::warning(code, message, Location::start_of(&file.name)) })
+        };
+        let finding = match state {
             State::Unrelated(_) | State::Omitted(_) if were_plain.contains(&**path) => {
-                (Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
+                skipping(Severity::Error, codes::NOT_CHECKED, "this file was a schema in the base, but is now skipped")
             }
-            State::Invalid { is_declared, .. }
+            State::Invalid { error, is_declared }
                 if were_plain.contains(&**path) || (is_declared && (is_changed || before.is_none())) =>
             {
-                (Severity::Error, Reason::InvalidSchema.as_str(), "this file cannot be read")
+                (entry.status, entry.reason) = (Status::Checked, None);
+                Some(Diagnostic {
+                    severity: Severity::Error,
+                    ..Diagnostic::warning(Reason::InvalidSchema, error.why, error.location)
+                })
             }
             State::Skipped(_) | State::Invalid { .. } if is_changed => {
-                (Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
+                skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is not checked")
             }
             State::Excluded if is_changed && was_used => {
-                (Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
+                skipping(Severity::Warning, codes::FILE_SKIPPED, "this file changed, but is no longer checked")
             }
-            _ => (Severity::Warning, "", ""),
+            _ => None,
         };
-        if !code.is_empty() {
-            let message = format!("{lead}: {}", entry.reason.as_deref().unwrap_or_default());
-            entry
-                .findings
-                .push(Diagnostic { severity, ..Diagnostic::warning(code, message, Location::start_of(&file.name)) });
-        }
+        entry.findings.extend(finding);
         all.insert(path.clone(), entry);
     }
     let earlier = before

@@ -124,14 +124,11 @@ impl ReviewArguments {
     fn read(&self, disk: &Disk) -> Result<(Revision, Option<Base>), CliError> {
         let (scope, mut reader) = (Scope::new(&self.paths, self.config.as_deref())?, Reader::default());
         let mut head = Inventory::load(disk, &mut reader, &scope)?.complete()?;
-        if !head.resources.iter().any(|it| it.is_reported()) {
+        let has_invalid = head.files.values().any(|it| matches!(it.state, State::Invalid { is_declared: true, .. }));
+        if !head.resources.iter().any(|it| it.is_reported()) && !has_invalid {
             let names: Vec<_> = self.paths.iter().map(|it| shown(it)).collect();
             let skipped = head.files.values().find_map(|it| {
-                if let State::Skipped(why) | State::Invalid { why, .. } = &it.state {
-                    Some(format!("; skipped {}: {why}", it.name))
-                } else {
-                    None
-                }
+                if let State::Skipped(why) = &it.state { Some(format!("; skipped {}: {why}", it.name)) } else { None }
             });
             return Err(CliError::file(
                 names.join(", "),

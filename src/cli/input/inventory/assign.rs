@@ -10,6 +10,7 @@ use super::scan::{Builder, is_listed};
 use super::{Inventory, State, kustomize};
 use crate::cli::error::CliError;
 use crate::cli::input::classify::Content;
+use crate::cli::input::pinpoint::{Located, Location};
 use crate::cli::input::plain::Plain;
 use crate::cli::input::project::{Project, names_a_subject};
 use crate::cli::input::projects::{Projects, Scope, touches};
@@ -222,7 +223,13 @@ impl Builder<'_> {
         };
         let bodies = match &read.content {
             Content::Schema(body) => Ok((vec![(None, body.clone())], Vec::new())),
-            Content::InvalidSchema(why) => Err(why.clone()),
+            Content::InvalidSchema(why) if owner.role != Role::Incidental => {
+                self.fail(path, why);
+                return Vec::new();
+            }
+            Content::InvalidSchema(why) => {
+                Err(Located { location: Location::start_of(&self.tree.name(path)), why: why.clone() })
+            }
             _ => self.reader.compile(
                 self.tree,
                 path,
@@ -237,13 +244,10 @@ impl Builder<'_> {
                         path,
                         State::Unrelated("it declares no record, so it is checked where it is imported".into()),
                     ),
-                    Err(why)
-                        if owner.role == Role::Incidental
-                            || (self.only.is_none() && matches!(read.content, Content::Idl)) =>
-                    {
-                        self.finish(path, State::Invalid { why, is_declared: owner.role != Role::Incidental })
+                    Err(error) if self.only.is_some() => self.fail(path, &error.to_string()),
+                    Err(error) => {
+                        self.finish(path, State::Invalid { error, is_declared: owner.role != Role::Incidental })
                     }
-                    Err(why) => self.fail(path, &why),
                 }
                 return Vec::new();
             }

@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::paths;
+use super::pinpoint::Located;
 use super::plain::Plain;
 use super::projects::Projects;
 use super::resource::Resource;
@@ -48,7 +49,7 @@ pub enum State {
     Skipped(String),
     /// A schema file that cannot be read. That is an error if it is new or changed, and meant for a registry.
     Invalid {
-        why: String,
+        error: Located,
         is_declared: bool,
     },
     Omitted(Omission),

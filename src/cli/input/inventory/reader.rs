@@ -11,6 +11,7 @@ use crate::api::SchemaType;
 use crate::cli::input::classify::{self, Content, Hint};
 use crate::cli::input::idl;
 use crate::cli::input::outline::Original;
+use crate::cli::input::pinpoint::Located;
 use crate::cli::input::plain::Body;
 use crate::cli::input::project::names_a_subject;
 use crate::cli::input::source::InputError;
@@ -32,7 +33,7 @@ pub type Bodies = Vec<(Option<String>, Rc<Body>)>;
 pub struct Reader {
     by_id: HashMap<(Rc<str>, PathBuf, Hint), Rc<Read>>,
     by_content: HashMap<([u8; 32], String, Hint), Rc<Read>>,
-    compiled: HashMap<idl::Sources, Result<Bodies, String>>,
+    compiled: HashMap<idl::Sources, Result<Bodies, Located>>,
 }
 
 impl Read {
@@ -74,7 +75,7 @@ impl Reader {
         tree: &dyn Tree,
         path: &Path,
         roots: &[PathBuf],
-    ) -> Result<(Bodies, Vec<PathBuf>), String> {
+    ) -> Result<(Bodies, Vec<PathBuf>), Located> {
         let sources = idl::gather(tree, path, roots)?;
         let compile = || {
             let body =
