@@ -37,7 +37,12 @@ async fn main() {
         }
         seconds.push(time(&it, "--against old", count).await);
     }
-    println!("ratio for 10 times the resources: {:.1}; next, 200 commits", seconds[1] / seconds[0]);
+    println!("ratio for 10 times the resources: {:.1}; next, the same change in git", seconds[1] / seconds[0]);
+    (0..5000).for_each(|at| write(&it, "new", at, 0));
+    it.commit();
+    (0..5000).for_each(|at| write(&it, "new", at, 1));
+    time(&it, "--against-git HEAD", 5000).await;
+    println!("next, 200 commits");
     let it = Workspace::new();
     for commit in 0..200 {
         write(&it, "new", commit % 50, commit / 50);
