@@ -174,3 +174,22 @@ async fn a_file_with_a_generated_resource_stays_a_source() {
     it.write("s/odd.json", r#"{"maxLength": 4, "a": 1}"#);
     it.expect(CHECK, 1, "2 rejected").await;
 }
+
+#[tokio::test]
+async fn output_for_the_files_of_a_nested_project_is_not_stale() {
+    let it =
+        committed(&[("registrar.yaml", PROJECT), ("s/n/registrar.yaml", "include: [.]"), ("s/n/a.avsc", &avro(GOOD))]);
+    it.expect("generate", 0, "up to date: 1").await;
+    it.commit();
+    it.expect(&format!("{CHECK} --fail-on advice"), 0, "0 warnings").await;
+}
+
+#[tokio::test]
+async fn the_remedy_for_stale_output_names_a_directory_that_the_project_does_not() {
+    let it = committed(&[("registrar.yaml", "include: [s]"), ("s/a.avsc", &avro(GOOD))]);
+    it.expect("generate --dir deploy", 0, "").await;
+    it.write("s/a.avsc", avro("id:string n:int=0"));
+    it.expect("check", 0, "run schema-registrar generate --dir deploy").await;
+    it.expect("generate --dir deploy", 0, "").await;
+    it.expect("check --fail-on advice", 0, "0 warnings").await;
+}

@@ -120,10 +120,20 @@ fn status(actions: &[Action], old: Option<Option<&File>>, is_changed: bool) -> S
 
 /// The generated files that `generate` would change. A project that commits none of its output has none.
 fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
-    let remedy = |project: &Project| match project.directory() == paths::current() {
-        true => "run schema-registrar generate".to_owned(),
-        false => format!("run schema-registrar generate in {}", paths::display(project.directory())),
+    let remedy = |project: &Project, file: &Path| {
+        let output = paths::parent(file);
+        let flag = match project.output {
+            None => format!(" --dir {}", output.strip_prefix(project.directory()).unwrap_or(output).display()),
+            Some(_) => String::new(),
+        };
+        match project.directory() == paths::current() {
+            true => format!("run schema-registrar generate{flag}"),
+            false => format!("run schema-registrar generate{flag} in {}", paths::display(project.directory())),
+        }
     };
+    // An outer project also generates the files that a nested one owns.
+    let shadowed = head.resources.iter().filter(|it| it.source.role == Role::Shadowed);
+    let shadowed: HashMap<_, _> = shadowed.map(|it| ((it.group().1, &it.key), &it.document.value)).collect();
     let generated: HashSet<_> =
         head.resources.iter().filter(|it| it.source.role == Role::Generated).map(|it| &it.source.path).collect();
     let mut all = Vec::new();
@@ -138,6 +148,9 @@ fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
                 .any(|it| generated.contains(it.0) || matches!(it.1.state, State::Covered(_)))
         };
         let message = match source.role {
+            Role::Generated if shadowed.get(&(&*project.file, &resource.key)) == Some(&&resource.document.value) => {
+                continue;
+            }
             Role::Generated => {
                 "this generated file differs from what its sources generate, and it is what gets deployed"
             }
@@ -156,7 +169,7 @@ fn stale_output(head: &Inventory) -> Vec<(&Path, Diagnostic)> {
             &*source.path,
             Diagnostic::warning(
                 codes::STALE_OUTPUT,
-                format!("{message}; {}", remedy(project)),
+                format!("{message}; {}", remedy(project, &source.path)),
                 Location::start_of(file),
             ),
         ));
