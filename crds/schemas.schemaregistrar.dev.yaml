@@ -186,7 +186,9 @@ spec:
                 - replacesFingerprint
                 type: object
               references:
-                description: Other schemas that the text uses, at most 100. List direct references only.
+                description: >-
+                  Other schemas that the text uses, at most 100. List the direct ones; a JSON
+                  Schema may need indirect ones too.
                 items:
                   description: Another schema that this schema uses.
                   properties:

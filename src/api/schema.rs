@@ -81,7 +81,7 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema_from: Option<SchemaSource>,
 
-    /// Other schemas that the text uses, at most 100. List direct references only.
+    /// Other schemas that the text uses, at most 100. List the direct ones; a JSON Schema may need indirect ones too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100), extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub references: Vec<SchemaReference>,
