@@ -7,7 +7,7 @@ use syn::visit::{self, Visit};
 
 /// A module may import only those before it.
 const LAYERS: &str = "sync backoff api schema compat::model compat::check compat::source compat::explain compat::formats \
-    compat::verdicts compat::hint compat::diff compat::advice compat::assess compat \
+    compat::verdicts compat::hint compat::diff compat::advice compat::consumer compat::assess compat \
     registry reconcile telemetry controller cli released";
 
 struct Module {

@@ -8,7 +8,7 @@
 //! - [`standing`], [`of_level`]: informational advice, for the command line.
 //! - [`divergence`]: another registry's verdict, on request.
 
-mod avro;
+pub(super) mod avro;
 mod breaks;
 mod code;
 mod collector;
@@ -18,13 +18,13 @@ mod conflict;
 mod divergence;
 mod frozen;
 mod history;
-mod json;
+pub(super) mod json;
 mod level;
 mod messages;
 mod missed_breaks;
 mod model;
 mod pairs;
-mod protobuf;
+pub(super) mod protobuf;
 mod references;
 
 use super::formats::Parsed;

@@ -547,7 +547,7 @@ fn has_same_members(new: &Kind, old: &Kind) -> bool {
 }
 
 /// Returns the advice code if reading `writer` as `reader` can lose data.
-fn promotion_loss(reader: Primitive, writer: Primitive) -> Option<Code> {
+pub(crate) fn promotion_loss(reader: Primitive, writer: Primitive) -> Option<Code> {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     match (writer, reader) {
         (Int | Long, Float) | (Long, Double) => Some(Code::PrecisionLost),

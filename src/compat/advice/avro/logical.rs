@@ -8,16 +8,16 @@ use crate::schema::json_text::{Json, same_value};
 
 /// A logical type change whose underlying types are compatible in at least one direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct LogicalTypeChange {
+pub(crate) struct LogicalTypeChange {
     /// The effect on values.
-    pub(super) effect: LogicalEffect,
+    pub(crate) effect: LogicalEffect,
     /// Directions in which the registry already rejects the change, because the underlying types are incompatible.
     pub(super) rejected: Breaks,
 }
 
 /// The effect of a logical type change on values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LogicalEffect {
+pub(crate) enum LogicalEffect {
     /// The same bytes have a different meaning.
     Reinterpreted,
     /// A plain type gained a logical type.
@@ -43,7 +43,7 @@ impl LogicalEffect {
 }
 
 /// Compares the logical types of a new type and its old counterpart.
-pub(super) fn logical_type_change(
+pub(crate) fn logical_type_change(
     (new, one): (&Schema, TypeId),
     (old, other): (&Schema, TypeId),
 ) -> Option<LogicalTypeChange> {
@@ -104,7 +104,7 @@ fn compare_decimals((new, one): (&Schema, TypeId), (old, other): (&Schema, TypeI
 }
 
 /// Describes a type with its logical type: `bytes decimal(10, 2)`, `long timestamp-millis`, `int`.
-pub(super) fn describe_logical_type(schema: &Schema, id: TypeId) -> String {
+pub(crate) fn describe_logical_type(schema: &Schema, id: TypeId) -> String {
     let value = |key| schema.property(id, key).map(|value| value.trim_matches('"'));
     let mut description = schema.kind(id).word().to_owned();
     let Some(logical) = value("logicalType") else { return description };

@@ -1,10 +1,10 @@
 //! Advice for Avro: renames, enums, defaults, logical types, unions, lossy promotions and portability.
 
-mod detect;
+pub(crate) mod detect;
 mod lint;
-mod logical;
+pub(crate) mod logical;
 mod missed_breaks;
-mod resolution;
+pub(crate) mod resolution;
 
 use super::breaks::Breaks;
 use super::code::Code;

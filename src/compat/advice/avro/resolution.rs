@@ -50,29 +50,33 @@ pub(crate) enum ReadProblemKind {
 /// to [`Schema::seen_by`].
 pub(crate) fn resolve(reader: &Schema, writer: &Schema, any_branch: bool) -> Result<Option<Resolution>, Clash> {
     let aliased_writer = writer.seen_by(reader, any_branch)?;
-    let aliased_writer = aliased_writer.as_ref().unwrap_or(writer);
-    let (equal, known, actions) = (HashSet::new(), HashMap::new(), Vec::new());
-    let mut resolver =
-        Resolver { reader, writer, aliased_writer, equal, record_memo: known, actions, depth: 0, steps: 0 };
+    let mut resolver = Resolver::new(reader, writer, aliased_writer.as_ref().unwrap_or(writer));
     let root = resolver.resolve(reader.root(), writer.root());
     Ok(root.ok().map(|root| resolver.problems(root)))
+}
+
+/// Returns all resolved type pairs and the index of the root pair, or `None` if a limit is exceeded.
+pub(crate) fn actions(reader: &Schema, writer: &Schema, aliased_writer: &Schema) -> Option<(Vec<Action>, ActionId)> {
+    let mut resolver = Resolver::new(reader, writer, aliased_writer);
+    let root = resolver.resolve(reader.root(), writer.root()).ok()?;
+    Some((resolver.actions, root))
 }
 
 /// The work or depth limit was exceeded.
 struct LimitExceeded;
 
-type ActionId = usize;
+pub(crate) type ActionId = usize;
 
 /// The result of resolving one type pair.
-struct Action {
-    reader: TypeId,
-    writer: TypeId,
+pub(crate) struct Action {
+    pub(crate) reader: TypeId,
+    pub(crate) writer: TypeId,
     /// Whether every read of this pair fails. For a record, this is set after its fields are resolved.
     fails: bool,
     /// Problems of the pair itself, excluding its children.
-    problems: Vec<ReadProblemKind>,
+    pub(crate) problems: Vec<ReadProblemKind>,
     /// Nested pairs and the path step to each.
-    children: Vec<(Step, ActionId)>,
+    pub(crate) children: Vec<(Step, ActionId)>,
 }
 
 struct Resolver<'s> {
@@ -90,6 +94,11 @@ struct Resolver<'s> {
 }
 
 impl<'s> Resolver<'s> {
+    fn new(reader: &'s Schema, writer: &'s Schema, aliased_writer: &'s Schema) -> Resolver<'s> {
+        let (equal, record_memo, actions) = (HashSet::new(), HashMap::new(), Vec::new());
+        Resolver { reader, writer, aliased_writer, equal, record_memo, actions, depth: 0, steps: 0 }
+    }
+
     fn resolve(&mut self, reader: TypeId, writer: TypeId) -> Result<ActionId, LimitExceeded> {
         self.spend(STEPS_PER_PAIR)?;
         if self.depth == MAX_DEPTH {

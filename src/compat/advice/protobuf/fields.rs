@@ -343,12 +343,12 @@ fn predecessor_oneof<'a>(after: &Oneof, owners: &HashMap<i32, &'a Oneof>) -> Opt
 }
 
 /// Normalizes a name so that `order_id`, `orderId` and `ORDER_ID` are equal.
-pub(super) fn normalize_name(name: &str) -> String {
+pub(crate) fn normalize_name(name: &str) -> String {
     name.replace('_', "").to_lowercase()
 }
 
 /// Returns a field's explicit or default JSON name.
-pub(super) fn json_name(field: &Field) -> String {
+pub(crate) fn json_name(field: &Field) -> String {
     field.json_name().map_or_else(|| default_json_name(&field.name), str::to_owned)
 }
 
@@ -370,7 +370,7 @@ fn default_json_name(name: &str) -> String {
 }
 
 /// Whether two names differ only in style or by one typo. In a short name, a suffix or a digit, one character changes the meaning.
-fn is_similar_name(new: &str, old: &str) -> bool {
+pub(crate) fn is_similar_name(new: &str, old: &str) -> bool {
     let (new, old) = (normalize_name(new), normalize_name(old));
     let can_be_typo = |name: &str| (6..=64).contains(&name.len()) && !name.contains(|one: char| one.is_ascii_digit());
     let same_ending = new.chars().last() == old.chars().last();

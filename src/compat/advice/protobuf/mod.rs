@@ -5,7 +5,7 @@
 
 mod defaults;
 mod enums;
-mod fields;
+pub(crate) mod fields;
 mod lint;
 #[cfg(test)]
 mod lint_tests;
@@ -14,7 +14,7 @@ mod numbers;
 mod scope;
 #[cfg(test)]
 mod tests;
-mod types;
+pub(crate) mod types;
 mod uncompared;
 
 use std::collections::{HashMap, HashSet};

@@ -7,7 +7,7 @@ use crate::schema::protobuf::{Body, Enum, FieldType, Named, Scalar, Schema};
 
 /// A field type with its name resolved to an enum or message.
 #[derive(Clone, Copy)]
-pub(super) enum ResolvedType<'a> {
+pub(crate) enum ResolvedType<'a> {
     Scalar(Scalar),
     Enum(&'a str, &'a Enum),
     Message(&'a str),
@@ -15,7 +15,7 @@ pub(super) enum ResolvedType<'a> {
 }
 
 impl<'a> ResolvedType<'a> {
-    pub(super) fn of(field_type: &'a FieldType, schema: &'a Schema) -> ResolvedType<'a> {
+    pub(crate) fn of(field_type: &'a FieldType, schema: &'a Schema) -> ResolvedType<'a> {
         match field_type {
             FieldType::Scalar(scalar) => ResolvedType::Scalar(*scalar),
             FieldType::Map(entry) => ResolvedType::Map(&entry.0, &entry.1),
@@ -34,7 +34,7 @@ impl<'a> ResolvedType<'a> {
     }
 
     /// Describes the type for use in a message.
-    pub(super) fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         match self {
             ResolvedType::Scalar(scalar) => scalar.keyword().to_owned(),
             ResolvedType::Enum(name, _) => format!("enum \"{name}\""),
@@ -44,12 +44,12 @@ impl<'a> ResolvedType<'a> {
     }
 
     /// Whether both types have the same keyword or name.
-    pub(super) fn is_same(&self, other: &ResolvedType<'_>) -> bool {
+    pub(crate) fn is_same(&self, other: &ResolvedType<'_>) -> bool {
         self.describe() == other.describe()
     }
 
     /// Whether the registry considers the types wire-compatible.
-    pub(super) fn is_wire_compatible(&self, other: &ResolvedType<'_>) -> bool {
+    pub(crate) fn is_wire_compatible(&self, other: &ResolvedType<'_>) -> bool {
         match (self.kind(), other.kind()) {
             (Some(one), Some(other)) => one == other,
             (None, None) => std::mem::discriminant(self) == std::mem::discriminant(other),
@@ -58,7 +58,7 @@ impl<'a> ResolvedType<'a> {
     }
 
     /// Whether one type can be read as the other. Messages and maps must also have the same name.
-    pub(super) fn is_readable_as(&self, other: &ResolvedType<'_>) -> bool {
+    pub(crate) fn is_readable_as(&self, other: &ResolvedType<'_>) -> bool {
         self.is_same(other)
             || self.is_wire_compatible(other) && !matches!(self, ResolvedType::Message(_) | ResolvedType::Map(..))
     }
@@ -72,7 +72,7 @@ impl<'a> ResolvedType<'a> {
     }
 
     /// Whether the type is encoded as a number, and so can be packed. Includes enums and bools.
-    pub(super) fn is_number(&self) -> bool {
+    pub(crate) fn is_number(&self) -> bool {
         self.kind().is_some_and(|kind| kind != ScalarKind::Text)
     }
 }
@@ -86,7 +86,7 @@ fn type_name(field_type: &FieldType) -> &str {
 }
 
 /// Describes the data loss, if any, when `from` is read as the wire-compatible type `to`.
-pub(super) fn data_loss(from: &ResolvedType<'_>, to: &ResolvedType<'_>) -> Option<String> {
+pub(crate) fn data_loss(from: &ResolvedType<'_>, to: &ResolvedType<'_>) -> Option<String> {
     use Scalar::{Bool, Bytes, Fixed32, Fixed64, Int32, Int64, Sfixed32, Sfixed64, Sint32, Sint64, Uint32, Uint64};
     const TRUNCATED: &str = "values wider than 32 bits are truncated";
     const NEGATIVE: &str = "negative values become large positive ones";

@@ -1,0 +1,261 @@
+//! Collects the problems of a graph, or those that the latest version's graph lacks.
+//!
+//! Both graphs are walked together, so a problem is compared with the same place in the data. Comparing two lists of
+//! problems would go wrong for shared types, and for lists that are cut.
+
+use std::collections::HashMap;
+
+use super::cause::{Cause, Effect, Need};
+use super::counterparts::{Counterpart, counterparts};
+use super::graph::{Graph, Node, NodeId, Part, ROOT, Step};
+use super::problem::Problem;
+use super::text::shortened;
+
+/// The most problems that are returned.
+const MAX_PROBLEMS: usize = 100;
+/// The most paths at which one shared type is reported.
+const MAX_PATHS: u8 = 4;
+/// The work limit, in edges and causes examined.
+const MAX_WORK: usize = 2_000_000;
+/// The longest [`Problem::field`], in characters.
+const MAX_FIELD: usize = 1_000;
+
+pub(super) fn all_problems(graph: &Graph) -> Vec<Problem> {
+    Walk::new(None, graph).run(Scope::Everything)
+}
+
+pub(super) fn new_problems(latest: Option<&Graph>, candidate: &Graph) -> Vec<Problem> {
+    Walk::new(latest, candidate).run(if latest.is_some() { Scope::Existing } else { Scope::Added })
+}
+
+/// What the reader received at a place before, which decides the effects that count there.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Scope {
+    /// There is no comparison, so all problems count.
+    Everything,
+    /// The latest version writes this place.
+    Existing,
+    /// A new branch or a first version, where nothing can become unfilled.
+    Added,
+    /// A field that the latest version does not fill.
+    Unfilled,
+    /// Below such a field, only failures to decode count.
+    BelowUnfilled,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct State {
+    node: NodeId,
+    before: Option<NodeId>,
+    scope: Scope,
+}
+
+struct Visit<'g> {
+    state: State,
+    /// The index of the parent visit, and the step from it.
+    from: Option<(usize, &'g Step)>,
+}
+
+struct Walk<'g> {
+    latest: Option<&'g Graph>,
+    graph: &'g Graph,
+    /// The queue. The walk is breadth first, so that a problem is reported at its shortest paths.
+    visits: Vec<Visit<'g>>,
+    counts: HashMap<State, u8>,
+    /// Whether some branch of the writer fills a path.
+    filled: HashMap<Vec<&'g str>, bool>,
+    /// The problems by effect, so that mild ones cannot crowd out the worst.
+    found: [Vec<Problem>; 4],
+    work: usize,
+}
+
+impl<'g> Walk<'g> {
+    fn new(latest: Option<&'g Graph>, graph: &'g Graph) -> Walk<'g> {
+        let (visits, counts, filled) = (Vec::new(), HashMap::new(), HashMap::new());
+        Walk { latest, graph, visits, counts, filled, found: Default::default(), work: 0 }
+    }
+
+    fn run(mut self, scope: Scope) -> Vec<Problem> {
+        self.enqueue(State { node: ROOT, before: self.latest.map(|_| ROOT), scope }, None);
+        let mut at = 0;
+        while at < self.visits.len() {
+            if self.work > MAX_WORK {
+                self.report(0, Cause::TooComplex);
+                break;
+            }
+            self.visit(at);
+            at += 1;
+        }
+        self.found.into_iter().flatten().take(MAX_PROBLEMS).collect()
+    }
+
+    fn visit(&mut self, at: usize) {
+        let State { node, before, mut scope } = self.visits[at].state;
+        let node = self.graph.node(node);
+        let latest = self.latest.zip(before);
+        let before = latest.map(|(latest, id)| latest.node(id));
+        self.work += weight(node) + before.map_or(0, weight);
+        if latest.is_some_and(|(latest, id)| latest.rejects_all(id)) {
+            return;
+        }
+        if node.is_unexplored() || before.is_some_and(Node::is_unexplored) {
+            self.report(at, Cause::TooComplex);
+            if before.is_some_and(Node::is_unexplored) {
+                return;
+            }
+        }
+        if before.is_some_and(Node::is_unfilled) {
+            scope = Scope::Unfilled;
+        }
+        for cause in self.new_causes(node, before, scope) {
+            if counts(scope, cause.effect()) {
+                self.report(at, cause);
+            }
+        }
+        let paired = self.latest.zip(before).map(|before| counterparts(before, (self.graph, node), &mut self.work));
+        for (index, edge) in node.edges.iter().enumerate() {
+            let (before, scope) = match (paired.as_ref().map_or(Counterpart::None, |all| all[index]), scope) {
+                (_, Scope::Unfilled) if matches!(edge.step, Step::Field { .. }) => (None, Scope::BelowUnfilled),
+                (Counterpart::Same(before), _) => (Some(before), scope),
+                (Counterpart::Sibling(before), _) => (Some(before), Scope::Added),
+                (Counterpart::None, Scope::Existing) => (None, Scope::Added),
+                (Counterpart::None, _) => (None, scope),
+            };
+            self.enqueue(State { node: edge.to, before, scope }, Some((at, &edge.step)));
+        }
+    }
+
+    fn new_causes(&mut self, node: &Node, before: Option<&Node>, scope: Scope) -> Vec<Cause> {
+        let Some(before) = before else { return node.causes.clone() };
+        self.work += node.causes.len() * before.causes.len() / 8;
+        if self.work > MAX_WORK {
+            return vec![Cause::TooComplex];
+        }
+        let mut causes: Vec<Cause> = node.causes.iter().filter_map(|cause| cause.beyond(&before.causes)).collect();
+        for cause in &mut causes {
+            // It cannot be a rename, because the latest version does not use the number.
+            if let (Cause::FieldName { is_reuse, .. }, Scope::Unfilled) = (cause, scope) {
+                *is_reuse = true;
+            }
+        }
+        if let (Some(before), Some(after), Scope::Existing) = (&before.implied_meaning, &node.implied_meaning, scope)
+            && before != after
+        {
+            causes.push(Cause::MeaningChanged { before: before.clone(), after: after.clone() });
+        }
+        if node.is_map_entry && !before.is_map_entry {
+            causes.push(Cause::missing(Need::Optional));
+        }
+        causes
+    }
+
+    fn enqueue(&mut self, state: State, from: Option<(usize, &'g Step)>) {
+        let node = self.graph.node(state.node);
+        let is_plain = node.causes.is_empty() && node.implied_meaning.is_none() && !node.is_map_entry;
+        if is_plain && node.edges.is_empty() {
+            return;
+        }
+        let count = self.counts.entry(state).or_default();
+        if *count == MAX_PATHS {
+            return;
+        }
+        let is_first = *count == 0;
+        if is_first || !self.is_ancestor(state, from.map(|(parent, _)| parent)) {
+            self.counts.entry(state).and_modify(|count| *count += 1);
+            self.visits.push(Visit { state, from });
+        }
+    }
+
+    fn is_ancestor(&mut self, state: State, mut next: Option<usize>) -> bool {
+        while let Some(at) = next {
+            self.work += 1;
+            if self.visits[at].state == state {
+                return true;
+            }
+            next = self.visits[at].from.map(|(parent, _)| parent);
+        }
+        false
+    }
+
+    fn report(&mut self, at: usize, cause: Cause) {
+        let effect = cause.effect();
+        if self.found[effect as usize].len() == MAX_PROBLEMS || self.work > MAX_WORK && at != 0 {
+            return;
+        }
+        let (names, part) = self.path(at);
+        let is_field = matches!(cause, Cause::Missing { .. });
+        let is_advice = effect == Effect::Unfilled && self.visits[at].state.scope == Scope::Everything;
+        if is_field && is_advice && self.is_filled(&names) {
+            return;
+        }
+        let names: Vec<String> = names.iter().map(|name| shortened(name, MAX_FIELD)).collect();
+        let field = shortened(&names.join("."), MAX_FIELD);
+        let found = &mut self.found[effect as usize];
+        self.work += found.len();
+        let mut here = found.iter_mut().filter(|other| other.field == field && other.part == part);
+        if !here.any(|other| merge(&mut other.cause, &cause)) {
+            found.push(Problem { effect, field, part, cause });
+        }
+    }
+
+    /// The reader's names from the root to a visit, and the part of the last field.
+    fn path(&mut self, mut at: usize) -> (Vec<&'g str>, Part) {
+        let (mut names, mut part) = (Vec::new(), Part::Whole);
+        while let Some((parent, step)) = self.visits[at].from {
+            self.work += 1 + step.size().min(MAX_FIELD) / 32;
+            if let (Step::Inside { part: inside, .. }, true) = (step, names.is_empty()) {
+                part = *inside;
+            }
+            names.extend(step.reader_name());
+            at = parent;
+        }
+        names.reverse();
+        (names, part)
+    }
+
+    /// Whether any branch of the writer fills a path.
+    fn is_filled(&mut self, names: &[&'g str]) -> bool {
+        if let Some(known) = self.filled.get(names) {
+            return *known;
+        }
+        let mut nodes = vec![ROOT];
+        for name in names {
+            let (edges, _) = self.graph.named_edges(&nodes, Step::reader_name, &mut self.work);
+            nodes = edges.into_iter().filter(|(other, _)| other == name).map(|(_, edge)| edge.to).collect();
+        }
+        let is_filled = nodes.into_iter().any(|id| !self.graph.node(id).is_unfilled());
+        self.filled.insert(names.to_vec(), is_filled);
+        is_filled
+    }
+}
+
+fn counts(scope: Scope, effect: Effect) -> bool {
+    match effect {
+        Effect::Undecodable | Effect::Unknown => true,
+        Effect::Reinterpreted => scope != Scope::BelowUnfilled,
+        Effect::Unfilled => matches!(scope, Scope::Everything | Scope::Existing),
+    }
+}
+
+/// The work of visiting a node.
+fn weight(node: &Node) -> usize {
+    let edges = node.edges.iter().map(|edge| 2 + edge.step.size() / 128);
+    1 + edges.chain(node.causes.iter().map(|cause| cause.size() / 64)).sum::<usize>()
+}
+
+/// Adds a cause to another at the same place, if one message can state both.
+fn merge(into: &mut Cause, cause: &Cause) -> bool {
+    let (all, more) = match (into, cause) {
+        (Cause::Type { reader, writer, .. }, Cause::Type { reader: other, writer: more, .. }) if reader == other => {
+            (writer, more)
+        }
+        (Cause::Values { values, .. }, Cause::Values { values: more, .. }) => (values, more),
+        (into, cause) => return into == cause,
+    };
+    // Messages list only the first few, so a long list is left as it is.
+    if all.len() + more.len() <= MAX_PROBLEMS {
+        let added: Vec<String> = more.iter().filter(|one| !all.contains(one)).cloned().collect();
+        all.extend(added);
+    }
+    true
+}

@@ -1,0 +1,165 @@
+//! Renders the description and the fixes of each cause.
+
+use super::cause::{Cause, Need};
+use super::graph::Part;
+use super::text::{listed, quoted_path};
+
+/// Names a place in the data: `field "a.b"`, `the items of field "tags"`.
+pub(super) fn place(field: &str, part: Part) -> String {
+    let whole = if field.is_empty() { "the message".to_owned() } else { format!("field {}", quoted_path(field)) };
+    match part {
+        Part::Whole => whole,
+        Part::Items => format!("the items of {whole}"),
+        Part::Keys => format!("the keys of {whole}"),
+        Part::Values => format!("the values of {whole}"),
+    }
+}
+
+pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: bool) -> String {
+    let lacks = if is_change { "no longer writes" } else { "does not write" };
+    match cause {
+        Cause::Format { reader, writer } => format!("reads {reader}, but {version} is {writer}"),
+        Cause::Missing { need, record_alias } => {
+            let need = match need {
+                Need::Optional => "",
+                Need::NoDefault => ", and has no default for it",
+                Need::InvalidDefault => ", and has no valid default for it",
+                Need::Required => ", and requires it",
+            };
+            let alias = record_alias.as_ref().map(|name| {
+                format!("; the field's alias is ignored because its record is neither named nor aliased {name}")
+            });
+            format!("reads {place}, which {version} {lacks}{need}{}", alias.unwrap_or_default())
+        }
+        Cause::MessageMissing { name } => format!("reads message {name}, which {version} {lacks}"),
+        Cause::MayBeOmitted => format!("requires {place}, which {version} may omit"),
+        Cause::Type { reader, writer, is_branch } => {
+            let writes = if *is_branch { "can write" } else { "writes" };
+            format!("reads {place} as {reader}, but {version} {writes} {}", listed(writer.iter(), "or"))
+        }
+        Cause::NoBranch { writer } => format!("has no branch in {place} for {writer}, which {version} can write"),
+        Cause::Values { values, is_rejected } => {
+            let values = listed(values.iter(), "and");
+            match is_rejected {
+                true => format!("does not accept {values} in {place}, which {version} can write"),
+                false => format!("reads {values} in {place} as unset, which {version} can write"),
+            }
+        }
+        Cause::Meaning { reader, writer } => {
+            format!("reads {place} as {reader}, but {version} writes {writer}, so values are misread")
+        }
+        Cause::MeaningChanged { before, after } => {
+            format!("reads {place} without a logical type, and {version} changes it from {before} to {after}")
+        }
+        Cause::Lossy { reader, writer, loss, .. } => {
+            format!("reads {place} as {reader}, but {version} writes {writer}, so {loss}")
+        }
+        Cause::Repeated { is_packed } => {
+            let (list, so) = match is_packed {
+                true => ("a packed list", "it is skipped or rejected"),
+                false => ("a list", "only one value arrives"),
+            };
+            format!("reads {place} as a single value, but {version} writes {list}, so {so}")
+        }
+        Cause::Oneof { other } => {
+            format!("reads {place} in a oneof with {other}, but {version} can set both, so one value is lost")
+        }
+        Cause::ZeroOmitted { default } => {
+            format!("reads {place} with the default {default}, but {version} omits zero values, so they are misread")
+        }
+        Cause::FieldName { number, writer, is_reuse, .. } => {
+            let doubt = if *is_reuse { "" } else { "; unless that is a rename, values are misread" };
+            format!("reads number {number} as {place}, but {version} uses that number for {writer}{doubt}")
+        }
+        Cause::ValueName { number, reader, writer, is_reuse } => {
+            let doubt = if *is_reuse { "" } else { "; unless that is a rename, values are misread" };
+            format!("reads value {number} in {place} as {reader}, but {version} uses that number for {writer}{doubt}")
+        }
+        Cause::Opaque { reader, writer } => {
+            format!("reads {place} as {reader}, and {version} writes {writer}, whose content cannot be compared")
+        }
+        Cause::AliasConflict { name } => {
+            format!("has an alias that conflicts with {name} of {version}, so Java's Avro library reads no data")
+        }
+        Cause::AliasCapture { writer, reader } => {
+            format!("reads type {writer} of {version} in {place} as {reader}, because of an alias")
+        }
+        Cause::Forbidden => format!("does not allow {place}, which {version} writes"),
+        Cause::KeysForbidden => format!("allows only declared properties in {place}, but {version} writes a map"),
+        Cause::Keyword { keyword, value, unproven } => {
+            let constraint = constraint(keyword, value.as_deref());
+            match unproven {
+                None => format!("checks {constraint} on {place}, which {version} does not guarantee"),
+                Some(_) => format!("checks {constraint} on {place}, which cannot be verified for {version}"),
+            }
+        }
+        Cause::TooComplex => format!("cannot be fully compared with {version}, because {place} is too complex"),
+    }
+}
+
+pub(super) fn producer_fix(cause: &Cause) -> String {
+    match cause {
+        Cause::Format { reader, .. } => format!("keep the schema type {reader}"),
+        Cause::Missing { .. } => "keep the field".to_owned(),
+        Cause::MessageMissing { .. } => "keep the message".to_owned(),
+        Cause::MayBeOmitted => "make the field required".to_owned(),
+        Cause::Type { writer, is_branch: true, .. } => format!("do not allow {}", listed(writer.iter(), "or")),
+        Cause::NoBranch { .. } => "leave out that branch".to_owned(),
+        Cause::Type { reader, .. }
+        | Cause::Meaning { reader, .. }
+        | Cause::Lossy { reader, .. }
+        | Cause::Opaque { reader, .. } => format!("write {reader}, and add a new field for the other type"),
+        Cause::MeaningChanged { before, .. } => format!("keep {before}, and add a new field for the other type"),
+        Cause::Values { values, .. } => format!("leave out {}", listed(values.iter(), "and")),
+        Cause::Repeated { .. } => "keep the field singular, and add a new field for the list".to_owned(),
+        Cause::Oneof { .. } => "keep both fields in one oneof".to_owned(),
+        Cause::ZeroOmitted { .. } => "mark the field optional".to_owned(),
+        Cause::FieldName { writer, .. } | Cause::ValueName { writer, .. } => {
+            format!("give {writer} an unused number, and keep the existing numbers")
+        }
+        Cause::AliasConflict { name } => format!("leave out {name}"),
+        Cause::AliasCapture { writer, .. } => format!("leave out type {writer}"),
+        Cause::Forbidden => "leave out the field".to_owned(),
+        Cause::KeysForbidden => "declare each property instead of a map".to_owned(),
+        Cause::Keyword { keyword, value, .. } => format!("declare {} too", constraint(keyword, value.as_deref())),
+        Cause::TooComplex => "test the change with the consumer".to_owned(),
+    }
+}
+
+pub(super) fn consumer_fix(cause: &Cause) -> String {
+    match cause {
+        Cause::Format { writer, .. } => format!("read the subject as {writer}"),
+        Cause::Missing { record_alias: Some(name), .. } => format!("add the alias {name} to the field's record"),
+        Cause::Missing { need: Need::Optional, .. } => "remove the field".to_owned(),
+        Cause::Missing { need: Need::NoDefault, .. } => "give the field a default, or remove it".to_owned(),
+        Cause::Missing { need: Need::InvalidDefault, .. } => "give the field a valid default, or remove it".to_owned(),
+        Cause::Missing { need: Need::Required, .. } => "make the field optional, or remove it".to_owned(),
+        Cause::MessageMissing { .. } => "remove the message".to_owned(),
+        Cause::MayBeOmitted => "make the field optional".to_owned(),
+        Cause::Type { writer, is_branch: true, .. } => format!("also accept {}", listed(writer.iter(), "and")),
+        Cause::Type { writer, .. } => format!("change the type to {}", listed(writer.iter(), "or")),
+        Cause::NoBranch { .. } => "add that branch".to_owned(),
+        Cause::Meaning { writer, .. }
+        | Cause::Lossy { writer, .. }
+        | Cause::Opaque { writer, .. }
+        | Cause::MeaningChanged { after: writer, .. } => format!("change the type to {writer}"),
+        Cause::Values { values, .. } => format!("add {} to the enum", listed(values.iter(), "and")),
+        Cause::Repeated { .. } => "make the field repeated".to_owned(),
+        Cause::Oneof { .. } => "move the field out of the oneof".to_owned(),
+        Cause::ZeroOmitted { .. } => "remove the field's default".to_owned(),
+        Cause::FieldName { number, writer, .. } => format!("declare number {number} as {writer}, or remove the field"),
+        Cause::ValueName { number, writer, .. } => format!("declare value {number} as {writer}"),
+        Cause::AliasConflict { .. } => "remove that alias".to_owned(),
+        Cause::AliasCapture { writer, .. } => format!("remove the alias {writer}"),
+        Cause::Forbidden => "declare the field".to_owned(),
+        Cause::KeysForbidden => "allow additional properties".to_owned(),
+        Cause::Keyword { keyword, .. } if keyword == "oneOf" => "use anyOf instead of oneOf".to_owned(),
+        Cause::Keyword { keyword, .. } => format!("remove {keyword}"),
+        Cause::TooComplex => "declare only the fields that the application uses".to_owned(),
+    }
+}
+
+/// A keyword with its value, if that is short: `maxLength 10`.
+fn constraint(keyword: &str, value: Option<&str>) -> String {
+    value.map_or_else(|| keyword.to_owned(), |value| format!("{keyword} {value}"))
+}

@@ -1,0 +1,80 @@
+//! Whether an application's reader schema can use the data of a writer schema. Pure and bounded.
+//!
+//! The answer is about data, so it is the same on every registry. Each format resolves a reader against a writer into a
+//! `Graph`. Everything else is derived from graphs, for all formats alike.
+
+mod avro;
+mod cause;
+mod compare;
+mod counterparts;
+mod fields;
+mod graph;
+mod json;
+mod messages;
+mod problem;
+mod protobuf;
+mod text;
+
+use std::collections::BTreeSet;
+
+use crate::api::SchemaType;
+use crate::compat::formats;
+use crate::compat::model::profile::CONFLUENT_8_3;
+use crate::schema::{Reading, Reference};
+use cause::Cause;
+use graph::Graph;
+
+pub use crate::compat::formats::{Parsed, Unreadable};
+pub use cause::Effect;
+pub use fields::{Field, Fields};
+pub use problem::Problem;
+
+/// Parses a writer's schema (`Reading::Stored`) or a consumer's (`Reading::New`), independently of any registry.
+pub fn parse(
+    schema_type: SchemaType,
+    text: &str,
+    references: &[Reference<'_>],
+    reading: Reading,
+) -> Result<Parsed, Unreadable> {
+    formats::read(schema_type, text, references, reading, &CONFLUENT_8_3)
+}
+
+/// The problems that `reader` has with data of `writer`, worst first. At most 100.
+pub fn problems(reader: &Parsed, writer: &Parsed) -> Vec<Problem> {
+    compare::all_problems(&resolve(reader, writer))
+}
+
+/// The problems with `candidate` that the reader does not have with `latest`, worst first. At most 100.
+///
+/// Those with [`Effect::Unknown`] are warnings. Without `latest` no field was ever filled, so none becomes unfilled.
+pub fn breaks(reader: &Parsed, latest: Option<&Parsed>, candidate: &Parsed) -> Vec<Problem> {
+    let latest = latest.map(|latest| resolve(reader, latest));
+    compare::new_problems(latest.as_ref(), &resolve(reader, candidate))
+}
+
+/// The fields that `writer` writes, at any depth, in schema order with parents before children.
+pub fn fields(writer: &Parsed) -> Fields {
+    fields::list(&outline(writer))
+}
+
+/// The paths of [`fields`] that `reader` receives.
+pub fn fields_read(reader: &Parsed, writer: &Parsed) -> BTreeSet<String> {
+    fields::received(&outline(writer), &resolve(reader, writer))
+}
+
+fn resolve(reader: &Parsed, writer: &Parsed) -> Graph {
+    match (reader, writer) {
+        (Parsed::Avro(reader), Parsed::Avro(writer)) => avro::resolve(reader, writer),
+        (Parsed::Protobuf(reader), Parsed::Protobuf(writer)) => protobuf::resolve(reader, writer),
+        (Parsed::Json(_), Parsed::Json(_)) => json::resolve(Some(reader), writer),
+        _ => Graph::of(Cause::Format { reader: reader.schema_type(), writer: writer.schema_type() }),
+    }
+}
+
+/// The graph of a reader that receives every field.
+fn outline(writer: &Parsed) -> Graph {
+    match writer {
+        Parsed::Json(_) => json::resolve(None, writer),
+        _ => resolve(writer, writer),
+    }
+}

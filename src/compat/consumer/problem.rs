@@ -1,0 +1,35 @@
+//! A problem that a reader has with a writer's data.
+
+use super::cause::{Cause, Effect};
+use super::graph::Part;
+use super::messages;
+
+/// A problem that a reader has with a writer's data.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// What it does to the consumer.
+    pub effect: Effect,
+    /// The dotted path in the reader's names, such as `customer.address.zip`. Empty for the root.
+    pub field: String,
+    pub(super) part: Part,
+    pub(super) cause: Cause,
+}
+
+impl Problem {
+    /// A predicate whose subject is the consumer: `reads field "user_id", which this version no longer writes`.
+    ///
+    /// `writer` names the writer's schema, such as `version 3`. `is_change` says that an earlier one had no problem.
+    pub fn describe(&self, writer: &str, is_change: bool) -> String {
+        messages::describe(&self.cause, &messages::place(&self.field, self.part), writer, is_change)
+    }
+
+    /// What the producer can do, such as `keep the field`.
+    pub fn producer_fix(&self) -> String {
+        messages::producer_fix(&self.cause)
+    }
+
+    /// What the consumer can do, such as `give the field a default, or remove it`.
+    pub fn consumer_fix(&self) -> String {
+        messages::consumer_fix(&self.cause)
+    }
+}

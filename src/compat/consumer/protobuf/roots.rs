@@ -1,0 +1,81 @@
+//! Finds the messages that can be a whole record, and pairs the reader's with the writer's.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::compat::advice::protobuf::fields::normalize_name;
+use crate::schema::protobuf::{Body, Definition, Field, Schema, Target, TypeId};
+
+/// The top-level messages that are not just the type of a field, in the order of the text.
+pub(super) fn roots(schema: &Schema) -> Vec<TypeId> {
+    let messages = top_level_messages(schema);
+    let is_own = |id: &TypeId| schema.declares(schema.get(*id)) || schema.main().types.is_empty();
+    let used: HashSet<TypeId> =
+        schema.ids().filter(is_own).flat_map(|id| field_types(schema, id).filter(move |used| *used != id)).collect();
+    let (unused, others): (Vec<TypeId>, Vec<TypeId>) = messages.into_iter().partition(|id| !used.contains(id));
+    // Of messages that only use each other, the first is a root.
+    let (mut roots, mut reached) = (Vec::new(), HashSet::new());
+    for id in unused.into_iter().chain(others) {
+        if reached.contains(&id) {
+            continue;
+        }
+        roots.push(id);
+        let mut next = vec![id];
+        while let Some(id) = next.pop() {
+            if reached.insert(id) {
+                next.extend(field_types(schema, id));
+            }
+        }
+    }
+    roots.sort_unstable();
+    roots
+}
+
+/// The writer's message for each of the reader's roots.
+pub(super) fn namesakes(reader: &Schema, roots: &[TypeId], writer: &Schema) -> Vec<Option<TypeId>> {
+    let messages = writer.ids().filter(|id| matches!(writer.get(*id).body, Body::Message(_)));
+    let by_full_name: HashMap<_, TypeId> = messages.map(|id| (full_name(writer, writer.get(id)), id)).collect();
+    let top_level = top_level_messages(writer);
+    let by_name: HashMap<&str, TypeId> = top_level.iter().map(|id| (&*writer.get(*id).name, *id)).collect();
+    let namesake = |id: &TypeId| {
+        let definition = reader.get(*id);
+        by_full_name.get(&full_name(reader, definition)).or_else(|| by_name.get(&*definition.name)).copied()
+    };
+    let mut found: Vec<Option<TypeId>> = roots.iter().map(namesake).collect();
+    if let (Some(first), Some(None)) = (roots.first(), found.first()) {
+        // The message was renamed. The writer's first message may be a helper type that is declared before its user.
+        let options = [self::roots(writer).first().copied(), top_level.first().copied()];
+        let options = options.into_iter().flatten().filter(|id| !found.contains(&Some(*id)));
+        found[0] = options.max_by_key(|id| shared_fields(reader.get(*first), writer.get(*id)));
+    }
+    found
+}
+
+/// A file without types stands for its imports.
+fn top_level_messages(schema: &Schema) -> Vec<TypeId> {
+    let files = if schema.main().types.is_empty() { schema.references() } else { std::slice::from_ref(schema.main()) };
+    let types = files.iter().flat_map(|file| &file.types).copied();
+    types.filter(|id| matches!(schema.get(*id).body, Body::Message(_))).collect()
+}
+
+fn full_name<'s>(schema: &'s Schema, definition: &'s Definition) -> (&'s str, &'s str) {
+    (&schema.file(definition).package, &definition.local_name)
+}
+
+fn fields(definition: &Definition) -> impl Iterator<Item = &Field> {
+    let message = if let Body::Message(message) = &definition.body { Some(message) } else { None };
+    let in_groups = message.into_iter().flat_map(|message| &message.groups).flat_map(|group| &group.fields);
+    message.into_iter().flat_map(|message| message.all_fields()).chain(in_groups)
+}
+
+fn field_types(schema: &Schema, id: TypeId) -> impl Iterator<Item = TypeId> {
+    fields(schema.get(id)).filter_map(|field| match field.field_type.target()? {
+        Target::Declared(id) => Some(id),
+        Target::WellKnown(_) => None,
+    })
+}
+
+fn shared_fields(one: &Definition, other: &Definition) -> usize {
+    let key = |field: &Field| (field.number, normalize_name(&field.name));
+    let keys: HashSet<(i32, String)> = fields(one).map(key).collect();
+    fields(other).filter(|field| keys.contains(&key(field))).count()
+}
