@@ -32,6 +32,8 @@ pub(super) enum Cause {
     Type { reader: String, writer: Vec<String>, is_branch: bool },
     /// No branch of the reader's `oneOf` or `anyOf` accepts this kind of value.
     NoBranch { writer: String },
+    /// The writer's values match more than one branch of the reader's `oneOf`.
+    SeveralBranches,
     /// The reader's enum lacks these values, and rejects them or reads them as unset.
     Values { values: Vec<String>, is_rejected: bool },
     /// The same bytes mean something else to the reader.
@@ -104,6 +106,7 @@ impl Cause {
             | Cause::MayBeOmitted
             | Cause::Type { .. }
             | Cause::NoBranch { .. }
+            | Cause::SeveralBranches
             | Cause::Values { .. }
             | Cause::Repeated { .. }
             | Cause::AliasConflict { .. }

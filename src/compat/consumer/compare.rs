@@ -203,7 +203,10 @@ impl<'g> Walk<'g> {
         let (mut names, mut part) = (Vec::new(), Part::Whole);
         while let Some((parent, step)) = self.visits[at].from {
             self.work += 1 + step.size().min(MAX_FIELD) / 32;
-            if let (Step::Inside { part: inside, .. }, true) = (step, names.is_empty()) {
+            if let Step::Inside { part: inside, .. } = step
+                && names.is_empty()
+                && *inside != Part::Whole
+            {
                 part = *inside;
             }
             names.extend(step.reader_name());

@@ -44,7 +44,8 @@ pub(super) enum Step {
     /// One kind of value that the writer allows. `target` identifies the reader's branch that decodes it, and `label`
     /// identifies the writer's branch across versions.
     Branch { target: Option<u64>, label: String },
-    /// The content of a collection. `slot` distinguishes tuple positions and key patterns.
+    /// The content of a collection. `slot` distinguishes tuple positions and key patterns. [`Part::Whole`] leads from a
+    /// JSON property to its value, which other properties may share.
     Inside { part: Part, slot: String },
 }
 
@@ -115,7 +116,10 @@ impl Graph {
     /// Whether no value at a node decodes.
     pub(super) fn rejects_all(&self, id: NodeId) -> bool {
         let is_rejected = |id: NodeId| self.nodes[id].causes.iter().any(Cause::rejects_all);
-        let edges = &self.nodes[id].edges;
+        let edges = match self.nodes[id].edges.as_slice() {
+            [Edge { step: Step::Inside { part: Part::Whole, .. }, to }] => &self.nodes[*to].edges,
+            edges => edges,
+        };
         let is_rejected_branch = |edge: &Edge| matches!(edge.step, Step::Branch { .. }) && is_rejected(edge.to);
         is_rejected(id) || !edges.is_empty() && edges.iter().all(is_rejected_branch)
     }

@@ -38,6 +38,7 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
             format!("reads {place} as {reader}, but {version} {writes} {}", listed(writer.iter(), "or"))
         }
         Cause::NoBranch { writer } => format!("has no branch in {place} for {writer}, which {version} can write"),
+        Cause::SeveralBranches => format!("has a oneOf in {place}, and data of {version} matches several branches"),
         Cause::Values { values, is_rejected } => {
             let values = listed(values.iter(), "and");
             match is_rejected {
@@ -119,6 +120,7 @@ pub(super) fn producer_fix(cause: &Cause) -> String {
         }
         Cause::AliasConflict { name } => format!("leave out {name}"),
         Cause::AliasCapture { writer, .. } => format!("leave out type {writer}"),
+        Cause::SeveralBranches => "keep the properties that tell the branches apart".to_owned(),
         Cause::Forbidden => "leave out the field".to_owned(),
         Cause::KeysForbidden => "declare each property instead of a map".to_owned(),
         Cause::Keyword { keyword, value, .. } => format!("declare {} too", constraint(keyword, value.as_deref())),
@@ -153,7 +155,7 @@ pub(super) fn consumer_fix(cause: &Cause) -> String {
         Cause::AliasCapture { writer, .. } => format!("remove the alias {writer}"),
         Cause::Forbidden => "declare the field".to_owned(),
         Cause::KeysForbidden => "allow additional properties".to_owned(),
-        Cause::Keyword { keyword, .. } if keyword == "oneOf" => "use anyOf instead of oneOf".to_owned(),
+        Cause::SeveralBranches => "use anyOf instead of oneOf".to_owned(),
         Cause::Keyword { keyword, .. } => format!("remove {keyword}"),
         Cause::TooComplex => "declare only the fields that the application uses".to_owned(),
     }

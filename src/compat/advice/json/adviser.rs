@@ -56,7 +56,7 @@ pub(super) const MAX_CHAIN: usize = 64;
 
 /// One of the two schemas.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Side {
+pub(crate) enum Side {
     New,
     Old,
 }
@@ -117,7 +117,28 @@ pub(super) struct Adviser<'a, 'v> {
     pub(super) breaks: Breaks,
 }
 
-impl<'v> Adviser<'_, 'v> {
+impl<'a, 'v> Adviser<'a, 'v> {
+    pub(super) fn new(change: &'a Change<'a>, new: RawSchema<'v>, old: RawSchema<'v>) -> Adviser<'a, 'v> {
+        Adviser {
+            change,
+            version: change.old_name.to_owned(),
+            new,
+            old,
+            seen: HashSet::new(),
+            places: vec![PathNode { place: 0, segment: Segment::Key("#"), length: 0 }],
+            collected: Collector::new(),
+            steps_left: MAX_STEPS,
+            known_same: HashMap::new(),
+            patterns: Patterns::default(),
+            covered: Vec::new(),
+            rejected: HashSet::new(),
+            is_draft_reported: false,
+            is_accepted: false,
+            proven: Breaks::NOBODY,
+            breaks: Breaks::NOBODY,
+        }
+    }
+
     /// Follows `$ref`s that have no effective siblings.
     pub(super) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
         let mut part = part;

@@ -15,18 +15,16 @@ mod limits;
 mod messages_tests;
 mod overlap;
 mod properties;
-mod prover;
+pub(crate) mod prover;
 mod renames;
 #[cfg(test)]
 pub(super) mod tests;
 mod types;
 mod vocabulary;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
-use super::breaks::Breaks;
 use super::code::Code;
-use super::collector::Collector;
 use super::comparison::{BOTH, Compared};
 use super::model::{Advice, Change};
 use crate::compat::model::direction::Direction;
@@ -34,9 +32,9 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::impact::Impact;
 use crate::compat::model::levels::directions;
 use crate::compat::model::rule::json::Rule;
-use crate::schema::json::{Object, Patterns, RawSchema, Schema, Value};
+use crate::schema::json::{Object, RawSchema, Schema, Value};
 use access::{in_both, list, members};
-use adviser::{Adviser, MAX_STEPS, Pair, PathNode, Segment, Side, covered, place_in_data};
+use adviser::{Adviser, MAX_STEPS, Pair, Segment, Side, covered, place_in_data};
 
 pub(super) fn of_change(
     change: &Change<'_>,
@@ -49,22 +47,10 @@ pub(super) fn of_change(
     let (Some(new), Some(old)) = (new.texts(), old.texts()) else { return collected };
     let (Some(new), Some(old)) = (RawSchema::open(&new), RawSchema::open(&old)) else { return collected };
     let mut adviser = Adviser {
-        change,
-        version: change.old_name.to_owned(),
-        new,
-        old,
-        seen: HashSet::new(),
-        places: vec![PathNode { place: 0, segment: Segment::Key("#"), length: 0 }],
-        collected: Collector::new(),
-        steps_left: MAX_STEPS,
-        known_same: HashMap::new(),
-        patterns: Patterns::default(),
         covered: reported.iter().chain(&collected).map(covered).collect(),
         rejected: rejected(compared),
-        is_draft_reported: false,
         is_accepted: !directions(change.level).iter().any(|direction| compared.holds(*direction) == Some(false)),
-        proven: Breaks::NOBODY,
-        breaks: Breaks::NOBODY,
+        ..Adviser::new(change, new, old)
     };
     for direction in BOTH {
         let is_proven = adviser.is_proven(direction);

@@ -1,9 +1,21 @@
-//! Builds the graph for JSON Schema.
+//! Builds the graph for JSON Schema. The writer counts as closed: it writes only what it declares.
+//!
+//! The writer's values are split into cases by union branch and type. For each case the reader's branches are
+//! selected, properties and items are followed, and the remaining keywords are left to the prover.
+
+mod branches;
+mod builder;
+mod keywords;
+mod objects;
+mod types;
 
 use super::cause::Cause;
 use super::graph::Graph;
+use crate::compat::advice::json::prover::closed::prove;
 use crate::compat::formats::Parsed;
 
-pub(super) fn resolve(_reader: Option<&Parsed>, _writer: &Parsed) -> Graph {
-    Graph::of(Cause::TooComplex)
+/// Without a reader, the graph has all properties of the writer.
+pub(super) fn resolve(reader: Option<&Parsed>, writer: &Parsed) -> Graph {
+    let graph = prove(reader.unwrap_or(writer), writer, |prover| builder::build(prover, reader.is_none()));
+    graph.unwrap_or_else(|| Graph::of(Cause::TooComplex))
 }

@@ -25,9 +25,9 @@ pub(crate) struct Assumptions<'v> {
     /// Its possible types.
     pub types: u8,
     /// Combinations that have been split into cases.
-    split: Vec<usize>,
+    pub(super) split: Vec<usize>,
     /// No subschema was dropped.
-    is_whole: bool,
+    pub(super) is_whole: bool,
 }
 
 impl<'v> Assumptions<'v> {
@@ -131,6 +131,9 @@ impl<'v> Prover<'_, '_, 'v> {
                 next.extend(self.adviser.parts(side, part, list(object, "allOf")));
             }
         }
+        if self.is_closed(&known) {
+            known.infer_type();
+        }
         (known.types != 0).then_some(known)
     }
 
@@ -170,6 +173,9 @@ impl<'v> Prover<'_, '_, 'v> {
 
     /// The assumptions for a property. None if it cannot be present.
     pub(crate) fn property(&mut self, known: &Assumptions<'v>, name: &str) -> Option<Assumptions<'v>> {
+        if self.is_closed(known) && !self.may_write(known, Some(name)) {
+            return None;
+        }
         let mut fitting = Vec::new();
         let mut is_spoken_of = !known.declares_all();
         for (side, part) in &known.parts {
@@ -198,6 +204,9 @@ impl<'v> Prover<'_, '_, 'v> {
 
     /// The assumptions for undeclared properties. None if they are forbidden.
     pub(crate) fn rest(&mut self, known: &Assumptions<'v>) -> Option<Assumptions<'v>> {
+        if self.is_closed(known) && !self.may_write(known, None) {
+            return None;
+        }
         let mut rest = self.children(known, |object| object.get("additionalProperties"));
         if rest.is_empty() && known.declares_all() {
             rest = self.unevaluated(known, "unevaluatedProperties");

@@ -5,6 +5,7 @@
 //! complete proof suppresses the named rules.
 
 mod assumptions;
+pub(crate) mod closed;
 mod constraints;
 mod range;
 mod report;
@@ -43,6 +44,8 @@ struct Prover<'p, 'a, 'v> {
     direction: Direction,
     /// A limit was reached, so the proof is incomplete.
     is_cut: bool,
+    /// Whether the old schema writes only the properties that it declares. See [`closed`].
+    is_writer_closed: bool,
     /// Goals that are proven, or assumed while their proof is in progress.
     assumed: HashSet<Goal>,
     /// Goals in the order of assumption, so that those depending on a failed one can be retracted.
@@ -93,6 +96,7 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
             adviser,
             direction,
             is_cut: false,
+            is_writer_closed: false,
             assumed: HashSet::new(),
             trail: Vec::new(),
             refuted: HashSet::new(),
