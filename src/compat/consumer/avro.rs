@@ -157,7 +157,7 @@ impl<'s> Builder<'s> {
         }
         match self.reader.default_fit(field, &mut self.default_steps) {
             Some(DefaultFit::NoSymbol | DefaultFit::Misfit | DefaultFit::Quoted) => Need::InvalidDefault,
-            _ => Need::Optional,
+            _ => Need::HasDefault,
         }
     }
 

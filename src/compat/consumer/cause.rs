@@ -69,10 +69,11 @@ pub(super) enum Cause {
     TooComplex,
 }
 
-/// Why a reader cannot do without a field.
+/// Whether a reader can do without a field. The cases with defaults are Avro's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Need {
     Optional,
+    HasDefault,
     NoDefault,
     InvalidDefault,
     Required,
@@ -85,7 +86,9 @@ impl Cause {
 
     pub(super) fn effect(&self) -> Effect {
         match self {
-            Cause::Missing { need: Need::Optional, .. } | Cause::MessageMissing { .. } => Effect::Unfilled,
+            Cause::Missing { need: Need::Optional | Need::HasDefault, .. } | Cause::MessageMissing { .. } => {
+                Effect::Unfilled
+            }
             Cause::FieldName { is_reuse: false, .. }
             | Cause::ValueName { is_reuse: false, .. }
             | Cause::Keyword { unproven: Some(_), .. }
@@ -119,7 +122,7 @@ impl Cause {
     /// Whether no value at this place decodes, so that no change can make it worse.
     pub(super) fn rejects_all(&self) -> bool {
         match self {
-            Cause::Missing { need, .. } => *need != Need::Optional,
+            Cause::Missing { .. } => self.effect() == Effect::Undecodable,
             Cause::Repeated { is_packed } => *is_packed,
             Cause::Format { .. }
             | Cause::Type { .. }

@@ -61,7 +61,8 @@ struct Walk<'g> {
     graph: &'g Graph,
     /// The queue. The walk is breadth first, so that a problem is reported at its shortest paths.
     visits: Vec<Visit<'g>>,
-    counts: HashMap<State, u8>,
+    /// The index of each state's first visit, and the number of its visits.
+    counts: HashMap<State, (usize, u8)>,
     /// Whether some branch of the writer fills a path.
     filled: HashMap<Vec<&'g str>, bool>,
     /// The problems by effect, so that mild ones cannot crowd out the worst.
@@ -155,19 +156,16 @@ impl<'g> Walk<'g> {
         if is_plain && node.edges.is_empty() {
             return;
         }
-        let count = self.counts.entry(state).or_default();
-        if *count == MAX_PATHS {
-            return;
-        }
-        let is_first = *count == 0;
-        if is_first || !self.is_ancestor(state, from.map(|(parent, _)| parent)) {
-            self.counts.entry(state).and_modify(|count| *count += 1);
+        let (first, count) = *self.counts.entry(state).or_insert((self.visits.len(), 0));
+        if count < MAX_PATHS && !self.is_ancestor(state, first, from.map(|(parent, _)| parent)) {
+            self.counts.insert(state, (first, count + 1));
             self.visits.push(Visit { state, from });
         }
     }
 
-    fn is_ancestor(&mut self, state: State, mut next: Option<usize>) -> bool {
-        while let Some(at) = next {
+    /// Whether a state is on the path to `next`. No visit before `first` has it.
+    fn is_ancestor(&mut self, state: State, first: usize, mut next: Option<usize>) -> bool {
+        while let Some(at) = next.filter(|at| *at >= first) {
             self.work += 1;
             if self.visits[at].state == state {
                 return true;
@@ -178,13 +176,15 @@ impl<'g> Walk<'g> {
     }
 
     fn report(&mut self, at: usize, cause: Cause) {
-        let effect = cause.effect();
+        // A limit is about the whole schema, so it is reported once, at the root.
+        let at = if cause == Cause::TooComplex { 0 } else { at };
+        let (effect, scope) = (cause.effect(), self.visits[at].state.scope);
         if self.found[effect as usize].len() == MAX_PROBLEMS || self.work > MAX_WORK && at != 0 {
             return;
         }
         let (names, part) = self.path(at);
         let is_field = matches!(cause, Cause::Missing { .. });
-        let is_advice = effect == Effect::Unfilled && self.visits[at].state.scope == Scope::Everything;
+        let is_advice = effect == Effect::Unfilled && scope == Scope::Everything;
         if is_field && is_advice && self.is_filled(&names) {
             return;
         }
@@ -194,7 +194,7 @@ impl<'g> Walk<'g> {
         self.work += found.len();
         let mut here = found.iter_mut().filter(|other| other.field == field && other.part == part);
         if !here.any(|other| merge(&mut other.cause, &cause)) {
-            found.push(Problem { effect, field, part, cause });
+            found.push(Problem { effect, field, part, cause, is_filled: scope == Scope::Existing });
         }
     }
 

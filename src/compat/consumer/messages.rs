@@ -6,7 +6,8 @@ use super::text::{listed, quoted_path};
 
 /// Names a place in the data: `field "a.b"`, `the items of field "tags"`.
 pub(super) fn place(field: &str, part: Part) -> String {
-    let whole = if field.is_empty() { "the message".to_owned() } else { format!("field {}", quoted_path(field)) };
+    let whole =
+        if field.is_empty() { "the top-level value".to_owned() } else { format!("field {}", quoted_path(field)) };
     match part {
         Part::Whole => whole,
         Part::Items => format!("the items of {whole}"),
@@ -21,10 +22,10 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
         Cause::Format { reader, writer } => format!("reads {reader}, but {version} is {writer}"),
         Cause::Missing { need, record_alias } => {
             let need = match need {
-                Need::Optional => "",
-                Need::NoDefault => ", and has no default for it",
-                Need::InvalidDefault => ", and has no valid default for it",
-                Need::Required => ", and requires it",
+                Need::Optional | Need::HasDefault => "",
+                Need::NoDefault => "; the consumer has no default for it",
+                Need::InvalidDefault => "; the consumer has no valid default for it",
+                Need::Required => "; the consumer requires it",
             };
             let alias = record_alias.as_ref().map(|name| {
                 format!("; the field's alias is ignored because its record is neither named nor aliased {name}")
@@ -40,11 +41,11 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
         Cause::NoBranch { writer } => format!("has no branch in {place} for {writer}, which {version} can write"),
         Cause::SeveralBranches => format!("has a oneOf in {place}, and data of {version} matches several branches"),
         Cause::Values { values, is_rejected } => {
-            let values = listed(values.iter(), "and");
-            match is_rejected {
-                true => format!("does not accept {values} in {place}, which {version} can write"),
-                false => format!("reads {values} in {place} as unset, which {version} can write"),
-            }
+            let (noun, so) = (
+                if values.len() == 1 { "value" } else { "values" },
+                if *is_rejected { "" } else { ", so the field is read as unset" },
+            );
+            format!("reads {place} without the {noun} {}, which {version} can write{so}", listed(values.iter(), "and"))
         }
         Cause::Meaning { reader, writer } => {
             format!("reads {place} as {reader}, but {version} writes {writer}, so values are misread")
@@ -94,7 +95,7 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
                 Some(_) => format!("checks {constraint} on {place}, which cannot be verified for {version}"),
             }
         }
-        Cause::TooComplex => format!("cannot be fully compared with {version}, because {place} is too complex"),
+        Cause::TooComplex => format!("cannot be fully compared with {version}, because the schemas are too complex"),
     }
 }
 
@@ -109,30 +110,36 @@ pub(super) fn producer_fix(cause: &Cause) -> String {
         Cause::Type { reader, .. }
         | Cause::Meaning { reader, .. }
         | Cause::Lossy { reader, .. }
-        | Cause::Opaque { reader, .. } => format!("write {reader}, and add a new field for the other type"),
-        Cause::MeaningChanged { before, .. } => format!("keep {before}, and add a new field for the other type"),
+        | Cause::Opaque { reader, .. } => format!("write it as {reader}"),
+        Cause::MeaningChanged { before, .. } => format!("keep {before}"),
         Cause::Values { values, .. } => format!("leave out {}", listed(values.iter(), "and")),
         Cause::Repeated { .. } => "keep the field singular, and add a new field for the list".to_owned(),
         Cause::Oneof { .. } => "keep both fields in one oneof".to_owned(),
         Cause::ZeroOmitted { .. } => "mark the field optional".to_owned(),
-        Cause::FieldName { writer, .. } | Cause::ValueName { writer, .. } => {
-            format!("give {writer} an unused number, and keep the existing numbers")
-        }
+        Cause::FieldName { .. } => "keep the field's name and number, and give new fields unused numbers".to_owned(),
+        Cause::ValueName { .. } => "keep the value's name and number, and give new values unused numbers".to_owned(),
         Cause::AliasConflict { name } => format!("leave out {name}"),
         Cause::AliasCapture { writer, .. } => format!("leave out type {writer}"),
         Cause::SeveralBranches => "keep the properties that tell the branches apart".to_owned(),
         Cause::Forbidden => "leave out the field".to_owned(),
         Cause::KeysForbidden => "declare each property instead of a map".to_owned(),
-        Cause::Keyword { keyword, value, .. } => format!("declare {} too", constraint(keyword, value.as_deref())),
+        Cause::Keyword { keyword, value, .. } => {
+            format!("add the constraint {}", constraint(keyword, value.as_deref()))
+        }
         Cause::TooComplex => "test the change with the consumer".to_owned(),
     }
 }
 
-pub(super) fn consumer_fix(cause: &Cause) -> String {
+/// `is_filled`: the latest version fills the field, so that a default would only hide the loss.
+pub(super) fn consumer_fix(cause: &Cause, is_filled: bool) -> String {
     match cause {
         Cause::Format { writer, .. } => format!("read the subject as {writer}"),
         Cause::Missing { record_alias: Some(name), .. } => format!("add the alias {name} to the field's record"),
-        Cause::Missing { need: Need::Optional, .. } => "remove the field".to_owned(),
+        Cause::Missing { need: Need::HasDefault | Need::NoDefault | Need::InvalidDefault, .. } if is_filled => {
+            "remove the field, or give it its new name and keep the old one as an alias".to_owned()
+        }
+        Cause::Missing { need: Need::Required, .. } if is_filled => "remove the field".to_owned(),
+        Cause::Missing { need: Need::Optional | Need::HasDefault, .. } => "remove the field".to_owned(),
         Cause::Missing { need: Need::NoDefault, .. } => "give the field a default, or remove it".to_owned(),
         Cause::Missing { need: Need::InvalidDefault, .. } => "give the field a valid default, or remove it".to_owned(),
         Cause::Missing { need: Need::Required, .. } => "make the field optional, or remove it".to_owned(),
@@ -156,12 +163,12 @@ pub(super) fn consumer_fix(cause: &Cause) -> String {
         Cause::Forbidden => "declare the field".to_owned(),
         Cause::KeysForbidden => "allow additional properties".to_owned(),
         Cause::SeveralBranches => "use anyOf instead of oneOf".to_owned(),
-        Cause::Keyword { keyword, .. } => format!("remove {keyword}"),
+        Cause::Keyword { keyword, .. } => format!("remove the constraint \"{keyword}\""),
         Cause::TooComplex => "declare only the fields that the application uses".to_owned(),
     }
 }
 
-/// A keyword with its value, if that is short: `maxLength 10`.
+/// A keyword with its value, if that is short: `"maxLength": 10`.
 fn constraint(keyword: &str, value: Option<&str>) -> String {
-    value.map_or_else(|| keyword.to_owned(), |value| format!("{keyword} {value}"))
+    value.map_or_else(|| format!("\"{keyword}\""), |value| format!("\"{keyword}\": {value}"))
 }

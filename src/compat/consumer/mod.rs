@@ -78,3 +78,14 @@ fn outline(writer: &Parsed) -> Graph {
         _ => resolve(writer, writer),
     }
 }
+
+#[cfg(test)]
+mod avro_tests;
+#[cfg(test)]
+mod bounds_tests;
+#[cfg(test)]
+mod json_tests;
+#[cfg(test)]
+mod notation;
+#[cfg(test)]
+mod protobuf_tests;

@@ -13,6 +13,8 @@ pub struct Problem {
     pub field: String,
     pub(super) part: Part,
     pub(super) cause: Cause,
+    /// Whether it is about a change, and the latest version fills the field.
+    pub(super) is_filled: bool,
 }
 
 impl Problem {
@@ -30,6 +32,6 @@ impl Problem {
 
     /// What the consumer can do, such as `give the field a default, or remove it`.
     pub fn consumer_fix(&self) -> String {
-        messages::consumer_fix(&self.cause)
+        messages::consumer_fix(&self.cause, self.is_filled)
     }
 }

@@ -63,7 +63,7 @@ impl<'v> Builder<'_, '_, 'v> {
                 return;
             }
             if let (true, [writer]) = (is_scalar, writers.as_slice())
-                && self.enumerations(node, reader, writer)
+                && (self.prover.is_copy(reader, writer) || self.enumerations(node, reader, writer))
             {
                 return;
             }

@@ -44,19 +44,19 @@ fn properties<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shap
             sources = vec![writer];
         }
         let written: Vec<Shape<'v>> = sources.iter().filter_map(|shape| builder.prover.property(shape, name)).collect();
+        // The writer requires a property that it cannot write, so it never writes this object.
+        if written.is_empty() && guaranteed.contains(name) {
+            continue;
+        }
         let (source, to) = match builder.prover.property(reader, name) {
-            None if written.is_empty() => continue,
-            None => {
+            None if written.is_empty() && !required.contains(name) => continue,
+            None if !written.is_empty() => {
                 is_forbidden = true;
                 (None, builder.graph.add_with(Cause::Forbidden))
             }
             Some(_) if written.is_empty() && !read.contains(name) => continue,
-            Some(_) if written.is_empty() => {
-                let need = if required.contains(name) { Need::Required } else { Need::Optional };
-                (None, builder.graph.add_with(Cause::missing(need)))
-            }
             Some(shape) if shape.is_anything() && !read.contains(name) && !builder.is_outline => continue,
-            Some(shape) => {
+            Some(shape) if !written.is_empty() => {
                 let type_name = describe_types(written.iter().fold(0, |types, shape| types | shape.types));
                 let (field, value) = (builder.graph.add(), builder.value(Some(shape), written));
                 builder.graph.node_mut(field).is_map_entry = is_map_entry;
@@ -65,6 +65,10 @@ fn properties<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shap
                 }
                 builder.graph.link(field, Step::inside(Part::Whole), value);
                 (Some(Source { name: name.to_owned(), type_name }), field)
+            }
+            _ => {
+                let need = if required.contains(name) { Need::Required } else { Need::Optional };
+                (None, builder.graph.add_with(Cause::missing(need)))
             }
         };
         builder.graph.link(node, Step::Field { name: name.to_owned(), source }, to);

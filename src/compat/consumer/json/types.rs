@@ -28,7 +28,12 @@ pub(super) fn describe_types(types: Types) -> String {
 /// Renders the key of a value.
 pub(super) fn describe_value(key: &str) -> String {
     let text = shown(key);
-    if key.starts_with('s') { quoted(&text) } else { plain(&text) }
+    match text.parse::<f64>() {
+        _ if key.starts_with('s') => quoted(&text),
+        // A key has 3E+3 for 3000.
+        Ok(number) if text.contains('E') && (1e-9..1e15).contains(&number.abs()) => number.to_string(),
+        _ => plain(&text),
+    }
 }
 
 /// Identifies a type across versions. Integers and other numbers share their keywords, so they count as one.

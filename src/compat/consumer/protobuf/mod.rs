@@ -21,18 +21,19 @@ const BYTES_PER_MEMBER: usize = 64;
 pub(super) fn resolve(reader: &Schema, writer: &Schema) -> Graph {
     let mut builder = Builder::default();
     builder.graph.add();
-    let (roots, has_several) = (roots::roots(reader), roots::roots(writer).len() > 1);
-    for (id, namesake) in roots.iter().zip(roots::namesakes(reader, &roots, writer)) {
+    let (roots, writer_roots) = (roots::roots(reader), roots::roots(writer));
+    for (id, namesake) in roots.iter().zip(roots::namesakes(reader, &roots, writer, &writer_roots)) {
         let (read, written) = (reader.get(*id), namesake.map(|id| writer.get(id)));
         let to = match Container::of(reader, read).zip(written.and_then(|written| Container::of(writer, written))) {
             Some((read, written)) => builder.pair(read, written),
-            None => builder.graph.add_with(Cause::MessageMissing { name: quoted(&read.name) }),
+            None => builder.graph.add_with(Cause::MessageMissing { name: quoted(&read.local_name) }),
         };
-        let source = written.filter(|_| has_several);
-        let source = source.map(|written| Source { name: written.name.to_string(), type_name: "message".to_owned() });
+        let source = written.filter(|_| writer_roots != namesake.as_slice());
+        let source =
+            source.map(|written| Source { name: written.local_name.to_string(), type_name: "message".to_owned() });
         builder.graph.link(
             ROOT,
-            Step::Message { name: read.name.to_string(), is_in_path: roots.len() > 1, source },
+            Step::Message { name: read.local_name.to_string(), is_in_path: roots.len() > 1, source },
             to,
         );
     }
@@ -74,8 +75,10 @@ impl<'s> Builder<'s> {
             let written = by_number.get(&slot.number);
             let to = match written {
                 Some(written) => {
+                    let mut causes = message.compare(slot, written);
+                    // The names in a map entry are not the author's.
                     let is_entry = reader.is_map_entry() || writer.is_map_entry();
-                    let causes = if is_entry { Vec::new() } else { message.compare(slot, written) };
+                    causes.retain(|cause| !is_entry || !matches!(cause, Cause::FieldName { .. }));
                     self.field(slot, written, causes)
                 }
                 None => self.graph.add_with(Cause::missing(if slot.is_required() {
@@ -98,7 +101,7 @@ impl<'s> Builder<'s> {
     /// Adds the node of a field that both sides have. `causes` are those that do not depend on its type.
     fn field(&mut self, reader: &Slot<'s>, writer: &Slot<'s>, mut causes: Vec<Cause>) -> NodeId {
         let node = self.graph.add();
-        let mismatch = rules::compare_types(&reader.value, &writer.value);
+        let mismatch = rules::compare_types(reader, writer);
         let content = match (reader.value, writer.value) {
             _ if mismatch.is_some() => None,
             // A well-known type is one value to its users.
@@ -120,10 +123,11 @@ impl<'s> Builder<'s> {
             }
             _ => None,
         };
-        if let (Some(ResolvedType::Enum(_, one)), None) | (None, Some(ResolvedType::Enum(_, one))) =
-            (reader.value.resolved().filter(is_enum), writer.value.resolved().filter(is_enum))
-        {
-            self.graph.charge(one.constants.len());
+        // Comparing an enum with a scalar, or finding a default in it, scans its values.
+        for value in [reader.value, writer.value] {
+            if let Some(ResolvedType::Enum(_, of)) = value.resolved() {
+                self.graph.charge(of.constants.len() / 4);
+            }
         }
         if mismatch.as_ref().is_some_and(Cause::rejects_all) {
             causes.clear();
@@ -157,8 +161,4 @@ impl<'s> Builder<'s> {
             node
         }))
     }
-}
-
-fn is_enum(resolved: &ResolvedType<'_>) -> bool {
-    matches!(resolved, ResolvedType::Enum(..))
 }

@@ -31,30 +31,48 @@ pub(super) fn roots(schema: &Schema) -> Vec<TypeId> {
 }
 
 /// The writer's message for each of the reader's roots.
-pub(super) fn namesakes(reader: &Schema, roots: &[TypeId], writer: &Schema) -> Vec<Option<TypeId>> {
+pub(super) fn namesakes(
+    reader: &Schema,
+    roots: &[TypeId],
+    writer: &Schema,
+    writer_roots: &[TypeId],
+) -> Vec<Option<TypeId>> {
     let messages = writer.ids().filter(|id| matches!(writer.get(*id).body, Body::Message(_)));
     let by_full_name: HashMap<_, TypeId> = messages.map(|id| (full_name(writer, writer.get(id)), id)).collect();
     let top_level = top_level_messages(writer);
-    let by_name: HashMap<&str, TypeId> = top_level.iter().map(|id| (&*writer.get(*id).name, *id)).collect();
+    let by_name: HashMap<&str, TypeId> = top_level.iter().map(|id| (&*writer.get(*id).local_name, *id)).collect();
     let namesake = |id: &TypeId| {
         let definition = reader.get(*id);
-        by_full_name.get(&full_name(reader, definition)).or_else(|| by_name.get(&*definition.name)).copied()
+        by_full_name.get(&full_name(reader, definition)).or_else(|| by_name.get(&*definition.local_name)).copied()
     };
     let mut found: Vec<Option<TypeId>> = roots.iter().map(namesake).collect();
     if let (Some(first), Some(None)) = (roots.first(), found.first()) {
-        // The message was renamed. The writer's first message may be a helper type that is declared before its user.
-        let options = [self::roots(writer).first().copied(), top_level.first().copied()];
-        let options = options.into_iter().flatten().filter(|id| !found.contains(&Some(*id)));
-        found[0] = options.max_by_key(|id| shared_fields(reader.get(*first), writer.get(*id)));
+        // The message was renamed. The writer's first message is its counterpart, unless another root has more of its
+        // fields: the first may be a helper type.
+        let key = |field: &Field| (field.number, normalize_name(&field.name));
+        let own: HashSet<(i32, String)> = fields(reader.get(*first)).map(key).collect();
+        let taken: HashSet<TypeId> = found.iter().flatten().copied().collect();
+        let options = top_level.first().into_iter().chain(writer_roots).filter(|id| !taken.contains(id));
+        let shared = |id: &TypeId| fields(writer.get(*id)).filter(|field| own.contains(&key(field))).count();
+        found[0] = options.rev().copied().max_by_key(shared);
     }
     found
 }
 
-/// A file without types stands for its imports.
+/// A file without types stands for its imports, and a message without fields for the messages that it declares.
 fn top_level_messages(schema: &Schema) -> Vec<TypeId> {
     let files = if schema.main().types.is_empty() { schema.references() } else { std::slice::from_ref(schema.main()) };
-    let types = files.iter().flat_map(|file| &file.types).copied();
-    types.filter(|id| matches!(schema.get(*id).body, Body::Message(_))).collect()
+    let mut next: Vec<TypeId> = files.iter().flat_map(|file| &file.types).rev().copied().collect();
+    let mut found = Vec::new();
+    while let Some(id) = next.pop() {
+        let Body::Message(message) = &schema.get(id).body else { continue };
+        let has_messages = message.nested.iter().any(|id| matches!(schema.get(*id).body, Body::Message(_)));
+        match has_messages && message.size() + message.groups.len() == 0 {
+            true => next.extend(message.nested.iter().rev()),
+            false => found.push(id),
+        }
+    }
+    found
 }
 
 fn full_name<'s>(schema: &'s Schema, definition: &'s Definition) -> (&'s str, &'s str) {
@@ -72,10 +90,4 @@ fn field_types(schema: &Schema, id: TypeId) -> impl Iterator<Item = TypeId> {
         Target::Declared(id) => Some(id),
         Target::WellKnown(_) => None,
     })
-}
-
-fn shared_fields(one: &Definition, other: &Definition) -> usize {
-    let key = |field: &Field| (field.number, normalize_name(&field.name));
-    let keys: HashSet<(i32, String)> = fields(one).map(key).collect();
-    fields(other).filter(|field| keys.contains(&key(field))).count()
 }

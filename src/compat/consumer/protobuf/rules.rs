@@ -86,7 +86,8 @@ fn cardinality(reader: &Slot<'_>, writer: &Slot<'_>) -> Option<Cause> {
 }
 
 /// Compares two types, without the fields of two messages or the values of two enums.
-pub(super) fn compare_types(read: &Value<'_>, written: &Value<'_>) -> Option<Cause> {
+pub(super) fn compare_types(reader: &Slot<'_>, writer: &Slot<'_>) -> Option<Cause> {
+    let (read, written) = (&reader.value, &writer.value);
     let names = || (read.describe(quoted), written.describe(quoted));
     let undecodable = || {
         let (reader, writer) = names();
@@ -104,6 +105,12 @@ pub(super) fn compare_types(read: &Value<'_>, written: &Value<'_>) -> Option<Cau
         (Value::Unresolved(one), Value::Unresolved(other)) if one == other => None,
         (Value::Unresolved(_), _) | (_, Value::Unresolved(_)) => opaque(),
         _ if read.wire() != written.wire() => undecodable(),
+        // Only a list of messages can stand for a map.
+        (Value::Nested { container, .. }, Value::Nested { .. })
+            if container.is_map_entry() && !writer.is_repeated() =>
+        {
+            misread()
+        }
         // A Timestamp and a Duration have the same fields. Wrappers are judged by their values.
         (Value::Nested { name, is_well_known: true, .. }, Value::Nested { name: other, is_well_known: true, .. })
             if name != other && !(name.ends_with("Value") && other.ends_with("Value")) =>
@@ -111,8 +118,9 @@ pub(super) fn compare_types(read: &Value<'_>, written: &Value<'_>) -> Option<Cau
             misread()
         }
         (Value::Nested { .. }, Value::Nested { .. }) | (Value::Enum { .. }, Value::Enum { .. }) => None,
-        (Value::Nested { .. }, Value::Scalar(Scalar::Bytes)) => opaque(),
-        (Value::Scalar(Scalar::Bytes), Value::Nested { .. }) => None,
+        (Value::Nested { .. }, Value::Scalar(Scalar::Bytes)) | (Value::Scalar(Scalar::Bytes), Value::Nested { .. }) => {
+            opaque()
+        }
         (Value::Nested { .. }, _) | (_, Value::Nested { .. }) => undecodable(),
         _ => {
             let (to, from) = read.resolved().zip(written.resolved())?;

@@ -102,6 +102,12 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         reader.parts.iter().all(|part| self.0.fits(writer, *part))
     }
 
+    /// Whether the reader repeats the writer's constraints, which is cheap to find out and true of most properties.
+    pub(crate) fn is_copy(&mut self, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
+        reader.parts.len() == writer.parts.len()
+            && reader.parts.iter().zip(&writer.parts).all(|(read, written)| self.0.adviser.same_in(*written, *read))
+    }
+
     /// The reader's keywords that `is_asked` selects and that are not proven.
     pub(crate) fn unproven(
         &mut self,
