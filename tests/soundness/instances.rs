@@ -9,14 +9,26 @@ pub struct Instances {
     names: Vec<String>,
     /// Literal values from both schemas.
     values: Vec<Value>,
+    /// Whether to add no properties to a closed object.
+    is_declared_only: bool,
 }
 
 impl Instances {
     pub fn new(schemas: [&Value; 2], seed: u64) -> Instances {
-        let mut instances = Instances { rng: fastrand::Rng::with_seed(seed), names: Vec::new(), values: Vec::new() };
+        let mut instances = Instances {
+            rng: fastrand::Rng::with_seed(seed),
+            names: Vec::new(),
+            values: Vec::new(),
+            is_declared_only: false,
+        };
         schemas.into_iter().for_each(|schema| instances.learn(schema));
         instances.names.extend(["ab", "x1", "zz"].map(str::to_owned));
         instances
+    }
+
+    /// Stops adding undeclared properties to closed objects, so that more instances are valid.
+    pub fn declared_only(self) -> Instances {
+        Instances { is_declared_only: true, ..self }
     }
 
     fn learn(&mut self, value: &Value) {
@@ -112,7 +124,8 @@ impl Instances {
         }
         let is_closed = node.get("additionalProperties") == Some(&json!(false));
         let more = if is_closed { self.rng.usize(0..2) } else { self.rng.usize(0..4) };
-        for _ in 0..more {
+        let has_no_map = is_closed && !node.contains_key("patternProperties");
+        for _ in 0..if self.is_declared_only && has_no_map { 0 } else { more } {
             let name = self.rng.choice(&self.names).cloned().unwrap_or_default();
             if !declared.contains_key(&name) {
                 let schema = node.get("additionalProperties").cloned().unwrap_or(json!(true));

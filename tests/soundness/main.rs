@@ -11,6 +11,7 @@ mod vectors;
 
 mod aliases;
 mod avro;
+mod consumers;
 mod instances;
 mod java;
 mod json;

@@ -92,7 +92,7 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &
     Ok(())
 }
 
-fn compiled(texts: &Texts) -> Option<DescriptorPool> {
+pub fn compiled(texts: &Texts) -> Option<DescriptorPool> {
     let mut resolver = ChainFileResolver::new();
     resolver.add(Given(texts.clone()));
     resolver.add(GoogleFileResolver::new());
@@ -114,7 +114,7 @@ impl FileResolver for Given {
     }
 }
 
-fn declared(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
+pub fn declared(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
     let all = pool.all_messages();
     all.filter(|message| message.parent_file().name() == MAIN && !message.is_map_entry()).collect()
 }
@@ -133,7 +133,7 @@ const CLOSED_ENUM: Spot = Spot::new("what a closed enum lacks", &[Code::EnumDefa
 const ONEOFS: Spot = Spot::new("oneofs by name, up to 8.3.1", &[Code::AcceptedThoughUnreadable]);
 
 /// The name without the package, which is not encoded.
-fn local_name(message: &MessageDescriptor) -> &str {
+pub fn local_name(message: &MessageDescriptor) -> &str {
     message.full_name().trim_start_matches(message.package_name()).trim_start_matches('.')
 }
 
@@ -154,11 +154,11 @@ fn under_another_name(
 }
 
 /// A field value lost in decoding.
-struct Loss {
+pub struct Loss {
     was: FieldDescriptor,
     /// The reader's field; None if the value was neither read nor preserved.
     is: Option<FieldDescriptor>,
-    why: String,
+    pub why: String,
     /// Another field of its oneof came after it.
     is_replaced: bool,
 }
@@ -236,7 +236,7 @@ fn side(field: &FieldDescriptor) -> Side {
 }
 
 /// The first field lost when decoding with another descriptor.
-fn lost(message: &DynamicMessage, after: &MessageDescriptor) -> Option<Loss> {
+pub fn lost(message: &DynamicMessage, after: &MessageDescriptor) -> Option<Loss> {
     match DynamicMessage::decode(after.clone(), message.encode_to_vec().as_slice()) {
         Ok(read) => lost_fields(message, &read),
         Err(error) => Some(undecodable(message, after, &error.to_string())),
@@ -300,7 +300,7 @@ enum Difference {
 }
 
 /// A field's type, or its map value's.
-fn value_kind(field: &FieldDescriptor) -> Kind {
+pub fn value_kind(field: &FieldDescriptor) -> Kind {
     match field.kind() {
         Kind::Message(entry) if field.is_map() => entry.map_entry_value_field().kind(),
         kind => kind,
@@ -367,7 +367,7 @@ fn plain(value: &Value) -> Option<String> {
     })
 }
 
-fn any_message(descriptor: &MessageDescriptor, rng: &mut fastrand::Rng, depth: usize) -> DynamicMessage {
+pub fn any_message(descriptor: &MessageDescriptor, rng: &mut fastrand::Rng, depth: usize) -> DynamicMessage {
     let mut message = DynamicMessage::new(descriptor.clone());
     for field in descriptor.fields() {
         let is_message = field.kind().as_message().is_some();
