@@ -42,7 +42,7 @@ watchNamespaces: []
 rbac:
   # Roles instead of a ClusterRole. ClusterSchemaRegistries are then ignored.
   namespaced: false
-  # Lets the built-in view role read our resources, and edit and admin change Schemas and SubjectConfigs.
+  # Lets the built-in view role read our resources, and edit and admin change all kinds except registries.
   aggregate: false
 
 webhook:

@@ -40,6 +40,8 @@ data:
         return obj
   resource.customizations.health.schemaregistrar.dev_SubjectConfig: *health
   resource.customizations.actions.schemaregistrar.dev_SubjectConfig: *actions
+  resource.customizations.health.schemaregistrar.dev_SchemaConsumer: *health
+  resource.customizations.actions.schemaregistrar.dev_SchemaConsumer: *actions
   resource.customizations.health.schemaregistrar.dev_SchemaRegistry: *health
   resource.customizations.actions.schemaregistrar.dev_SchemaRegistry: *actions
   resource.customizations.health.schemaregistrar.dev_ClusterSchemaRegistry: *health

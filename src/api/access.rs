@@ -19,9 +19,10 @@ pub struct AccessRule {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 1024)))]
     pub subjects: Option<Vec<String>>,
-    /// The kinds that the rule grants: Schema, SubjectConfig. Unset: both.
+    /// The kinds that the rule grants: Schema, SubjectConfig, SchemaConsumer. Unset: Schema and SubjectConfig. A
+    /// SchemaConsumer needs a rule only for allow.block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(length(max = 2))]
+    #[schemars(length(max = 3))]
     pub resources: Option<Vec<ManagedKind>>,
     /// The values that those resources may declare.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -50,9 +51,13 @@ pub struct Allow {
     /// Whether a Schema may use spec.override. Unset: no.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub overrides: Option<bool>,
+    /// Whether a SchemaConsumer may block the changes of a Schema in another namespace. The rule must list SchemaConsumer
+    /// in resources. Unset: no.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub block: Option<bool>,
 }
 
-/// A kind of resource that manages a subject.
+/// A kind of resource that names a subject.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 #[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
@@ -62,6 +67,8 @@ pub enum ManagedKind {
     Schema,
     /// A SubjectConfig.
     SubjectConfig,
+    /// A SchemaConsumer.
+    SchemaConsumer,
 }
 
 /// A deletion policy of either kind.

@@ -8,13 +8,20 @@ use serde::ser::Error as _;
 use serde_json::Value;
 use serde_saphyr::ser::Error;
 
+use super::consumer::SchemaConsumer;
 use super::schema::Schema;
 use super::schema_registry::SchemaRegistry;
 use super::subject_config::SubjectConfig;
 
 /// Every CustomResourceDefinition, in the order of their names.
 pub fn crds() -> Vec<CustomResourceDefinition> {
-    let mut all = vec![SchemaRegistry::crd(), crate::api::cluster_registry::crd(), Schema::crd(), SubjectConfig::crd()];
+    let mut all = vec![
+        SchemaRegistry::crd(),
+        crate::api::cluster_registry::crd(),
+        Schema::crd(),
+        SubjectConfig::crd(),
+        SchemaConsumer::crd(),
+    ];
     for schema in all.iter_mut().flat_map(|crd| &mut crd.spec.versions).filter_map(|version| version.schema.as_mut()) {
         if let Some(root) = &mut schema.open_api_v3_schema {
             default_the_status(root);

@@ -118,4 +118,11 @@ pub struct OverrideStatus {
     /// Whether that level was inherited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inherited: Option<bool>,
+    /// The blocking consumers that the change broke, as namespace/name. The first 10.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 10), extend("items" = {"description": "A SchemaConsumer.", "type": "string", "maxLength": 317}))]
+    pub consumers: Vec<String>,
+    /// The number of those consumers, including those that are not listed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consumer_count: Option<i64>,
 }

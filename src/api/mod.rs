@@ -5,9 +5,11 @@
 mod access;
 mod cluster_registry;
 mod common;
+mod consumer;
 mod contract;
 mod crds;
 mod credentials;
+mod enforcement;
 mod lifecycle;
 mod reason;
 mod references;
@@ -25,9 +27,11 @@ pub use common::{
     GROUP, KeyRef, LocalRef, PAUSED_ANNOTATION, RECONCILE_ANNOTATION, RegistryKind, RegistryRef, condition,
     find_condition,
 };
+pub use consumer::{ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange};
 pub use contract::{ContractRule, Metadata, RuleSet};
 pub use crds::{crds, to_yaml};
 pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, DataKind, Header, OAuth2, Tls};
+pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement};
 pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,
 };

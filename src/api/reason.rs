@@ -31,11 +31,11 @@ pub enum Reason {
     OverwritesForeign,
     /// Another client registered a newer version.
     Drifted,
-    /// The last applied version no longer exists.
+    /// The last applied version no longer exists, or a consumer names a version that does not exist.
     VersionMissing,
     /// Another resource owns the subject.
     SubjectConflict,
-    /// The registry accepts no level until the subject has a version.
+    /// The subject has no version yet, which a consumer needs, and some registries for a level.
     SubjectMissing,
     /// The subject's SubjectConfig has not been applied yet.
     WaitingForConfig,
@@ -79,6 +79,16 @@ pub enum Reason {
     AwaitingReplication,
     /// The deletion policy cannot be carried out yet.
     DeletionBlocked,
+    /// The consumer can read all its versions.
+    Readable,
+    /// The consumer cannot read the data of one of its versions.
+    Unreadable,
+    /// The consumer's schema has another format than the subject.
+    SchemaTypeMismatch,
+    /// The change breaks a consumer with `enforcement: Block`.
+    BreaksConsumers,
+    /// The subject's consumers cannot be read, so it is unknown whether the change breaks one.
+    WaitingForConsumers,
 }
 
 impl Reason {
@@ -122,6 +132,11 @@ impl Reason {
             Reason::ReferenceNotFound => "ReferenceNotFound",
             Reason::DependencyNotReady => "DependencyNotReady",
             Reason::ReferenceCycle => "ReferenceCycle",
+            Reason::Readable => "Readable",
+            Reason::Unreadable => "Unreadable",
+            Reason::SchemaTypeMismatch => "SchemaTypeMismatch",
+            Reason::BreaksConsumers => "BreaksConsumers",
+            Reason::WaitingForConsumers => "WaitingForConsumers",
         }
     }
 }

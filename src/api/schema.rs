@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::common::{RegistryRef, conditions_schema, times_schema};
 use super::contract::{Metadata, RuleSet};
+use super::enforcement::ConsumersStatus;
 use super::lifecycle::{DeletionPolicy, Override, OverrideStatus, SubjectNaming};
 use super::references::{BrokenDependent, ReferenceStatus, SchemaReference, SchemaSource};
 use super::vocabulary::{Level, SchemaType};
@@ -125,7 +126,8 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<DeletionPolicy>,
     #[serde(rename = "override")]
-    /// Permits one incompatible change. The Compatible condition of a rejected Schema has the block to paste.
+    /// Permits one change that is incompatible or breaks consumers. The Compatible condition of a rejected Schema has the
+    /// block to paste.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub breaking_change: Option<Override>,
 }
@@ -230,6 +232,10 @@ pub struct SchemaStatus {
     /// The number of broken dependents, including those that are not listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub broken_dependent_count: Option<i64>,
+
+    /// The SchemaConsumers of the subject. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consumers: Option<ConsumersStatus>,
 
     /// The resourceVersion of the schemaFrom ConfigMap that this status describes.
     #[serde(default, skip_serializing_if = "Option::is_none")]

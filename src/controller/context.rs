@@ -1,6 +1,6 @@
 //! The state that all controllers share.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use super::cache::cluster::Cluster;
@@ -8,6 +8,7 @@ use super::queue::triggers::Queue;
 use super::report::events::Events;
 use crate::api::{ManagedKind, Reason, SchemaRegistryStatus};
 use crate::reconcile::common::state::StateStore;
+use crate::reconcile::consumer::drive::ConsumerState;
 use crate::reconcile::index::Index;
 use crate::reconcile::installation::Installation;
 use crate::reconcile::schema::SchemaState;
@@ -50,6 +51,7 @@ pub struct Queues {
     pub registries: Queue,
     pub configs: Queue,
     pub schemas: Queue,
+    pub consumers: Queue,
 }
 
 /// The in-memory state of each object. None of it is needed after a restart.
@@ -58,13 +60,14 @@ pub struct States {
     pub registries: StateStore<RegistryState>,
     pub configs: StateStore<ConfigState>,
     pub schemas: StateStore<SchemaState>,
+    pub consumers: StateStore<ConsumerState>,
     /// The last observed spec of each SchemaRegistry, and whether it was paused.
     pub registry_specs: Mutex<HashMap<ObjectKey, (Stamp, bool)>>,
     /// The objects that were reported as undecodable, by kind and key.
     pub unreadable: Mutex<HashMap<(String, ObjectKey), Stamp>>,
 }
 
-/// In the order in which to enqueue them: Schemas wait for levels.
+/// The kinds that own subjects, in the order in which to enqueue them: Schemas wait for levels.
 pub const KINDS: [ManagedKind; 2] = [ManagedKind::SubjectConfig, ManagedKind::Schema];
 
 impl Context {
@@ -72,6 +75,7 @@ impl Context {
         match kind {
             ManagedKind::Schema => &self.queues.schemas,
             ManagedKind::SubjectConfig => &self.queues.configs,
+            ManagedKind::SchemaConsumer => &self.queues.consumers,
         }
     }
 
@@ -97,16 +101,43 @@ impl Context {
         self.queues.registries.enqueue_all(self.cluster.registries.all().iter().map(|it| key_of(&**it)));
         self.queues.configs.enqueue_all(self.cluster.configs.all().iter().map(|it| key_of(&**it)));
         self.queues.schemas.enqueue_all(self.cluster.schemas.all().iter().map(|it| key_of(&**it)));
+        self.queues.consumers.enqueue_all(self.cluster.consumers.all().iter().map(|it| key_of(&**it)));
     }
 
     /// Whether every watch has finished its initial list.
     pub fn is_listed(&self) -> bool {
-        self.cluster.registries.is_synced() && self.cluster.configs.is_synced() && self.cluster.schemas.is_synced()
+        let Cluster { registries, configs, schemas, consumers, .. } = &*self.cluster;
+        registries.is_synced() && configs.is_synced() && schemas.is_synced() && consumers.is_synced()
     }
 
     /// Enqueues every resource that uses a registry resource.
     pub fn enqueue_dependents(&self, registry: &ObjectKey) {
         self.enqueue_indexed(|index, kind| index.users(kind, registry));
+        let consumers = self.env.index().users(ManagedKind::SchemaConsumer, registry);
+        self.enqueue_consumers_and_producers(consumers);
+        // Its access rules decide whether the consumers of its Schemas may block, whichever resource those use.
+        let index = self.env.index();
+        self.queues.consumers.enqueue_all(
+            index.schemas.of_registry(registry).flat_map(|it| index.consumers.subjects.of_subject(&it.subject)),
+        );
+    }
+
+    /// Enqueues consumers whose access may have changed, and the Schemas that they may hold or are counted by.
+    pub fn enqueue_consumers_and_producers(&self, consumers: Vec<ObjectKey>) {
+        let index = self.env.index();
+        let subjects: HashSet<_> =
+            consumers.iter().filter_map(|key| Some(&index.consumers.subjects.claimant(key)?.subject)).collect();
+        self.queues.schemas.enqueue_all(subjects.into_iter().flat_map(|subject| index.schemas.of_subject(subject)));
+        self.queues.consumers.enqueue_all(consumers);
+    }
+
+    /// Enqueues consumers, and makes them read the registry again.
+    pub fn recheck_consumers(&self, consumers: impl IntoIterator<Item = ObjectKey>) {
+        let now = tokio::time::Instant::now();
+        for key in consumers {
+            self.env.index().consumers.outdate(&key, now);
+            self.queues.consumers.enqueue(key);
+        }
     }
 
     /// Enqueues every resource that names one of these subjects. It ignores the registry, because the registry resource
@@ -129,6 +160,7 @@ impl Context {
         self.queues
             .schemas
             .enqueue_all(cluster.schemas.keys_where(|it| it.status.iter().any(|it| is_denied(&it.conditions))));
+        self.enqueue_consumers_and_producers(cluster.consumers.keys_where(|_| true));
         self.enqueue_contested();
     }
 

@@ -30,6 +30,9 @@ pub fn operator(context: &Context) -> OperatorFigures {
     for config in cluster.configs.all() {
         count("SubjectConfig", state(&config, |it| Some(&it.status.as_ref()?.conditions)));
     }
+    for consumer in cluster.consumers.all() {
+        count("SchemaConsumer", state(&consumer, |it| Some(&it.status.as_ref()?.conditions)));
+    }
     for registry in cluster.registries.all() {
         let kind = if key_of(&*registry).is_cluster_scoped() { "ClusterSchemaRegistry" } else { "SchemaRegistry" };
         count(kind, state(&registry, |it| Some(&it.status.as_ref()?.conditions)));

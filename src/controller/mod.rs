@@ -1,6 +1,7 @@
 //! The Kubernetes side of the operator: watches, queues, status writes and events.
 
 mod cache;
+mod consumer;
 mod context;
 mod lease;
 mod metrics;

@@ -10,6 +10,7 @@ use tokio::sync::watch;
 
 use super::cache::cluster::Cluster;
 use super::cache::config_maps::ConfigMaps;
+use super::cache::consumer_watch::{Hidden, consumer_events};
 use super::cache::forbidden::Forbidden;
 use super::cache::stores::{self, Scope, Stores};
 use super::cache::{config_map_watch, namespaces};
@@ -20,7 +21,7 @@ use super::queue::dispatch::{controllers, inputs, sources, synced};
 use super::report::events::Events;
 use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::reconcile::connection::pool::Connections;
-use crate::reconcile::{CachedSchema, Env, RunMode};
+use crate::reconcile::{CachedConsumer, CachedSchema, Env, RunMode};
 use crate::registry::gate::WriteGate;
 use crate::sync::lock;
 use crate::telemetry::Metrics;
@@ -134,8 +135,11 @@ fn start(
         inputs::<SchemaRegistry>(std::iter::once(shared).chain(sources(&client, scopes, &forbidden)).collect());
     let (configs, config_ends) = inputs::<SubjectConfig>(sources(&client, scopes, &forbidden));
     let (schemas, schema_ends) = inputs::<CachedSchema>(sources(&client, scopes, &forbidden));
+    let hidden_consumers = Arc::new(Hidden::default());
+    let watch = |scope: &Scope| (scope.clone(), consumer_events(&client, scope, hidden_consumers.clone()));
+    let (consumers, consumer_ends) = inputs::<CachedConsumer>(scopes.iter().map(watch).collect());
     let events = Events::new(client.clone());
-    let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1 };
+    let queues = Queues { registries: registries.1, configs: configs.1, schemas: schemas.1, consumers: consumers.1 };
     let cluster = Arc::new(Cluster {
         client,
         forbidden,
@@ -145,6 +149,8 @@ fn start(
         namespaces_synced: watch::Sender::new(options.installation.is_namespaced),
         configs: configs.0,
         schemas: schemas.0,
+        consumers: consumers.0,
+        hidden_consumers,
         config_maps: ConfigMaps::default(),
     });
     let context = Arc::new_cyclic(|context: &Weak<Context>| {
@@ -172,5 +178,6 @@ fn start(
     let mut all = controllers(&context, registry_ends, stop);
     all.extend(controllers(&context, config_ends, stop));
     all.extend(controllers(&context, schema_ends, stop));
+    all.extend(controllers(&context, consumer_ends, stop));
     (context, all)
 }

@@ -1,4 +1,4 @@
-//! A Schema as it is cached. Its text is compressed, because it would be the largest use of memory.
+//! Resources as they are cached. Their schema text is compressed, because it would be the largest use of memory.
 
 use std::borrow::Cow;
 
@@ -7,70 +7,90 @@ use kube::Resource;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec;
 
-use crate::api::Schema;
+use crate::api::{Schema, SchemaConsumer};
 
-/// Dereferences to the Schema without `spec.schema`, which [`CachedSchema::text`] returns.
-#[derive(Clone, Debug, serde::Deserialize)]
-#[serde(from = "Schema")]
-pub struct CachedSchema {
-    rest: Schema,
-    compressed: Box<[u8]>,
+pub type CachedSchema = Cached<Schema>;
+pub type CachedConsumer = Cached<SchemaConsumer>;
+
+/// A resource with a `spec.schema`.
+pub trait HasText: Resource<DynamicType = ()> + Clone {
+    fn text_mut(&mut self) -> &mut String;
 }
 
-impl From<Schema> for CachedSchema {
-    fn from(mut rest: Schema) -> Self {
-        let compressed = compress_to_vec(std::mem::take(&mut rest.spec.schema).as_bytes(), 3)[..].into();
-        CachedSchema { rest, compressed }
+impl HasText for Schema {
+    fn text_mut(&mut self) -> &mut String {
+        &mut self.spec.schema
     }
 }
 
-impl CachedSchema {
+impl HasText for SchemaConsumer {
+    fn text_mut(&mut self) -> &mut String {
+        &mut self.spec.schema
+    }
+}
+
+/// Dereferences to the resource without `spec.schema`, which [`Cached::text`] returns.
+#[derive(Clone, Debug, serde::Deserialize)]
+#[serde(from = "K")]
+pub struct Cached<K: HasText> {
+    rest: K,
+    compressed: Box<[u8]>,
+}
+
+impl<K: HasText> From<K> for Cached<K> {
+    fn from(mut rest: K) -> Self {
+        let compressed = compress_to_vec(std::mem::take(rest.text_mut()).as_bytes(), 3)[..].into();
+        Cached { rest, compressed }
+    }
+}
+
+impl<K: HasText> Cached<K> {
     pub fn text(&self) -> String {
         // The bytes were compressed from a string, so this cannot fail.
         decompress_to_vec(&self.compressed).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default()
     }
 
-    pub fn unpack(&self) -> Schema {
-        let mut schema = self.rest.clone();
-        schema.spec.schema = self.text();
-        schema
+    pub fn unpack(&self) -> K {
+        let mut whole = self.rest.clone();
+        *whole.text_mut() = self.text();
+        whole
     }
 }
 
-impl std::ops::Deref for CachedSchema {
-    type Target = Schema;
+impl<K: HasText> std::ops::Deref for Cached<K> {
+    type Target = K;
 
-    fn deref(&self) -> &Schema {
+    fn deref(&self) -> &K {
         &self.rest
     }
 }
 
-impl Resource for CachedSchema {
+impl<K: HasText> Resource for Cached<K> {
     type DynamicType = ();
     type Scope = kube::core::NamespaceResourceScope;
 
     fn kind(_: &()) -> Cow<'_, str> {
-        Schema::kind(&())
+        K::kind(&())
     }
 
     fn group(_: &()) -> Cow<'_, str> {
-        Schema::group(&())
+        K::group(&())
     }
 
     fn version(_: &()) -> Cow<'_, str> {
-        Schema::version(&())
+        K::version(&())
     }
 
     fn plural(_: &()) -> Cow<'_, str> {
-        Schema::plural(&())
+        K::plural(&())
     }
 
     fn meta(&self) -> &ObjectMeta {
-        &self.rest.metadata
+        self.rest.meta()
     }
 
     fn meta_mut(&mut self) -> &mut ObjectMeta {
-        &mut self.rest.metadata
+        self.rest.meta_mut()
     }
 }
 

@@ -9,12 +9,12 @@ use tokio::sync::Semaphore;
 
 use super::connection::late_writes::LateWrites;
 use super::connection::pool::Connections;
-use super::connection::registry_id::{Address, RegistryId, Reported};
+use super::connection::registry_id::{Address, RegistryId};
 use super::connection::subject_lock::SubjectLocks;
 use super::index::Index;
 use super::installation::Installation;
 use super::{Connection, Guarded, ObjectKey, Resources, Result, is_paused, key_of, registry_name};
-use crate::api::{ManagedKind, RegistryRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{ManagedKind, RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::sync::lock;
 
 /// The number of schemas that are parsed or compared at once. Bounds memory.
@@ -36,6 +36,8 @@ pub struct Env {
     pub installation: Installation,
     /// The resources of a dry run that have no status, and are assumed to have made their subject's current state.
     pub assumed_owners: std::collections::HashSet<(ManagedKind, ObjectKey)>,
+    /// Whether a dry run's caller has already applied the access rules to each consumer's `enforcement`.
+    pub trusts_enforcement: bool,
     pub connections: Connections,
     pub(crate) index: Mutex<Index>,
     pub subject_locks: SubjectLocks,
@@ -54,6 +56,7 @@ impl Env {
             connections,
             installation: Installation::default(),
             assumed_owners: Default::default(),
+            trusts_enforcement: false,
             index: Mutex::default(),
             subject_locks: SubjectLocks::default(),
             late_writes: LateWrites::default(),
@@ -81,11 +84,17 @@ impl Env {
         self.resources.config(key)?.0.as_ref().ok().map(read)
     }
 
-    /// The cached metadata of a Schema or SubjectConfig.
+    /// Applies a function to a SchemaConsumer, if it exists and decodes.
+    pub fn with_consumer<T>(&self, key: &ObjectKey, read: impl FnOnce(&SchemaConsumer) -> T) -> Option<T> {
+        self.resources.consumer(key)?.0.as_ref().ok().map(|cached| read(cached))
+    }
+
+    /// The cached metadata of a resource.
     pub fn metadata(&self, kind: ManagedKind, key: &ObjectKey) -> Option<ObjectMeta> {
         match kind {
             ManagedKind::Schema => Some(self.resources.schema(key)?.meta().clone()),
             ManagedKind::SubjectConfig => Some(self.resources.config(key)?.meta().clone()),
+            ManagedKind::SchemaConsumer => Some(self.resources.consumer(key)?.meta().clone()),
         }
     }
 
@@ -138,11 +147,6 @@ impl Env {
     /// Falls back to the cluster id in status, so that neither an outage nor a restart changes the address.
     pub fn address(&self, registry: &SchemaRegistry) -> Address {
         let probed = self.connections.existing(registry).and_then(|connection| connection.reported());
-        let recorded = || {
-            let name = registry.status.as_ref().and_then(|status| status.identity.clone());
-            let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
-            Reported { cluster_id, ..Reported::default() }
-        };
-        Address::of(&registry.spec, probed.unwrap_or_else(recorded))
+        probed.map_or_else(|| Address::recorded(registry), |reported| Address::of(&registry.spec, reported))
     }
 }

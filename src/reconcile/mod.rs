@@ -5,6 +5,7 @@
 pub mod cached;
 pub mod common;
 pub mod connection;
+pub mod consumer;
 pub mod dry_run;
 pub mod env;
 pub mod failure;
@@ -17,7 +18,7 @@ pub mod settings;
 pub mod subject_config;
 pub mod timing;
 
-pub use cached::CachedSchema;
+pub use cached::{CachedConsumer, CachedSchema};
 pub use common::conditions::{Progress, Truth, Verdict, conditions, frozen, has_reason, one_line};
 pub use common::input_error::InputError;
 pub use common::naming::context_of;

@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::core::DeserializeGuard;
 
-use super::{CachedSchema, InputError, ObjectKey};
+use super::{CachedConsumer, CachedSchema, InputError, ObjectKey};
 use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
 use crate::schema::encoding::decode;
 
@@ -37,6 +37,11 @@ pub trait Resources: Send + Sync {
     fn config(&self, key: &ObjectKey) -> Option<Arc<Guarded<SubjectConfig>>>;
     fn schema(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedSchema>>>;
     fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>>;
+    fn consumer(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedConsumer>>>;
+    /// Whether SchemaConsumers may exist that cannot be listed.
+    fn hides_consumers(&self) -> bool {
+        false
+    }
     /// Reads the text that `spec.schemaFrom` names.
     fn schema_text<'a>(
         &'a self,

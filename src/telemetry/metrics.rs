@@ -16,6 +16,9 @@ use prometheus_client::registry::Registry;
 use super::state::{OperatorFigures, StateCollector};
 use crate::sync::lock;
 
+const HELD: &str = "held";
+const REGISTERED: &str = "registered";
+
 /// Buckets from 1 ms to 16 s.
 fn seconds() -> Histogram {
     Histogram::new(exponential_buckets(0.001, 4.0, 8))
@@ -29,6 +32,7 @@ pub struct Metrics {
     status_writes: Family<Kind, Counter>,
     disagreements: Family<Disagreement, Counter>,
     rejections: Family<[(&'static str, String); 1], Counter>,
+    consumer_breaks: Family<[(&'static str, &'static str); 1], Counter>,
     state: Arc<StateCollector>,
 }
 
@@ -98,10 +102,17 @@ impl Default for Metrics {
         );
         let (rejections, state) = (Family::default(), Arc::new(StateCollector::default()));
         registry.register("rejections", "Rejected changes, by their first violated rule", rejections.clone());
+        let consumer_breaks = Family::<_, Counter>::default();
+        // Both series start at 0, so that a rate shows the first break.
+        for outcome in [HELD, REGISTERED] {
+            drop(consumer_breaks.get_or_create(&[("outcome", outcome)]));
+        }
+        registry.register("consumer_breaks", "Changes that break a consumer, by outcome", consumer_breaks.clone());
         registry.register_collector(Box::new(state.clone()));
         Metrics {
             registry: Mutex::new(registry),
             rejections,
+            consumer_breaks,
             state,
             reconciles,
             reconcile_seconds,
@@ -122,6 +133,11 @@ impl Metrics {
     /// Counts a rejected change.
     pub fn rejected(&self, rule: &str) {
         self.rejections.get_or_create(&[("rule", rule.to_owned())]).inc();
+    }
+
+    /// Counts a change that breaks a consumer.
+    pub(crate) fn broke_consumers(&self, is_registered: bool) {
+        self.consumer_breaks.get_or_create(&[("outcome", if is_registered { REGISTERED } else { HELD })]).inc();
     }
 
     pub(crate) fn collect_operator(&self, figures: impl Fn() -> OperatorFigures + Send + Sync + 'static) {

@@ -14,6 +14,14 @@ const NAME: &str = "spec.registryRef.name in body should match";
 const QUERY: &str = "a URL must not contain a query, fragment or whitespace; use the registry's base URL";
 
 #[rstest]
+// consumers
+#[case("SchemaConsumer", json!({"enforcement": "Block", "oldestVersion": 2, "contact": "#team"}), TAKEN)]
+#[case("SchemaConsumer", json!({"schema": null, "version": 3}), TAKEN)]
+#[case("SchemaConsumer", json!({"version": 3}), "set exactly one of schema, schemaFrom and version")]
+#[case("SchemaConsumer", json!({"schema": null}), "set exactly one of schema, schemaFrom and version")]
+#[case("SchemaConsumer", json!({"schema": null, "version": 3, "references": [{"name": "a", "schemaRef": {"name": "a"}}]}), "a registered version has its own references")]
+#[case("SchemaConsumer", json!({"oldestVersion": 0}), "spec.oldestVersion in body should be greater than or equal to 1")]
+#[case("SchemaConsumer", json!({"enforcement": "block"}), "Unsupported value")]
 // urls
 #[case("SchemaRegistry", json!({"urls": ["https://registry.example"]}), TAKEN)]
 #[case("SchemaRegistry", json!({"urls": ["http://apicurio:8080/apis/ccompat/v7"]}), TAKEN)]

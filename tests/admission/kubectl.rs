@@ -85,13 +85,13 @@ async fn a_registry_is_one_line() {
 
 #[tokio::test]
 async fn one_word_gets_everything() {
-    for kind in ["SchemaRegistry", "Schema", "SubjectConfig"] {
+    for kind in ["SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer"] {
         let mut object = resource(kind, &least(kind));
         object.metadata.name = Some("one-of-each".to_owned());
         resources(kind).await.create(&Default::default(), &object).await.unwrap();
     }
     let all = kubectl(&["get", "registrar", "--output=name"]).await;
-    for resource in ["schemaregistry", "schema", "subjectconfig"] {
+    for resource in ["schemaregistry", "schema", "subjectconfig", "schemaconsumer"] {
         let name = format!("{resource}.schemaregistrar.dev/one-of-each");
         assert!(all.lines().any(|line| line == name), "{name} is not in\n{all}");
     }
@@ -102,6 +102,7 @@ async fn short_names_are_unlike_those_of_other_products() {
     let table = kubectl(&["api-resources", "--api-group=schemaregistrar.dev", "--no-headers"]).await;
     let expected = [
         "clusterschemaregistries rcregistry schemaregistrar.dev/v1alpha1 false ClusterSchemaRegistry",
+        "schemaconsumers rconsumer schemaregistrar.dev/v1alpha1 true SchemaConsumer",
         "schemaregistries rregistry schemaregistrar.dev/v1alpha1 true SchemaRegistry",
         "schemas rschema schemaregistrar.dev/v1alpha1 true Schema",
         "subjectconfigs rsubject schemaregistrar.dev/v1alpha1 true SubjectConfig",

@@ -44,6 +44,7 @@ async fn resources(kind: &str) -> Api<DynamicObject> {
     let plural = match kind {
         "SchemaRegistry" => "schemaregistries",
         "Schema" => "schemas",
+        "SchemaConsumer" => "schemaconsumers",
         "SubjectConfig" => "subjectconfigs",
         other => unreachable!("{other} is no kind of ours"),
     };
@@ -64,7 +65,7 @@ fn resource(kind: &str, spec: &Value) -> DynamicObject {
 fn least(kind: &str) -> Value {
     match kind {
         "SchemaRegistry" => json!({"urls": ["http://registry:8081"]}),
-        "Schema" => json!({"schema": "\"string\""}),
+        "Schema" | "SchemaConsumer" => json!({"schema": "\"string\""}),
         _ => json!({}),
     }
 }

@@ -9,7 +9,7 @@ use crate::{TAKEN, answer, assert_answer, create, harness, least, resource, reso
 #[rstest]
 #[tokio::test]
 async fn a_fresh_resource_says_that_nothing_was_looked_at(
-    #[values("SchemaRegistry", "Schema", "SubjectConfig")] kind: &str,
+    #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
     #[values(None, Some(json!({"observedGeneration": 7, "conditions": []})), Some(Value::Null))] given: Option<Value>,
 ) {
     let mut fresh = resource(kind, &least(kind));
@@ -25,7 +25,7 @@ async fn a_fresh_resource_says_that_nothing_was_looked_at(
 #[rstest]
 #[tokio::test]
 async fn a_change_of_the_resource_leaves_the_status_alone(
-    #[values("SchemaRegistry", "Schema", "SubjectConfig")] kind: &str,
+    #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
 ) {
     let mut object = create(kind, &least(kind)).await.unwrap();
     object.data["status"] = json!({"observedGeneration": 7});
@@ -71,7 +71,7 @@ fn condition(fields: Value) -> Value {
 #[case(json!([{"type": "Ready"}]), "status.conditions[0].status: Required value")]
 #[tokio::test]
 async fn conditions_are_what_tools_expect(#[case] conditions: Value, #[case] expected: &str) {
-    for kind in ["SchemaRegistry", "Schema", "SubjectConfig"] {
+    for kind in ["SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer"] {
         assert_answer(report(kind, &json!({"conditions": conditions})).await, expected);
     }
 }

@@ -16,7 +16,7 @@ async fn create(kind: &str, validate: &str) -> Output {
 
 #[rstest]
 #[tokio::test]
-async fn an_unknown_field_is(#[values("SchemaRegistry", "Schema", "SubjectConfig")] kind: &str) {
+async fn an_unknown_field_is(#[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str) {
     let refused_by_default = create(kind, "--validate=true").await.rejected();
     assert!(refused_by_default.contains(r#"unknown field "spec.compatability""#), "{refused_by_default}");
 

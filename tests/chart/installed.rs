@@ -50,8 +50,9 @@ async fn definitions() -> Vec<String> {
     of_ours.map(|name| name.trim_start_matches("customresourcedefinition.apiextensions.k8s.io/").to_owned()).collect()
 }
 
-const ALL: [&str; 4] = [
+const ALL: [&str; 5] = [
     "clusterschemaregistries.schemaregistrar.dev",
+    "schemaconsumers.schemaregistrar.dev",
     "schemaregistries.schemaregistrar.dev",
     "schemas.schemaregistrar.dev",
     "subjectconfigs.schemaregistrar.dev",

@@ -64,12 +64,12 @@ async fn the_role_has_exactly_what_the_operator_asks_for() {
     let rules = json!([
         {
             "apiGroups": ["schemaregistrar.dev"],
-            "resources": ["clusterschemaregistries", "schemaregistries", "schemas", "subjectconfigs"],
+            "resources": ["clusterschemaregistries", "schemaconsumers", "schemaregistries", "schemas", "subjectconfigs"],
             "verbs": ["get", "list", "watch"],
         },
         {
             "apiGroups": ["schemaregistrar.dev"],
-            "resources": ["clusterschemaregistries/status", "schemaregistries/status", "schemas/status", "subjectconfigs/status"],
+            "resources": ["clusterschemaregistries/status", "schemaconsumers/status",  "schemaregistries/status", "schemas/status", "subjectconfigs/status"],
             "verbs": ["patch"],
         },
         {"apiGroups": ["schemaregistrar.dev"], "resources": ["schemas", "subjectconfigs"], "verbs": ["patch"]},

@@ -30,6 +30,7 @@ mod behaviour;
 mod config_maps;
 mod confluent;
 mod connections;
+mod consumers;
 mod crash;
 mod credentials;
 mod deleted_namespaces;

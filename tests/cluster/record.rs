@@ -15,7 +15,7 @@ use super::snapshot::Snapshot;
 use super::world::TIMEOUT;
 use crate::harness::until;
 
-pub const KINDS: [&str; 3] = ["Schema", "SubjectConfig", "SchemaRegistry"];
+pub const KINDS: [&str; 4] = ["SchemaConsumer", "Schema", "SubjectConfig", "SchemaRegistry"];
 
 /// Delay between watch retries.
 const PAUSE: Duration = Duration::from_millis(200);

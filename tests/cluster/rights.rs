@@ -62,6 +62,7 @@ async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
             "held",
             json!({"registryRef": reference, "subject": "held", "compatibility": "FULL"}),
         ),
+        stage.resource("SchemaConsumer", "held", json!({"registryRef": reference, "schema": V1})),
     ];
     for resource in &looked_at {
         stage.apply(resource).await;
@@ -80,6 +81,7 @@ async fn objects_change_while_they_are_looked_at(stage: &Stage<'_>) {
     stage.until_registry_is("hole", "False", "RegistryUnavailable").await;
     stage.until_schema_is("held", "False", "RegistryUnavailable").await;
     stage.until_config_is("held", "False", "RegistryUnavailable").await;
+    stage.until_consumer_is("held", "False", "RegistryUnavailable").await;
 }
 
 /// A verb on a resource of a group; a subresource is part of the resource.

@@ -173,6 +173,11 @@ impl<'world> Stage<'world> {
         self.resource("SubjectConfig", name, json!({"subject": self.subject(name), "compatibility": level}))
     }
 
+    /// A SchemaConsumer of the subject of the Schema `orders`, with these fields.
+    pub fn consumer(&self, name: &str, fields: Value) -> Value {
+        with_spec(self.resource("SchemaConsumer", name, json!({"subject": self.subject("orders")})), fields)
+    }
+
     pub fn resource(&self, kind: &str, name: &str, spec: Value) -> Value {
         json!({
             "apiVersion": "schemaregistrar.dev/v1alpha1",
@@ -325,6 +330,11 @@ impl<'world> Stage<'world> {
     /// Waits until a SubjectConfig's status is current and Ready has this status and reason.
     pub async fn until_config_is(&self, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
         self.until_is("SubjectConfig", name, ready, reason).await
+    }
+
+    /// Waits until a SchemaConsumer's status is current and Ready has this status and reason.
+    pub async fn until_consumer_is(&self, name: &str, ready: &str, reason: &str) -> Arc<Snapshot> {
+        self.until_is("SchemaConsumer", name, ready, reason).await
     }
 
     /// Waits until a SubjectConfig is in sync and its history audit has finished.

@@ -12,8 +12,10 @@ use super::snapshot::Snapshot;
 use crate::harness;
 
 /// Reasons that require user action.
-const REFUSED: [&str; 10] = [
+const REFUSED: [&str; 12] = [
     "Incompatible",
+    "BreaksConsumers",
+    "SchemaTypeMismatch",
     "InvalidSchema",
     "InvalidSubject",
     "NotLatest",
@@ -132,6 +134,9 @@ fn waits_end_when_they_should(snapshot: &Snapshot, status: &str) {
         expected("Terminating");
     } else if !snapshot.is_observed() {
         expected("InProgress");
+    } else if (snapshot.kind, snapshot.reason()) == ("SchemaConsumer", "VersionMissing") {
+        // The version may be part of the same apply, so it gets time to appear.
+        assert_ne!(status, "Current", "kstatus: {snapshot}");
     } else if REFUSED.contains(&snapshot.reason()) {
         expected("Failed");
     } else if status == "Current" {

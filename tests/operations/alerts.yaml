@@ -61,3 +61,15 @@ tests:
     - exp_labels: {"severity": "warning"}
       exp_annotations:
         summary: Reconciles are panicking; report the operator's log as a bug.
+- interval: 1m
+  input_series:
+  - series: schema_registrar_resources{job="schema-registrar",state="stalled",kind="SchemaConsumer",reason="Unreadable"}
+    values: _x30 1+0x60
+  alert_rule_test:
+  - {eval_time: 33m, alertname: SchemaRegistrarConsumerUnreadable}
+  - eval_time: 40m
+    alertname: SchemaRegistrarConsumerUnreadable
+    exp_alerts:
+    - exp_labels: {"severity": "warning"}
+      exp_annotations:
+        summary: An application cannot read a registered version; see kubectl get rconsumer -A.

@@ -95,6 +95,28 @@ async fn it_denies_warns_and_allows_during_an_outage() {
 }
 
 #[tokio::test]
+async fn it_denies_an_invalid_consumer_and_only_warns_about_breaks() {
+    let it = Hooked::new("webhook-consumer", &["--webhook-deny-incompatible"]).await;
+    let consumer = |text: &str| {
+        manifest("reader", "subject: a\n  enforcement: Block", text).replace("kind: Schema", "kind: SchemaConsumer")
+    };
+    for (text, code, part) in [
+        ("{".to_owned(), 1, "spec.schema is invalid"),
+        (record("R", "id:strng"), 1, "spec.schema is invalid"),
+        (record("R", "other:int"), 0, "Warning: Unreadable: this consumer reads field \"other\""),
+        (record("R", "id:int other:int=0"), 0, "Warning: FieldNotWritten: "),
+    ] {
+        let ran = it.site.kubectl("apply --dry-run=server -f-", &consumer(&text)).await;
+        assert!(ran.code == code && ran.stderr.contains(part), "{text}: {}", ran.stderr);
+    }
+    let applied = it.site.kubectl("apply -f-", &consumer(&record("R", "id:int"))).await;
+    assert_eq!((applied.code, &*applied.stderr), (0, ""));
+
+    // The same apply may update the consumer.
+    it.dry_run("", "n:int=0", 0, "Warning: BreaksConsumers: consumer \"").await;
+}
+
+#[tokio::test]
 async fn it_can_deny_violations_caps_bodies_and_reloads_its_certificate() {
     let it = Hooked::new("webhook-deny", &["--webhook-deny-incompatible"]).await;
     it.dry_run("", "id:int n:int", 1, "replacesFingerprint").await;

@@ -135,7 +135,9 @@ fn a_default_is_reported_in_the_description() {
 }
 
 #[rstest]
-fn a_fresh_resource_is_not_taken_for_a_settled_one(#[values("SchemaRegistry", "Schema", "SubjectConfig")] kind: &str) {
+fn a_fresh_resource_is_not_taken_for_a_settled_one(
+    #[values("SchemaRegistry", "Schema", "SubjectConfig", "SchemaConsumer")] kind: &str,
+) {
     let definition = definition(kind);
     let version = version(&definition);
     assert_eq!(
@@ -149,6 +151,7 @@ fn a_fresh_resource_is_not_taken_for_a_settled_one(#[values("SchemaRegistry", "S
 #[case("SchemaRegistry", "schemaregistries", "rregistry")]
 #[case("Schema", "schemas", "rschema")]
 #[case("SubjectConfig", "subjectconfigs", "rsubject")]
+#[case("SchemaConsumer", "schemaconsumers", "rconsumer")]
 fn kinds_have_names_that_no_other_product_has(#[case] kind: &str, #[case] plural: &str, #[case] short_name: &str) {
     let definition = definition(kind);
     assert_eq!(definition["metadata"]["name"], format!("{plural}.schemaregistrar.dev"));
@@ -166,6 +169,7 @@ fn kinds_have_names_that_no_other_product_has(#[case] kind: &str, #[case] plural
 #[case("SchemaRegistry", "Ready Implementation Version Level Reason Age", "URL Management Message")]
 #[case("Schema", "Ready Subject Type Latest Level Compatible Reason Age", "Registry Plan Message")]
 #[case("SubjectConfig", "Ready Subject Level In-Force Reason Age", "Registry Plan Message")]
+#[case("SchemaConsumer", "Ready Subject Versions Enforcement Holds Reason Age", "Registry Contact Message")]
 fn columns_are_what_a_person_looks_for(#[case] kind: &str, #[case] usual: &str, #[case] wide: &str) {
     let definition = definition(kind);
     let columns = version(&definition)["additionalPrinterColumns"].as_array().unwrap();

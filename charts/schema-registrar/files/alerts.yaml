@@ -25,6 +25,12 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: Resources have been waiting for 30 minutes; see kubectl get registrar -A.
+  - alert: SchemaRegistrarConsumerUnreadable
+    expr: max(schema_registrar_resources{job="schema-registrar",kind="SchemaConsumer",reason="Unreadable"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: An application cannot read a registered version; see kubectl get rconsumer -A.
   - alert: SchemaRegistrarPanics
     expr: sum(increase(schema_registrar_reconciles_total{job="schema-registrar",outcome="panicked"}[10m])) > 0
     for: 5m

@@ -14,10 +14,10 @@ metadata:
     {{- include "schema-registrar.labels" $ | nindent 4 }}
 rules:
 - apiGroups: [schemaregistrar.dev]
-  resources: [{{ if $all }}clusterschemaregistries, {{ end }}schemaregistries, schemas, subjectconfigs]
+  resources: [{{ if $all }}clusterschemaregistries, {{ end }}schemaconsumers, schemaregistries, schemas, subjectconfigs]
   verbs: [get, list, watch]
 - apiGroups: [schemaregistrar.dev]
-  resources: [{{ if $all }}clusterschemaregistries/status, {{ end }}schemaregistries/status, schemas/status, subjectconfigs/status]
+  resources: [{{ if $all }}clusterschemaregistries/status, {{ end }}schemaconsumers/status, schemaregistries/status, schemas/status, subjectconfigs/status]
   verbs: [patch]
 # For the finalizer of a deletion policy.
 - apiGroups: [schemaregistrar.dev]

@@ -11,11 +11,11 @@ metadata:
 rules:
 - apiGroups: [schemaregistrar.dev]
   {{- if eq $role "view" }}
-  resources: [schemaregistries, schemas, subjectconfigs]
+  resources: [schemaconsumers, schemaregistries, schemas, subjectconfigs]
   verbs: [get, list, watch]
   {{- else }}
   # Not SchemaRegistries, which make the operator call any URL.
-  resources: [schemas, subjectconfigs]
+  resources: [schemaconsumers, schemas, subjectconfigs]
   verbs: [create, update, patch, delete, deletecollection]
   {{- end }}
 {{- end }}

@@ -24,7 +24,7 @@ webhooks:
   rules:
   - apiGroups: [schemaregistrar.dev]
     apiVersions: [v1alpha1]
-    resources: [schemas, subjectconfigs]
+    resources: [schemaconsumers, schemas, subjectconfigs]
     operations: [CREATE, UPDATE]
   # Finalizers and labels can be changed even while the webhook is down.
   matchConditions:

@@ -6,11 +6,12 @@ use futures::future::BoxFuture;
 use kube::Client;
 
 use super::config_maps::ConfigMaps;
+use super::consumer_watch::Hidden;
 use super::forbidden::Forbidden;
 use super::stores::Stores;
 use crate::api::{KeyRef, SchemaRegistry, SubjectConfig};
 use crate::reconcile::resources::SchemaText;
-use crate::reconcile::{CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources};
+use crate::reconcile::{CachedConsumer, CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources};
 use crate::sync::lock;
 
 pub struct Cluster {
@@ -23,6 +24,8 @@ pub struct Cluster {
     pub namespaces_synced: tokio::sync::watch::Sender<bool>,
     pub configs: Stores<SubjectConfig>,
     pub schemas: Stores<CachedSchema>,
+    pub consumers: Stores<CachedConsumer>,
+    pub hidden_consumers: Arc<Hidden>,
     pub config_maps: ConfigMaps,
 }
 
@@ -57,6 +60,15 @@ impl Resources for Cluster {
 
     fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>> {
         self.schemas.all()
+    }
+
+    /// A namespace that cannot be listed at all counts as empty, as it does for the other kinds.
+    fn consumer(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedConsumer>>> {
+        self.consumers.get(key).filter(|_| !self.forbidden.contains(&key.namespace))
+    }
+
+    fn hides_consumers(&self) -> bool {
+        self.hidden_consumers.namespaces().iter().any(|namespace| !self.forbidden.contains(namespace))
     }
 
     fn schema_text<'a>(

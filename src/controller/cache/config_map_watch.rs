@@ -1,4 +1,4 @@
-//! Triggers a reconcile of the Schemas that use a ConfigMap when it changes.
+//! Triggers a reconcile of the Schemas and consumers that use a ConfigMap when it changes.
 
 use futures::{StreamExt, stream};
 use k8s_openapi::api::core::v1::ConfigMap;
@@ -26,6 +26,7 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
             .boxed()
     }));
     let users = |key| context.env.index().dependencies.users(&Dependency::ConfigMap(key));
+    let consumers = |key| context.env.index().consumers.uses.users(&Dependency::ConfigMap(key));
     while let Some(event) = events.next().await {
         match event {
             Ok(Event::Apply(object) | Event::InitApply(object)) => {
@@ -34,10 +35,12 @@ pub async fn watch(context: &Context, scopes: &[Scope]) {
                     config_maps.record(key_of(&object), object.resource_version().as_deref());
                 }
                 context.queues.schemas.enqueue_all(users);
+                context.queues.consumers.enqueue_all(consumers(key_of(&object)));
             }
             Ok(Event::Delete(object)) => {
                 config_maps.remove(&key_of(&object));
                 context.queues.schemas.enqueue_all(users(key_of(&object)));
+                context.queues.consumers.enqueue_all(consumers(key_of(&object)));
             }
             Ok(Event::Init | Event::InitDone) => {}
             Err(error) => tracing::warn!(%error, "ConfigMap watch failed; retrying"),

@@ -4,6 +4,7 @@ pub mod api_reads;
 pub mod cluster;
 pub mod config_map_watch;
 pub mod config_maps;
+pub mod consumer_watch;
 pub mod forbidden;
 pub mod namespaces;
 pub mod stores;

@@ -53,5 +53,8 @@ fn update(context: &Context, namespace: &PartialObjectMeta<Namespace>) {
         }
         context.queues.configs.enqueue_all(configs);
         context.queues.schemas.enqueue_all(schemas);
+        context.enqueue_consumers_and_producers(
+            cluster.consumers.keys_where(|it| it.metadata.namespace.as_ref() == Some(&name)),
+        );
     }
 }

@@ -10,6 +10,7 @@ use futures::{StreamExt, stream};
 
 use crate::api::{LevelStatus, ManagedKind, Schema, SubjectConfig};
 use crate::controller::context::Context;
+use crate::reconcile::consumer::owner::needs_polling;
 use crate::reconcile::schema::references::tracks_latest;
 use crate::reconcile::schema::report::status::is_converged as schema_is_converged;
 use crate::reconcile::settings::declared;
@@ -62,6 +63,22 @@ impl Sweep {
         let observed: Vec<_> = checks.filter_map(std::future::ready).collect().await;
         // Replacing the map drops deleted Schemas.
         self.versions = observed.into_iter().collect();
+        self.check_consumers();
+    }
+
+    /// Enqueues the consumers whose subject no Schema watches. Those of one subject share their requests.
+    fn check_consumers(&self) {
+        let env = &self.context.env;
+        let mut all: Vec<_> = env
+            .index()
+            .consumers
+            .subjects
+            .of_registry(&self.connection.registry)
+            .map(|it| (it.subject.clone(), it.object.clone()))
+            .collect();
+        all.retain(|(_, key)| env.with_consumer(key, |it| needs_polling(it, env)) == Some(true));
+        all.sort();
+        self.context.recheck_consumers(all.into_iter().map(|(_, key)| key));
     }
 
     /// Reads the global settings, and enqueues the registry's resources if they changed.

@@ -101,6 +101,8 @@ async fn first_probe(connection: &Connection, context: &Context) {
                     context.enqueue_governed();
                 }
                 context.enqueue_contested();
+                let consumers = context.env.index().users(ManagedKind::SchemaConsumer, &connection.registry);
+                context.enqueue_consumers_and_producers(consumers);
             }
             // Reconciles that started during the first attempt waited for it.
             if tries > 0 {

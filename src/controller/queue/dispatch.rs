@@ -35,11 +35,12 @@ const AFTER_PANIC: Duration = Duration::from_secs(60);
 /// The retry delay while another kind of the namespace cannot be listed.
 const WHILE_FORBIDDEN: Duration = Duration::from_secs(5);
 
-/// Waits for all initial lists, which ownership depends on. Returns false on shutdown.
+/// Waits for all initial lists, which ownership and the verdicts on consumers depend on. Returns false on shutdown.
 pub async fn synced(context: &Context) -> bool {
     context.cluster.registries.synced().await
         && context.cluster.configs.synced().await
         && context.cluster.schemas.synced().await
+        && context.cluster.consumers.synced().await
         && context.cluster.namespaces_synced.subscribe().wait_for(|synced| *synced).await.is_ok()
 }
 

@@ -10,14 +10,15 @@ use kube::runtime::watcher::Event;
 use serde::de::DeserializeOwned;
 
 use super::triggers::Queue;
-use super::watches;
+use super::{consumer_triggers, watches};
 use crate::api::{SchemaRegistry, SubjectConfig};
 use crate::controller::cache::stores::Stores;
 use crate::controller::context::Context;
-use crate::controller::{schema, schema_registry, subject_config};
+use crate::controller::{consumer, schema, schema_registry, subject_config};
+use crate::reconcile::consumer::owner;
 use crate::reconcile::schema::report::status::is_converged;
 use crate::reconcile::subject_config::readiness;
-use crate::reconcile::{CachedSchema, Guarded, ObjectKey, key_of};
+use crate::reconcile::{CachedConsumer, CachedSchema, Guarded, ObjectKey, key_of};
 
 /// A kind that is reconciled.
 pub trait Kind:
@@ -86,5 +87,24 @@ impl Kind for CachedSchema {
 
     async fn reconcile(&self, context: &Arc<Context>) -> Action {
         schema::reconcile(&self.unpack(), context).await
+    }
+}
+
+impl Kind for CachedConsumer {
+    fn lane(&self) -> Option<(ObjectKey, bool)> {
+        let has_verdict = self.status.as_ref().is_some_and(|status| owner::has_verdict(self, status));
+        Some((key_of(self).registry(&self.spec.registry_ref), has_verdict))
+    }
+
+    fn parts(context: &Context) -> (&Stores<Self>, &Queue) {
+        (&context.cluster.consumers, &context.queues.consumers)
+    }
+
+    fn on_event(context: &Context, event: &Event<Guarded<Self>>) {
+        consumer_triggers::on_consumer(context, event);
+    }
+
+    async fn reconcile(&self, context: &Arc<Context>) -> Action {
+        consumer::reconcile(&self.unpack(), context).await
     }
 }

@@ -1,5 +1,6 @@
 //! Decides which objects to reconcile, and when.
 
+pub mod consumer_triggers;
 pub mod dispatch;
 pub mod invalid_object;
 pub mod kind;

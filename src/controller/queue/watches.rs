@@ -3,6 +3,7 @@
 use kube::runtime::watcher::Event;
 use kube::{Resource, ResourceExt};
 
+use super::consumer_triggers;
 use crate::api::{ManagedKind, ReferenceStatus, Schema, SchemaRegistry, SchemaStatus, SubjectConfig};
 use crate::controller::context::{Context, KINDS};
 use crate::reconcile::index::dependencies::Dependency;
@@ -26,9 +27,12 @@ pub fn on_schema(context: &Context, event: &Event<Guarded<CachedSchema>>) {
                 context.queues.schemas.enqueue(key.clone());
             }
             enqueue_waiting_config(context, &key, status.is_some_and(|it| it.latest_version.is_some()));
+            consumer_triggers::on_producer(context, &key, schema.map(|it| &**it));
         }
         Event::Delete(object) => {
             let key = key_of(object);
+            context.env.index().consumers.set_holders(&key, Default::default());
+            consumer_triggers::on_producer(context, &key, None);
             set_claim(context, ManagedKind::Schema, &key, None);
             context.states.schemas.forget(&key);
             remove_dependencies(context, &key);
@@ -148,6 +152,7 @@ fn registry_applied(context: &Context, registry: &Guarded<SchemaRegistry>) {
     let before = lock(&context.states.registry_specs).insert(key.clone(), stamp.clone());
     if before.as_ref().is_none_or(|it| it.0.0 != registry.uid()) {
         rebuild_index(context, |it| *it == key);
+        consumer_triggers::rebuild_index(context, |it| *it == key);
     }
     // Reconciles wait for the initial lists anyway.
     if before.as_ref() != Some(&stamp) && context.is_listed() {
@@ -173,6 +178,8 @@ fn registry_deleted(context: &Context, registry: &ObjectKey) {
         context.env.index().claims(kind).of_registry(registry).map(|it| it.subject.clone()).collect()
     };
     context.enqueue_claimants(KINDS.map(subjects).concat());
+    let consumers = context.env.index().users(ManagedKind::SchemaConsumer, registry);
+    context.enqueue_consumers_and_producers(consumers);
     if registry.is_cluster_scoped() {
         context.enqueue_governed();
     }

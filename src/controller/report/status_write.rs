@@ -20,8 +20,14 @@ use crate::reconcile::common::state::number;
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
 
-/// A status field that the CRDs of the previous release lack. It is left out until they are upgraded.
-const NEW_FIELD: &str = "declaredEntries";
+/// The status fields that the CRDs of earlier releases lack, each with its parent. They are left out until those are
+/// upgraded.
+const NEW_FIELDS: [(&str, &str); 4] = [
+    ("status", "declaredEntries"),
+    ("status", "consumers"),
+    ("status.override", "consumers"),
+    ("status.override", "consumerCount"),
+];
 
 const METADATA_ONLY: &str = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
@@ -157,14 +163,18 @@ async fn apply<K: Object, S: Serialize>(
         "status": status,
     });
     let params = PatchParams::apply(MANAGER).force();
-    match send(api, name, &params, &Patch::Apply(object.clone())).await {
-        Err(kube::Error::Api(answer))
-            if answer.message.contains(&format!(".status.{NEW_FIELD}: field not declared")) =>
-        {
-            object["status"].as_object_mut().map(|status| status.remove(NEW_FIELD));
-            send(api, name, &params, &Patch::Apply(object)).await
+    loop {
+        let result = send(api, name, &params, &Patch::Apply(object.clone())).await;
+        let Err(kube::Error::Api(answer)) = &result else { return result };
+        let is_unknown = |(parent, field): &&(&str, &str)| {
+            answer.message.contains(&format!(".{parent}.{field}: field not declared"))
+        };
+        let removed = NEW_FIELDS.iter().filter(is_unknown).filter_map(|(parent, field)| {
+            object.pointer_mut(&format!("/{}", parent.replace('.', "/")))?.as_object_mut()?.remove(*field)
+        });
+        if removed.count() == 0 {
+            return result;
         }
-        result => result,
     }
 }
 

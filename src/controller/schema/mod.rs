@@ -1,5 +1,6 @@
 //! Reconciles one Schema and reports the outcome.
 
+mod consumers;
 mod report;
 
 use std::sync::Arc;
@@ -8,6 +9,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::runtime::controller::Action;
 
 use super::context::Context;
+use super::queue::consumer_triggers;
 use super::report::finalizer::{self, Finalized};
 use super::report::outcome;
 use crate::api::{DeletionPolicy, Reason, Schema};
@@ -45,6 +47,10 @@ async fn converge(schema: &Schema, context: &Arc<Context>, state: &mut ObjectSta
     let is_overruled = outcome.observed.config == ConfigView::Overruled && outcome.plan == Plan::Wait(Wait::Config);
     if is_overruled || outcome.registered.is_some() {
         context.queues.configs.enqueue_all(context.env.config_of(&key_of(schema)));
+    }
+    consumers::record_holders(schema, &outcome, context);
+    if let (Plan::InSync(_), Some(live)) = (&outcome.plan, &state.own.came_after) {
+        consumer_triggers::on_versions(context, &key_of(schema), live);
     }
     let action = report::report(schema, &mut outcome, context, state).await;
     match &outcome.observed.settings.restoring {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use kube::runtime::controller::Action;
 use kube::{Api, Resource, ResourceExt};
 
+use super::consumers;
 use crate::api::{Reason, Schema, SchemaStatus};
 use crate::controller::context::Context;
 use crate::controller::report::events::Transition;
@@ -40,6 +41,7 @@ pub async fn report(
         return next_action(observed, plan, state);
     };
     let (transition, audit) = (transition(outcome, &next), overridden(before, &next));
+    let new_version = consumers::new_version(before, &next);
     let result = write(schema, next, outcome, context, state).await;
     drop(check);
     match result {
@@ -53,6 +55,9 @@ pub async fn report(
         let rule = observed.judged.iter().flat_map(|it| &it.violations).find_map(|it| it.rule.as_deref());
         context.metrics.rejected(rule.unwrap_or("UNKNOWN"));
     }
+    if transition.is_some() && *plan == Plan::Blocked(Blocked::BreaksConsumers) {
+        context.metrics.broke_consumers(false);
+    }
     if let Some(refused_by) = disagreement(observed, registered.is_some()) {
         context.metrics.disagreed(&schema.namespace().unwrap_or_default(), &observed.registry_name, refused_by);
     }
@@ -60,6 +65,9 @@ pub async fn report(
         loosened(outcome, &mut state.own).map(|note| Transition { warning: true, reason: "LevelLoosened", note });
     for transition in [loosened, transition, audit].into_iter().flatten() {
         context.events.publish(&transition, &schema.object_ref(&())).await;
+    }
+    if let Some(version) = new_version {
+        consumers::report_broken(schema, outcome, version, context).await;
     }
     next_action(observed, plan, state)
 }
@@ -95,7 +103,15 @@ async fn write(
 fn overridden(before: &SchemaStatus, next: &SchemaStatus) -> Option<Transition> {
     let record = next.last_override.as_ref()?;
     let version = record.version.filter(|_| before.last_override.as_ref().and_then(|it| it.version).is_none())?;
-    let note = format!("registered incompatible version {version} under spec.override: {}", record.request.reason);
+    let reason = &record.request.reason;
+    let note = match record.consumers.join(", ") {
+        passed if passed.is_empty() => {
+            format!("registered incompatible version {version} under spec.override: {reason}")
+        }
+        passed => {
+            format!("registered version {version} under spec.override: {reason}; it breaks the consumers {passed}")
+        }
+    };
     Some(Transition { warning: true, reason: "CompatibilityOverridden", note })
 }
 

@@ -3,10 +3,12 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::{Schema, SchemaRegistry, SubjectConfig};
-use crate::reconcile::common::naming::{NamingError, config_subject, schema_subject};
+use crate::api::{Reason, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig, condition, find_condition};
+use crate::reconcile::common::messages::registry_not_found;
+use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
+use crate::reconcile::consumer::reader;
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
-use crate::reconcile::dry_run::preview::preview;
+use crate::reconcile::dry_run::preview::{preview, preview_consumer};
 use crate::reconcile::schema::canonical::form_of;
 use crate::reconcile::{Env, Managed, ObjectState, Progress, key_of, registry_name};
 use crate::schema::Subject;
@@ -50,6 +52,7 @@ pub async fn decide(request: &Request, env: &Env, denies_incompatible: bool) -> 
     let decided = match object["kind"].as_str().filter(|_| !is_exempt) {
         Some("Schema") => decide_schema(request, env, denies_incompatible).await,
         Some("SubjectConfig") => decide_config(object, env),
+        Some("SchemaConsumer") => decide_consumer(request, env).await,
         _ => Ok(Vec::new()),
     };
     decided.map_or_else(|early| early, Decision::Allow)
@@ -60,6 +63,37 @@ fn decide_config(object: &Value, env: &Env) -> Result<Vec<String>, Decision> {
     let name =
         config_subject(&config, env.context(&key_of(&config), &config.spec.registry_ref).as_deref()).map_err(deny)?;
     authorize(&config, &name, env).map(|_| Vec::new())
+}
+
+/// Denies only what no other resource of the same apply can correct.
+async fn decide_consumer(request: &Request, env: &Env) -> Result<Vec<String>, Decision> {
+    let consumer = SchemaConsumer::deserialize(&request.object).map_err(deny)?;
+    let (key, spec) = (key_of(&consumer), &consumer.spec);
+    Subject::parse(&consumer_subject(&consumer, env.context(&key, &spec.registry_ref).as_deref()).map_err(deny)?)
+        .map_err(deny)?;
+    // A team must be able to switch to Warn, whatever the state of its schema.
+    let changes_text = ["schema", "schemaType", "references"]
+        .iter()
+        .any(|it| request.object["spec"][it] != request.old_object["spec"][it]);
+    let may_deny = spec.schema_from.is_none() && changes_text;
+    if may_deny {
+        reader::text(&consumer, env).await.map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
+    }
+    let registry = env.registry(&key.namespace, &spec.registry_ref).and_then(|it| it.0.as_ref().ok().cloned());
+    let registry = registry.ok_or_else(|| Decision::unchecked(&registry_not_found(&spec.registry_ref.name)))?;
+    env.admit_consumer(&registry, &key)
+        .map_err(|it| Decision::Allow(vec![format!("{}: {}", it.reason, it.message)]))?;
+    let status =
+        Box::pin(preview_consumer(&consumer, &registry, env)).await.map_err(|it| Decision::unchecked(&it.message))?;
+    let status = status.unwrap_or_default();
+    let problem = find_condition(&status.conditions, condition::READY).filter(|ready| ready.status == "False");
+    if let Some(invalid) =
+        problem.filter(|it| may_deny && spec.references.is_empty() && it.reason == Reason::InvalidSchema.as_str())
+    {
+        return Err(deny(format!("spec.schema is invalid: {}", invalid.message)));
+    }
+    let advice = status.advice.iter().map(|it| format!("{}: {}", it.code, it.message));
+    Ok(problem.map(|it| format!("{}: {}", it.reason, it.message)).into_iter().chain(advice).collect())
 }
 
 async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Result<Vec<String>, Decision> {

@@ -2,7 +2,7 @@
 
 use kube::ResourceExt;
 
-use crate::api::{NamingStrategy, RecordRole, Schema, SchemaRegistrySpec, SchemaType, SubjectConfig};
+use crate::api::{NamingStrategy, RecordRole, Schema, SchemaConsumer, SchemaRegistrySpec, SchemaType, SubjectConfig};
 use crate::schema::Subject;
 use crate::schema::json_text::Json;
 use crate::schema::protobuf::{Body, outline};
@@ -28,6 +28,10 @@ pub fn context_of(spec: &SchemaRegistrySpec) -> Option<&str> {
 
 pub fn config_subject(config: &SubjectConfig, context: Option<&str>) -> Result<String, NamingError> {
     in_context(config.spec.subject.clone().unwrap_or_else(|| config.name_any()), context)
+}
+
+pub fn consumer_subject(consumer: &SchemaConsumer, context: Option<&str>) -> Result<String, NamingError> {
+    in_context(consumer.spec.subject.clone().unwrap_or_else(|| consumer.name_any()), context)
 }
 
 /// The qualified subject of a Schema. `text` is only read for a record name.

@@ -25,6 +25,11 @@ impl ObjectKey {
         }
     }
 
+    /// The key as `namespace/name`.
+    pub(crate) fn qualified(&self) -> String {
+        format!("{}/{}", self.namespace, self.name)
+    }
+
     /// Another object in the same namespace.
     pub(crate) fn sibling(&self, name: &str) -> ObjectKey {
         ObjectKey { namespace: self.namespace.clone(), name: name.to_owned() }

@@ -10,6 +10,7 @@ pub mod registry_id;
 pub mod session;
 pub mod shared_check;
 pub mod subject_lock;
+pub mod subject_views;
 pub mod version_cache;
 pub mod writer;
 
@@ -22,6 +23,7 @@ use tokio::time::Instant;
 use self::hold::Hold;
 use self::registry_id::Reported;
 use self::shared_check::SharedCheck;
+use self::subject_views::SubjectViews;
 use self::version_cache::VersionCache;
 use super::{ObjectKey, RegistryFailure, Result, key_of, registry_name};
 use crate::api::{ImplementationChoice, Management, Reason, Role, SchemaRegistry};
@@ -68,6 +70,8 @@ pub struct Connection {
     pub reconnect: Notify,
     /// Referenced versions that were read recently.
     pub versions: VersionCache,
+    /// Recent reads of subjects, which their consumers share.
+    pub views: SubjectViews,
     /// The result of one bulk read, and its time.
     pub listing: tokio::sync::OnceCell<(Instant, Listing)>,
     /// Whether a drift check has begun. The bulk read must not answer the reconciles that it queues.
@@ -137,6 +141,7 @@ impl Connection {
             global_stale: Notify::new(),
             reconnect: Notify::new(),
             versions: VersionCache::default(),
+            views: SubjectViews::default(),
             listing: Default::default(),
             is_swept: false.into(),
             shared_check: Mutex::default(),

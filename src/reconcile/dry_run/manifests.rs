@@ -8,9 +8,11 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use kube::Resource;
 use kube::core::DeserializeGuard;
 
-use crate::api::{KeyRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{KeyRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::resources::{SchemaText, schema_text};
-use crate::reconcile::{CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources, key_of};
+use crate::reconcile::{
+    CachedConsumer, CachedSchema, Guarded, InputError, NamespaceInfo, ObjectKey, Resources, key_of,
+};
 use crate::sync::lock;
 
 /// The input of a one-shot run.
@@ -25,6 +27,8 @@ pub struct Manifests {
     pub schemas: Vec<Schema>,
     /// The ConfigMaps that `schemaFrom` may name.
     pub config_maps: Vec<ConfigMap>,
+    /// The SchemaConsumers to plan. Their `enforcement` is taken as allowed.
+    pub(crate) consumers: Vec<SchemaConsumer>,
     /// The Schemas whose spec is known to be the one in the cluster.
     pub(crate) unedited: std::collections::HashSet<ObjectKey>,
 }
@@ -37,6 +41,7 @@ pub struct MemoryStore {
     pub registries: Objects<SchemaRegistry>,
     pub configs: Objects<SubjectConfig>,
     pub schemas: Objects<CachedSchema>,
+    pub consumers: Objects<CachedConsumer>,
     pub config_maps: HashMap<ObjectKey, ConfigMap>,
 }
 
@@ -72,6 +77,10 @@ impl Resources for MemoryStore {
 
     fn schemas(&self) -> Vec<Arc<Guarded<CachedSchema>>> {
         lock(&self.schemas).values().cloned().collect()
+    }
+
+    fn consumer(&self, key: &ObjectKey) -> Option<Arc<Guarded<CachedConsumer>>> {
+        lock(&self.consumers).get(key).cloned()
     }
 
     fn schema_text<'a>(

@@ -64,10 +64,11 @@ pub(crate) async fn plan_with(
     assumes_ownership: bool,
     progress: &(dyn Fn() + Sync),
 ) -> Result<Planned, Duplicate> {
-    let Manifests { mut registries, mut configs, mut schemas, mut config_maps, unedited } = manifests;
+    let Manifests { mut registries, mut configs, mut schemas, mut config_maps, mut consumers, unedited } = manifests;
     let all = (registries.iter_mut().map(|it| &mut it.metadata))
         .chain(configs.iter_mut().map(|it| &mut it.metadata))
         .chain(schemas.iter_mut().map(|it| &mut it.metadata))
+        .chain(consumers.iter_mut().map(|it| &mut it.metadata))
         .chain(config_maps.iter_mut().map(|it| &mut it.metadata));
     all.for_each(|metadata| _ = metadata.namespace.get_or_insert_with(|| "default".to_owned()));
     let config_maps = config_maps.into_iter().map(|it| (key_of(&it), it)).collect();
@@ -76,7 +77,7 @@ pub(crate) async fn plan_with(
     let assumed = schemas.iter().filter(|it| assumes_ownership && is_unknown(it));
     let unknown = configs.iter().filter(|it| it.status.is_none()).map(|it| (ManagedKind::SubjectConfig, key_of(it)));
     let assumed_owners = assumed.map(|it| (ManagedKind::Schema, key_of(it))).chain(unknown).collect();
-    let env = Arc::new(Env { assumed_owners, ..environment(objects.clone(), secrets) });
+    let env = Arc::new(Env { assumed_owners, trusts_enforcement: true, ..environment(objects.clone(), secrets) });
     for mut registry in registries {
         registry.spec.management = Management::Observe;
         store(&objects.registries, registry.clone());
@@ -101,6 +102,11 @@ pub(crate) async fn plan_with(
         let cached = schema.clone().into();
         claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
         store(&objects.schemas, cached);
+    }
+    for consumer in consumers {
+        let claimant = env.consumer_claimant(&consumer);
+        env.index().consumers.set(&consumer, claimant);
+        store(&objects.consumers, consumer.into());
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     let plan_config = |config| async {
@@ -144,6 +150,7 @@ async fn plan_schemas(
                 .insert((ManagedKind::Schema, key_of(schema)), Prediction::of_schema(&outcome, schema.status.as_ref()));
             let inputs = &outcome.observed.inputs;
             if inputs.is_following()
+                || outcome.observed.consumers.verdicts.as_ref().is_some_and(|it| it.is_provisional)
                 || matches!(inputs.error, Some(InputError::NotReady { .. } | InputError::VersionNotFound { .. }))
             {
                 waiting.push(schema);

@@ -20,7 +20,7 @@ use crate::schema::{Reading, SchemaId, Subject, Version};
 pub const MAX_VERSIONS: usize = 1000;
 
 /// The limit on text read for one subject, newest versions first.
-const MAX_BYTES: usize = 16 << 20;
+pub const MAX_BYTES: usize = 16 << 20;
 /// The limit on text cached between reconciles.
 const CACHED_BYTES: usize = 256 << 10;
 

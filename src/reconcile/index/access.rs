@@ -44,6 +44,16 @@ pub fn check(rules: &[AccessRule], context: Option<&str>, labels: &Labels, reque
     Err(closest)
 }
 
+/// Whether a rule lets the consumers of a namespace block changes to a subject. A rule grants that only explicitly.
+pub fn allows_blocking(rules: &[AccessRule], context: Option<&str>, labels: &Labels, subject: &str) -> bool {
+    rules.iter().any(|rule| {
+        rule.resources.iter().flatten().any(|kind| *kind == ManagedKind::SchemaConsumer)
+            && rule.allow.as_ref().is_some_and(|allow| allow.block == Some(true))
+            && selects(&rule.namespace_selector, labels)
+            && covers(rule, context, subject)
+    })
+}
+
 fn selects(selector: &NamespaceSelector, labels: &Labels) -> bool {
     selector.match_labels.iter().flatten().all(|(key, value)| labels.get(key) == Some(value))
         && selector.match_expressions.iter().flatten().all(|it| {
@@ -98,6 +108,19 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+
+    #[rstest::rstest]
+    #[case::granted(json!({"resources": ["SchemaConsumer"], "allow": {"block": true}}), true)]
+    #[case::released_rule(json!({"allow": {"override": true}}), false)]
+    #[case::kind_not_listed(json!({"allow": {"block": true}}), false)]
+    #[case::not_allowed(json!({"resources": ["SchemaConsumer"]}), false)]
+    #[case::other_subject(json!({"subjects": ["bank.*"], "resources": ["SchemaConsumer"], "allow": {"block": true}}), false)]
+    #[case::other_namespace(json!({"namespaceSelector": {"matchLabels": {"team": "x"}}, "resources": ["SchemaConsumer"], "allow": {"block": true}}), false)]
+    fn blocking_needs_an_explicit_grant(#[case] mut rule: Value, #[case] expected: bool) {
+        rule.as_object_mut().unwrap().entry("namespaceSelector").or_insert(json!({}));
+        let labels = Labels::from([("team".into(), "billing".into())]);
+        assert_eq!(allows_blocking(&[serde_json::from_value(rule).unwrap()], None, &labels, "shop.a"), expected);
+    }
 
     fn value(text: &str) -> Option<Denied> {
         Some(Denied::Value(text.into()))

@@ -2,8 +2,8 @@
 
 use super::access::Request;
 use super::ownership::{Claimant, FOREIGN_OWNER, claimant, name_for};
-use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SubjectConfig, condition, find_condition};
-use crate::reconcile::common::naming::{config_subject, schema_subject};
+use crate::api::{ManagedKind, Reason, RegistryRef, Schema, SchemaConsumer, SubjectConfig, condition, find_condition};
+use crate::reconcile::common::naming::{config_subject, consumer_subject, schema_subject};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{CachedSchema, Claim, Env, ObjectKey, context_of, key_of};
 
@@ -29,6 +29,12 @@ impl Env {
         let (key, reference) = (key_of(config), &config.spec.registry_ref);
         let subject = config_subject(config, self.context(&key, reference).as_deref());
         claimant(config, reference, &subject.unwrap_or_else(|_| unnamed(&key)))
+    }
+
+    pub fn consumer_claimant(&self, consumer: &SchemaConsumer) -> Claimant {
+        let (key, reference) = (key_of(consumer), &consumer.spec.registry_ref);
+        let subject = consumer_subject(consumer, self.context(&key, reference).as_deref());
+        claimant(consumer, reference, &subject.unwrap_or_else(|_| unnamed(&key)))
     }
 
     /// The resources that claim a subject of a registry and have access to it, oldest first.
@@ -69,6 +75,7 @@ impl Env {
         let conditions = match kind {
             ManagedKind::Schema => self.with_schema(key, |it| Some(it.status.as_ref()?.conditions.clone())),
             ManagedKind::SubjectConfig => self.with_config(key, |it| Some(it.status.as_ref()?.conditions.clone())),
+            ManagedKind::SchemaConsumer => None,
         };
         find_condition(&conditions.flatten().unwrap_or_default(), condition::READY).is_some_and(|ready| {
             ready.reason == Reason::SubjectConflict.as_str() && ready.message.contains(FOREIGN_OWNER)

@@ -24,9 +24,11 @@ pub struct Dependencies {
 impl Dependencies {
     /// Indexes the current spec of a Schema. Returns what it used before.
     pub fn set(&mut self, schema: &Schema) -> Vec<Dependency> {
-        let key = key_of(schema);
+        self.set_used(key_of(schema), used_by(schema))
+    }
+
+    pub(super) fn set_used(&mut self, key: ObjectKey, used: Vec<Dependency>) -> Vec<Dependency> {
         let before = self.remove(&key);
-        let used = used_by(schema);
         for dependency in &used {
             self.users.entry(dependency.clone()).or_default().insert(key.clone());
         }

@@ -3,9 +3,12 @@
 pub mod access;
 pub mod authorize;
 pub mod claims;
+pub mod consumer_index;
+pub mod consumers;
 pub mod dependencies;
 pub mod ownership;
 
+use self::consumer_index::ConsumerIndex;
 use self::dependencies::Dependencies;
 use self::ownership::Ownership;
 use super::ObjectKey;
@@ -16,6 +19,7 @@ use crate::api::ManagedKind;
 pub struct Index {
     pub schemas: Ownership,
     pub configs: Ownership,
+    pub consumers: ConsumerIndex,
     pub dependencies: Dependencies,
 }
 
@@ -24,6 +28,7 @@ impl Index {
         match kind {
             ManagedKind::Schema => &mut self.schemas,
             ManagedKind::SubjectConfig => &mut self.configs,
+            ManagedKind::SchemaConsumer => &mut self.consumers.subjects,
         }
     }
 

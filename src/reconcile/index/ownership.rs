@@ -50,9 +50,7 @@ impl Ownership {
         }
         let mut rivals = self.remove(&claimant.object);
         rivals.extend(self.rivals(&claimant));
-        let objects = self.by_subject.entry(claimant.subject.clone()).or_insert_with(|| Vec::with_capacity(1));
-        objects.insert(objects.partition_point(|it| *it < claimant.object), claimant.object.clone());
-        self.by_object.insert(claimant.object.clone(), claimant);
+        self.insert(claimant);
         rivals.sort();
         rivals.dedup();
         rivals
@@ -60,14 +58,25 @@ impl Ownership {
 
     /// Removes a claim. Returns the other claimants to reconcile.
     pub fn remove(&mut self, object: &ObjectKey) -> Vec<ObjectKey> {
-        let Some(claimant) = self.by_object.remove(object) else { return Vec::new() };
+        self.take(object).map(|claimant| self.rivals(&claimant)).unwrap_or_default()
+    }
+
+    /// Adds the claim of a resource that has none.
+    pub(super) fn insert(&mut self, claimant: Claimant) {
+        let objects = self.by_subject.entry(claimant.subject.clone()).or_insert_with(|| Vec::with_capacity(1));
+        objects.insert(objects.partition_point(|it| *it < claimant.object), claimant.object.clone());
+        self.by_object.insert(claimant.object.clone(), claimant);
+    }
+
+    pub(super) fn take(&mut self, object: &ObjectKey) -> Option<Claimant> {
+        let claimant = self.by_object.remove(object)?;
         if let Some(objects) = self.by_subject.get_mut(&claimant.subject) {
             objects.retain(|it| it != object);
             if objects.is_empty() {
                 self.by_subject.remove(&claimant.subject);
             }
         }
-        self.rivals(&claimant)
+        Some(claimant)
     }
 
     /// Removes the claims that `keep` rejects. Returns the other claimants to reconcile.

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+use super::report::consumers::names_consumers;
 use super::report::status::is_converged;
 use super::{references_of, with_references};
 use crate::api::{Follow, ManagedKind, RECONCILE_ANNOTATION, Schema};
@@ -28,6 +29,7 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
         || schema.spec.references.iter().any(|it| it.follow == Follow::Always)
         || status.last_override.is_some()
         || !status.broken_dependents.is_empty()
+        || names_consumers(status)
         || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION))
         || env.paused_by(schema, &schema.spec.registry_ref).is_some();
     let registry = env.registry(&key.namespace, &schema.spec.registry_ref).filter(|_| !has_other_inputs)?;
@@ -48,7 +50,9 @@ pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     };
     let is_owner = env.claim(ManagedKind::Schema, &key) == Claim::Owner
         && env.authorize(&connection.resource, schema, &subject).is_ok();
-    (has_version && status.latest_version == Some(*version) && has_level && is_owner).then_some(())
+    let consumers = env.consumers(subject.without_default_context(), &env.registry_id(&connection.resource)).len();
+    let has_consumers = usize::try_from(status.consumers.as_ref().map_or(0, |it| it.count)) == Ok(consumers);
+    (has_version && status.latest_version == Some(*version) && has_level && is_owner && has_consumers).then_some(())
 }
 
 /// Reads the latest version of every subject. After an error, the subjects that are not listed get a full reconcile.

@@ -41,7 +41,8 @@ pub async fn form_of(
     form
 }
 
-async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<CanonicalForm, TextError> {
+/// The form of a text alone.
+pub async fn read_form(schema_type: SchemaType, text: &str, env: &Env) -> Result<CanonicalForm, TextError> {
     if text.len() <= PARSE_IN_PLACE {
         return CanonicalForm::read(schema_type, text);
     }

@@ -27,6 +27,8 @@ pub enum Plan {
     Normalize,
     /// Record the level in `status.override`, which must precede [`Plan::Override`].
     RecordOverride,
+    /// Record the consumers that `spec.override` passes, which must precede the write.
+    RecordConsumers,
     /// Register an incompatible change under `spec.override`.
     Override(Change),
     Wait(Wait),
@@ -85,6 +87,8 @@ pub enum Wait {
     Readback,
     /// The subject's SubjectConfig has not been applied.
     Config,
+    /// The change may break a consumer, and consumers cannot be listed.
+    Consumers,
     /// The spec or level has just changed, and the rest of the same apply may follow.
     Grace {
         left: Duration,
@@ -158,6 +162,8 @@ pub enum Blocked {
         demanded: Level,
     },
     ReadOnly(String),
+    /// The change breaks a consumer with `enforcement: Block`.
+    BreaksConsumers,
     /// Requests with this candidate repeatedly time out.
     TimesOut,
     /// The registry repeatedly returns an error for this candidate.
@@ -180,7 +186,12 @@ pub enum RevertHindrance {
 impl Plan {
     /// Whether it asks for a step instead of being a result.
     pub(crate) fn is_step(&self) -> bool {
-        matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::RecordOverride | Plan::Override(_))
+        matches!(self, Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize | Plan::Override(_)) || self.is_record()
+    }
+
+    /// Whether its step is a status write, which ends the reconcile.
+    pub(crate) fn is_record(&self) -> bool {
+        matches!(self, Plan::RecordOverride | Plan::RecordConsumers)
     }
 }
 
@@ -208,6 +219,7 @@ impl Blocked {
             Blocked::OverwritesForeign { .. } => Reason::OverwritesForeign,
             Blocked::LevelNotHeld { .. } => Reason::NotHeld,
             Blocked::ReadOnly(_) => Reason::RegistryReadOnly,
+            Blocked::BreaksConsumers => Reason::BreaksConsumers,
             Blocked::TimesOut | Blocked::RegistryFails { .. } => Reason::RegistryError,
         }
     }

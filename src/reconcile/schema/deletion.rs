@@ -5,13 +5,15 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::SchemaState;
 use super::state::Delete;
+use super::{SchemaState, consumers};
 use crate::api::{DeletionPolicy, LastApplied, Reason, Schema};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::connection::data_loss;
-use crate::reconcile::{Connection, Env, ObjectState, READBACK_TIMEOUT, RegistryFailure, Result, subject_of};
+use crate::reconcile::consumer::fault::hidden_consumers;
+use crate::reconcile::consumer::impact::Consumer;
+use crate::reconcile::{Env, ObjectState, READBACK_TIMEOUT, RegistryFailure, Result, Session, subject_of};
 use crate::registry::admin::Written;
 use crate::registry::referrers::Referrers;
 use crate::schema::Subject;
@@ -28,6 +30,10 @@ struct Observed {
     is_applied: bool,
     /// None if the reads contradict each other.
     referrers: Option<Referrers>,
+    /// The consumers with `enforcement: Block`.
+    consumers: Vec<Consumer>,
+    /// Whether there may be consumers that the operator is not allowed to list.
+    hides_consumers: bool,
     /// The last delete that the registry accepted.
     accepted: Option<Delete>,
     /// For how long reads have not returned the subject.
@@ -43,6 +49,8 @@ enum Plan {
     ConfirmAbsence,
     Foreign(i64),
     Referenced,
+    Consumed,
+    ConsumersHidden,
 }
 
 fn plan(observed: &Observed) -> Plan {
@@ -51,6 +59,8 @@ fn plan(observed: &Observed) -> Plan {
     match (version, accepted) {
         (Some(version), _) if !observed.is_applied => Plan::Foreign(version),
         _ if is_referenced => Plan::Referenced,
+        _ if is_live && !observed.consumers.is_empty() => Plan::Consumed,
+        _ if is_live && observed.hides_consumers => Plan::ConsumersHidden,
         _ if is_live && observed.referrers.is_none() => Plan::ConfirmAbsence,
         _ if is_live => Plan::Write(Delete::Soft),
         (Some(_), _) => Plan::Write(Delete::Permanent),
@@ -70,7 +80,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
     let (session, mut writer, _guard) = open_as_owner(env, schema, &subject, state.deleting_since).await?;
     let mut sent = Vec::new();
     loop {
-        let observed = observe(schema, applied, &subject, &session.connection, &mut state.own).await?;
+        let observed = observe(schema, applied, &subject, &session, &mut state.own).await?;
         let how = if observed.is_hard { "permanently deleted" } else { "soft-deleted" };
         let step = match plan(&observed) {
             // Karapace answers "not found" to an account that may not delete.
@@ -88,6 +98,8 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
                     "its latest version ({version}) is not the one that this resource applied"
                 )));
             }
+            Plan::Consumed => return Err(Obstacle::Blocked(consumed(&observed.consumers))),
+            Plan::ConsumersHidden => return Err(hidden_consumers().into()),
             Plan::Referenced => return Err(Obstacle::Blocked(referenced(&observed.referrers.unwrap_or_default()))),
         };
         sent.push(step);
@@ -111,9 +123,10 @@ async fn observe(
     schema: &Schema,
     applied: &LastApplied,
     subject: &Subject,
-    connection: &Connection,
+    session: &Session,
     state: &mut SchemaState,
 ) -> Result<Observed> {
+    let connection = &session.connection;
     let is_hard = schema.spec.deletion_policy == Some(DeletionPolicy::HardDelete);
     let absent_since = state.absent_since.take();
     // This read also fails for an alias, whose deletion would delete its target.
@@ -130,6 +143,10 @@ async fn observe(
         Some(latest) => connection.referrers(subject, latest.version).await?,
         None => None,
     };
+    let consumers = match &latest {
+        Some(latest) => consumers::blocking(schema, subject, latest.version, session).await?,
+        None => Vec::new(),
+    };
     state.absent_since = version.is_none().then(|| absent_since.unwrap_or_else(Instant::now));
     let absent_for = state.absent_since.map(|since| since.elapsed()).unwrap_or_default();
     Ok(Observed {
@@ -138,9 +155,18 @@ async fn observe(
         version,
         is_applied,
         referrers,
+        consumers,
+        hides_consumers: session.env.resources.hides_consumers(),
         accepted: state.deleted,
         absent_for,
     })
+}
+
+fn consumed(all: &[Consumer]) -> String {
+    const LISTED: usize = 3;
+    let names: Vec<_> = all.iter().take(LISTED).map(Consumer::name).collect();
+    let more = if all.len() > LISTED { format!(" and {} more", all.len() - LISTED) } else { String::new() };
+    format!("it is read by {}{more}, and is deleted once no consumer with enforcement: Block remains", names.join(", "))
 }
 
 fn referenced(Referrers { live, hidden }: &Referrers) -> String {
@@ -179,6 +205,14 @@ mod tests {
         Observed { absent_for: Duration::from_secs(seconds), is_hard, accepted, ..Observed::default() }
     }
 
+    fn read_by_a_consumer(observed: Observed) -> Observed {
+        let key = crate::reconcile::ObjectKey { namespace: "billing".into(), name: "invoicing".into() };
+        Observed {
+            consumers: vec![Consumer { key, contact: None, enforcement: crate::api::Enforcement::Block }],
+            ..observed
+        }
+    }
+
     fn referenced_by(live: &[&str], hidden: &[i64]) -> Observed {
         let live = live.iter().map(|name| (name.to_string(), [crate::schema::Version::FIRST].into())).collect();
         Observed { referrers: Some(Referrers { live, hidden: hidden.iter().copied().collect() }), ..self::live() }
@@ -202,6 +236,9 @@ mod tests {
     #[case::foreign_soft_deleted_version(Observed { is_applied: false, ..soft_deleted() }, Plan::Foreign(2))]
     #[case::live_referrer(referenced_by(&["user"], &[]), Plan::Referenced)]
     #[case::hidden_referrer(referenced_by(&[], &[7]), Plan::Referenced)]
+    #[case::blocking_consumer(read_by_a_consumer(live()), Plan::Consumed)]
+    #[case::consumers_cannot_be_listed(Observed { hides_consumers: true, ..live() }, Plan::ConsumersHidden)]
+    #[case::consumer_of_a_foreign_version(read_by_a_consumer(Observed { is_applied: false, ..live() }), Plan::Foreign(2))]
     fn the_first_matching_guard_decides(#[case] observed: Observed, #[case] expected: Plan) {
         assert_eq!(plan(&observed), expected);
     }

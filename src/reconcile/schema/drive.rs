@@ -7,10 +7,12 @@ use tokio::time::Instant;
 use super::apply::Application;
 use super::observe::{self, normalize};
 use super::plan::plan;
+use super::report::consumers::names_consumers;
 use super::report::status;
 use super::state::Journal;
 use super::{
-    Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, dependents, evaluate, overrides, timeouts,
+    Change, InSync, Observed, Plan, SchemaState, Step, Target, Update, consumers, dependents, evaluate, overrides,
+    timeouts,
 };
 use crate::api::{Schema, SchemaStatus};
 use crate::reconcile::connection::shared_check::SharedCheck;
@@ -52,7 +54,7 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
         let plan = plan(&observed);
         // A version is reported before the next one is registered.
         let is_second_write = state.shown.is_some() && matches!(plan, Plan::Act(Step::Register(_)) | Plan::Override(_));
-        if !plan.is_step() || plan == Plan::RecordOverride || is_second_write || steps == STEPS {
+        if !plan.is_step() || plan.is_record() || is_second_write || steps == STEPS {
             break plan;
         }
         if !matches!(plan, Plan::Act(Step::Judge(_) | Step::Check(_)))
@@ -108,6 +110,7 @@ async fn review(
         state.has_pending_edit = false;
         if *why != InSync::Superseded {
             updates.extend(evaluate_in_sync(observed, before, target, state).await);
+            updates.extend(consumers_in_sync(schema, observed, before, target, state).await);
         }
         if registered.is_some() {
             updates.extend(normalize::observe(observed, target, false).await);
@@ -140,6 +143,23 @@ async fn evaluate_in_sync(
         return None;
     }
     evaluate::evaluate_latest(observed, target, state).await.ok()
+}
+
+/// Judges the last change against its consumers: after a write that another reconcile sent, and for as long as status
+/// names a consumer, which may be updated.
+async fn consumers_in_sync(
+    schema: &Schema,
+    observed: &Observed,
+    before: &SchemaStatus,
+    target: &Target,
+    state: &mut SchemaState,
+) -> Option<Update> {
+    let (latest, applied) = (observed.latest()?.version.number(), before.last_applied.as_ref()?.version);
+    let is_due = latest > applied || names_consumers(before);
+    if !is_due || observed.consumers.verdicts.is_some() || observed.consumers.count == Some(0) {
+        return None;
+    }
+    consumers::of_latest(schema, observed, target, state).await.ok().map(Update::Consumers)
 }
 
 /// The number that a pending change is expected to get.

@@ -3,6 +3,7 @@
 pub mod apply;
 pub mod bulk;
 pub mod canonical;
+pub mod consumers;
 pub mod contract;
 pub mod decision;
 pub mod deletion;

@@ -13,6 +13,7 @@ use crate::api::{
 use crate::compat::advice::Advice;
 use crate::compat::diff::Changes;
 use crate::compat::model::direction::UpgradeOrder;
+use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::settings::Inheritance;
 use crate::reconcile::{Claim, Failed, InputError, ObjectKey, RegistryFailure};
 use crate::registry::{LevelInForce, LevelSource, Rejection};
@@ -63,6 +64,41 @@ pub struct Observed {
     /// The engine's result for the candidate or, when in sync, for the latest version.
     pub judged: Option<Evaluation>,
     pub acknowledged: Vec<Acknowledgement>,
+    /// The consumers of the subject.
+    pub consumers: Consumers,
+}
+
+/// What is known about the consumers of a subject.
+#[derive(Clone, Debug, Default)]
+pub struct Consumers {
+    /// None before the registry's identity is known.
+    pub(crate) count: Option<usize>,
+    /// Whether there may be consumers that the operator is not allowed to list.
+    pub(crate) are_hidden: bool,
+    /// For the pending change or, when in sync, for the last one. None if it was not judged.
+    pub(crate) verdicts: Option<ConsumerVerdicts>,
+}
+
+/// What one change does to the consumers of its subject.
+#[derive(Clone, Debug, Default)]
+pub struct ConsumerVerdicts {
+    /// Blocking ones first.
+    pub affected: Vec<Affected>,
+    /// Whether the change would break a consumer that reads with the latest version.
+    pub is_risky: bool,
+    /// Whether a Schema that a consumer references is about to change.
+    pub is_provisional: bool,
+}
+
+impl Consumers {
+    /// The consumers that hold the change, unless an override passes them.
+    pub(crate) fn blocking(&self) -> impl Iterator<Item = &Affected> + Clone {
+        self.verdicts.iter().flat_map(|it| &it.affected).filter(|it| it.blocks())
+    }
+
+    pub(crate) fn is_risky(&self) -> bool {
+        self.verdicts.as_ref().is_some_and(|it| it.is_risky)
+    }
 }
 
 /// How far the stored status and the last read can be trusted.
@@ -441,7 +477,15 @@ impl Observed {
             version: None,
             restore_level: Some(self.known_level()?),
             inherited: Some(self.reading()?.level.own.is_none()),
+            ..OverrideStatus::default()
         })
+    }
+
+    /// Whether status has that record, whichever consumers it lists.
+    pub(crate) fn has_override_journal(&self) -> bool {
+        let without_consumers =
+            |it: OverrideStatus| OverrideStatus { consumers: Vec::new(), consumer_count: None, ..it };
+        self.override_journal() == self.settings.override_record.clone().map(without_consumers)
     }
 
     /// The latest version, if the subject was read and has one.

@@ -59,6 +59,8 @@ const CHANGE_RULES: &[ChangeRule] = &[
     evaluate_first,
     level_not_held,
     check_if_engine_rejects,
+    consumers_hidden,
+    breaks_consumers,
     observed_only,
     grace,
     verdict,
@@ -88,9 +90,7 @@ fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     applies.then(|| match (&observed.settings.override_denied, reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
-        (None, Management::Full) if observed.override_journal() == observed.settings.override_record => {
-            Plan::Override(change)
-        }
+        (None, Management::Full) if observed.has_override_journal() => Plan::Override(change),
         (None, Management::Full) => Plan::RecordOverride,
     })
 }
@@ -381,6 +381,34 @@ fn check_if_engine_rejects(observed: &Observed, change: Change) -> Option<Plan> 
     asks.then_some(Plan::Act(Step::Check(change)))
 }
 
+/// Whether neither the engine nor the registry has rejected the change. A violation of the level is reported first.
+fn passes_so_far(observed: &Observed) -> bool {
+    !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|it| matches!(it, Answer::WouldTake))
+}
+
+/// Missing rights do not mean that there are no consumers. A change that can break none goes ahead.
+fn consumers_hidden(observed: &Observed, _: Change) -> Option<Plan> {
+    let must_wait = observed.consumers.are_hidden && observed.consumers.is_risky() && passes_so_far(observed);
+    must_wait.then_some(Plan::Wait(Wait::Consumers))
+}
+
+/// The change breaks a consumer with `enforcement: Block`. `spec.override` passes it, once status records that.
+fn breaks_consumers(observed: &Observed, _: Change) -> Option<Plan> {
+    observed.consumers.blocking().next().filter(|_| passes_so_far(observed))?;
+    if !(observed.is_overridden() && observed.is_pending()) {
+        // The same apply may update the consumer.
+        return Some(
+            observed
+                .grace_left
+                .map_or(Plan::Blocked(Blocked::BreaksConsumers), |left| Plan::Wait(Wait::Grace { left })),
+        );
+    }
+    let is_recorded = observed.settings.override_record.as_ref().is_some_and(|record| {
+        record.version.is_none() && Some(&record.request) == observed.settings.requested_override.as_ref()
+    });
+    (!is_recorded && observed.reading()?.management == Management::Full).then_some(Plan::RecordConsumers)
+}
+
 /// `management: Observe`: call the registry's check if it could reject, and write nothing.
 fn observed_only(observed: &Observed, change: Change) -> Option<Plan> {
     let reading = observed.reading()?;
@@ -432,11 +460,12 @@ fn verdict(observed: &Observed, _: Change) -> Option<Plan> {
     })
 }
 
-/// A change that some level would reject waits briefly, because the same commit may tighten the level.
+/// A change that some level would reject, or that could break a consumer, waits briefly. The same commit may tighten the
+/// level or add that consumer.
 fn may_be_tightened(observed: &Observed, change: Change) -> Option<Plan> {
     let left = observed.may_be_tightened.filter(|_| change != Change::First)?;
     let passes_all = observed.judged.as_ref()?.levels.is_some_and(LevelVerdicts::pass_all);
-    (!passes_all).then_some(Plan::Wait(Wait::Grace { left }))
+    (!passes_all || observed.consumers.is_risky()).then_some(Plan::Wait(Wait::Grace { left }))
 }
 
 /// An error for this candidate is retried, then stalls. A changed schema type is a known cause.

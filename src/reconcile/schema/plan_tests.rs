@@ -92,6 +92,7 @@ fn given() -> Scenario {
         failed: None,
         judged: Some(evaluation(EngineAnswer::Compatible)),
         acknowledged: Vec::new(),
+        consumers: Default::default(),
     };
     Scenario { spec: A, history: Vec::new(), applied: None, observed, unavailable: false }
 }

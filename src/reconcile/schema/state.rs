@@ -7,10 +7,11 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use tokio::time::Instant;
 
-use super::observed::{Sameness, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Sameness, SubjectSnapshot, Unread};
 use super::{Applied, Change, Evaluation, Observed};
 use crate::api::{Level, SchemaStatus};
 use crate::compat::model::profile::Policy;
+use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::history::Texts;
 use crate::reconcile::settings::Tracker;
 use crate::reconcile::{Failed, Failures, InputError, READBACK_TIMEOUT, RunMode, Written};
@@ -37,6 +38,8 @@ pub struct SchemaState {
     pub(crate) input_error: Option<(InputError, Instant)>,
     /// Cached verdicts on the Schemas that reference this one.
     pub(crate) dependents: Cache,
+    /// The verdicts on the consumers that the latest version affects.
+    pub(crate) consumers: Option<Box<(ConsumersKey, ConsumerVerdicts)>>,
     /// Since when reads have returned an older latest version than the status has.
     regressed_since: Option<Instant>,
     /// The candidate and level of the last reported rejection.
@@ -257,6 +260,9 @@ pub struct EvaluationKey {
     pub(crate) profile: &'static str,
 }
 
+/// The latest version, and the consumers with the stamps of their specs.
+pub(crate) type ConsumersKey = (Option<(Version, SchemaId)>, Vec<(Consumer, u64)>);
+
 /// A search of the history: its inputs and its result.
 pub type Search = ((Fingerprint, SchemaId, Vec<Version>), Found);
 
@@ -336,6 +342,7 @@ pub(crate) mod tests {
             answer: None,
             judged: None,
             acknowledged: Vec::new(),
+            consumers: Default::default(),
             failed: None,
         }
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::contract::{Difference, Entry};
-use super::observed::{Levels, SubjectSnapshot, Unread};
+use super::observed::{ConsumerVerdicts, Levels, SubjectSnapshot, Unread};
 use super::references::Declared;
 use super::{Answer, Applied, ConfigView, Declarer, Evaluation, Observed, RegistryView};
 use crate::api::{AdviceStatus, BrokenDependent, DriftPolicy, Level, Mode, ReferenceStatus, SchemaType};
@@ -38,6 +38,7 @@ pub enum Update {
     /// An override was tried. It has failed, or its level may not be restored yet.
     Overridden(bool, Option<RegistryFailure>),
     Dependents(Vec<BrokenDependent>),
+    Consumers(ConsumerVerdicts),
 }
 
 /// What follows from the registry's product, role and identity.
@@ -47,6 +48,8 @@ pub struct SessionFacts {
     pub timeouts: (bool, Option<Duration>),
     pub has_unsupported_draft: bool,
     pub override_denied: Option<RegistryFailure>,
+    pub consumer_count: usize,
+    pub hides_consumers: bool,
 }
 
 /// The outcome of resolving references.
@@ -101,6 +104,7 @@ impl Observed {
                 (inputs.times_out, inputs.timeout_pause) = facts.timeouts;
                 (inputs.has_unsupported_draft, settings.override_denied) =
                     (facts.has_unsupported_draft, facts.override_denied);
+                (self.consumers.count, self.consumers.are_hidden) = (Some(facts.consumer_count), facts.hides_consumers);
                 // The version is looked up in every reconcile, as for a new resource.
                 if facts.is_replica {
                     (settings.is_replica, self.spec.drift_policy, self.last_applied) =
@@ -161,6 +165,7 @@ impl Observed {
                 self.judged.iter_mut().for_each(|evaluation| evaluation.is_of_candidate = false);
                 self.answer = None;
             }
+            (Update::Consumers(verdicts), _) => self.consumers.verdicts = Some(verdicts),
             (Update::Dependents(broken), _) => inputs.broken_dependents = Some(broken),
             (Update::NoSession(NoSession::Outdated), _) | (_, None) => {}
         }

@@ -71,6 +71,9 @@ spec:
                     allow:
                       description: The values that those resources may declare.
                       properties:
+                        block:
+                          description: "Whether a SchemaConsumer may block the changes of a Schema in another namespace. The rule must list SchemaConsumer in resources. Unset: no."
+                          type: boolean
                         deletionPolicies:
                           description: "The permitted deletion policies besides Retain. Unset: SoftDelete and Reset."
                           items:
@@ -157,13 +160,14 @@ spec:
                           type: object
                       type: object
                     resources:
-                      description: "The kinds that the rule grants: Schema, SubjectConfig. Unset: both."
+                      description: "The kinds that the rule grants: Schema, SubjectConfig, SchemaConsumer. Unset: Schema and SubjectConfig. A SchemaConsumer needs a rule only for allow.block."
                       items:
                         enum:
                         - Schema
                         - SubjectConfig
+                        - SchemaConsumer
                         type: string
-                      maxItems: 2
+                      maxItems: 3
                       type: array
                     subjects:
                       description: "Subject patterns, with an asterisk for any text and ? for one character. They are relative to spec.context; another context must be spelled out. Unset: all subjects of that context."

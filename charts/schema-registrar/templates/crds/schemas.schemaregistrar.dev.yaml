@@ -164,8 +164,8 @@ spec:
                 type: boolean
               override:
                 description: >-
-                  Permits one incompatible change. The Compatible condition of a rejected Schema
-                  has the block to paste.
+                  Permits one change that is incompatible or breaks consumers. The Compatible
+                  condition of a rejected Schema has the block to paste.
                 properties:
                   fingerprint:
                     description: The fingerprint of the new schema.
@@ -848,6 +848,58 @@ spec:
                 description: The resourceVersion of the schemaFrom ConfigMap that this status describes.
                 maxLength: 64
                 type: string
+              consumers:
+                description: The SchemaConsumers of the subject. Absent if there are none.
+                properties:
+                  broken:
+                    description: >-
+                      The consumers that the pending or the last change breaks, blocking ones first.
+                      At most 10.
+                    items:
+                      description: A consumer that a change breaks.
+                      properties:
+                        consumer:
+                          description: The SchemaConsumer, as namespace/name.
+                          maxLength: 317
+                          type: string
+                        contact:
+                          description: How to reach its team.
+                          maxLength: 128
+                          type: string
+                        enforcement:
+                          description: Block if it holds the change, and otherwise Warn.
+                          enum:
+                          - Warn
+                          - Block
+                          type: string
+                        field:
+                          description: >-
+                            The first affected field in the consumer's schema. Absent for the schema as a
+                            whole.
+                          maxLength: 512
+                          type: string
+                        message:
+                          description: How the change breaks it.
+                          maxLength: 1024
+                          type: string
+                      required:
+                      - consumer
+                      - enforcement
+                      - message
+                      type: object
+                    maxItems: 10
+                    type: array
+                  brokenCount:
+                    description: The number of broken consumers, including those that are not listed.
+                    format: int64
+                    type: integer
+                  count:
+                    description: The number of SchemaConsumers of the subject.
+                    format: int64
+                    type: integer
+                required:
+                - count
+                type: object
               declaredEntries:
                 description: >-
                   Digests of the names of the metadata entries and rules that were last applied.
@@ -915,6 +967,18 @@ spec:
               override:
                 description: The override that is in progress or was last used.
                 properties:
+                  consumerCount:
+                    description: The number of those consumers, including those that are not listed.
+                    format: int64
+                    type: integer
+                  consumers:
+                    description: The blocking consumers that the change broke, as namespace/name. The first 10.
+                    items:
+                      description: A SchemaConsumer.
+                      maxLength: 317
+                      type: string
+                    maxItems: 10
+                    type: array
                   fingerprint:
                     description: The fingerprint of the new schema.
                     maxLength: 128

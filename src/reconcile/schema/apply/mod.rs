@@ -5,7 +5,7 @@ mod register;
 
 use super::observe::{self, levels, normalize, subject};
 use super::state::Journal;
-use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, evaluate, overrides};
+use super::{Answer, Change, Observed, Plan, SchemaState, Step, Target, Update, consumers, evaluate, overrides};
 use crate::api::{Level, Schema, SchemaStatus};
 use crate::reconcile::{RegistryFailure, Result, Writer};
 use crate::registry::{Placement, Register};
@@ -23,11 +23,9 @@ pub struct Application<'a> {
 
 impl Application<'_> {
     pub async fn apply(mut self, plan: &Plan) -> Vec<Update> {
-        let (observed, target, mut updates) = (self.observed, self.target, Vec::new());
+        let mut updates = Vec::new();
         let result = match *plan {
-            Plan::Act(Step::Judge(_)) => {
-                evaluate::evaluate(observed, target, self.state).await.map(|it| updates.push(it))
-            }
+            Plan::Act(Step::Judge(_)) => self.judge().await.map(|all| updates.extend(all)),
             Plan::Act(Step::Check(change)) => self.check(change, &mut updates).await,
             Plan::Act(Step::Register(change)) => match self.register(change, &mut updates).await {
                 Ok(true) => return self.read_back(updates).await,
@@ -40,6 +38,12 @@ impl Application<'_> {
         };
         updates.extend(result.err().map(|failure| Update::Answer(Answer::Away(failure))));
         updates
+    }
+
+    /// Gives both results or neither, so that no change counts as judged without its consumers.
+    async fn judge(&mut self) -> Result<[Update; 2]> {
+        let consumers = consumers::of_candidate(self.schema, self.observed, self.target, self.state).await?;
+        Ok([evaluate::evaluate(self.observed, self.target, self.state).await?, Update::Consumers(consumers)])
     }
 
     async fn read_back(&mut self, mut updates: Vec<Update>) -> Vec<Update> {

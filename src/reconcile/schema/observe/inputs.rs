@@ -119,6 +119,7 @@ pub async fn observe(
         failed: None,
         judged: None,
         acknowledged: spec.acknowledge.clone(),
+        consumers: Default::default(),
     };
     (observed, source)
 }

@@ -76,6 +76,8 @@ pub async fn observe(
         timeouts,
         has_unsupported_draft: !is_replica && target.has_unsupported_draft(),
         override_denied: overrides::denial(schema, &target.session),
+        consumer_count: env.consumers(target.subject.without_default_context(), &target.session.registry_id()).len(),
+        hides_consumers: env.resources.hides_consumers(),
     }));
     let stages = async {
         let resolution = resolve::resolve(&observed, &mut target, &before.references, age, state).await?;

@@ -1,6 +1,6 @@
 //! Looks up the targets of a Schema's references among the watched Schemas. Makes no request.
 
-use crate::api::{Follow, Reason, Schema, SchemaReference, condition, find_condition};
+use crate::api::{Follow, Reason, RegistryRef, Schema, SchemaReference, condition, find_condition};
 use crate::reconcile::index::dependencies::config_map_of;
 use crate::reconcile::schema::references::{Available, Declared, find_path, pinned_version};
 use crate::reconcile::{Env, InputError, ObjectKey, has_reason, key_of, subject_of};
@@ -15,7 +15,7 @@ pub fn declared(schema: &Schema, subject: &Subject, env: &Env) -> Result<Vec<Dec
     }
     let declare = |reference: &SchemaReference| {
         let (subject, available) = match &reference.schema_ref {
-            Some(target) => referent(schema, subject, &reference.name, &target.name, env)?,
+            Some(target) => referent((&key, &schema.spec.registry_ref), subject, &reference.name, &target.name, env)?,
             None => (
                 reference.subject.clone().unwrap_or_default(),
                 pinned_version(reference).map_or_else(|| latest(schema, reference, env), Available::Pinned),
@@ -56,27 +56,31 @@ fn owner(from: &Schema, reference: &SchemaReference, env: &Env) -> Option<String
 /// Whether two Schemas use the same registry, possibly through different SchemaRegistry resources.
 pub fn share_registry(one: &Schema, other: &Schema, env: &Env) -> bool {
     let [one, other] = [one, other].map(|schema| key_of(schema).registry(&schema.spec.registry_ref));
+    is_same_registry(&one, &other, env)
+}
+
+fn is_same_registry(one: &ObjectKey, other: &ObjectKey, env: &Env) -> bool {
     one == other
-        || match (env.registry_id_at(&one), env.registry_id_at(&other)) {
+        || match (env.registry_id_at(one), env.registry_id_at(other)) {
             (Some(one), Some(other)) => one.is_same(&other),
             (one, other) => one == other,
         }
 }
 
-/// The subject and the state of the Schema `name`.
-fn referent(
-    from: &Schema,
+/// The subject and the state of the Schema `name`, for the resource `from` that uses `registry`.
+pub fn referent(
+    (from, registry): (&ObjectKey, &RegistryRef),
     from_subject: &Subject,
     reference: &str,
     name: &str,
     env: &Env,
 ) -> Result<(String, Available), InputError> {
     let (reference, schema) = (reference.to_owned(), name.to_owned());
-    let found = env.resources.schema(&key_of(from).sibling(name));
+    let found = env.resources.schema(&from.sibling(name));
     let Some(target) = found.as_ref().and_then(|found| found.0.as_ref().ok()) else {
         return Err(InputError::SchemaNotFound { reference, schema });
     };
-    if !share_registry(from, target, env) {
+    if !is_same_registry(&from.registry(registry), &key_of(target).registry(&target.spec.registry_ref), env) {
         return Err(InputError::OtherRegistry { reference, schema });
     }
     let Some(subject) = subject_of(target) else {

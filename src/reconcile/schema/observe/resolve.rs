@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::equality::is_same_schema;
-use crate::api::{Follow, ReferenceStatus};
+use crate::api::{Follow, ReferenceStatus, SchemaType};
 use crate::reconcile::history::references::Named;
 use crate::reconcile::schema::references::{Available, Declared, choose, find_path, reject_mixed_versions, satisfies};
 use crate::reconcile::schema::update::Resolution;
 use crate::reconcile::schema::{Observed, SchemaState, Target, form_in, references_of, with_references};
-use crate::reconcile::{InputError, RegistryFailure, Result};
+use crate::reconcile::{Connection, InputError, RegistryFailure, Result};
 use crate::registry::Stored;
 use crate::schema::{CanonicalForm, Fingerprint, Subject, Version};
 
@@ -145,30 +145,40 @@ async fn adoptable(target: &Target, declared: &[Declared]) -> Result<Option<Vec<
     Ok((is_same || target.lookup(&references).await? == Some(latest.version)).then_some(references))
 }
 
-/// Reads a referenced version, or the latest one.
 async fn fetch(target: &Target, declared: &Declared, version: Option<i64>) -> Result<Stored, Unresolved> {
-    let (connection, reference) = (&target.session.connection, declared.name.clone());
+    let from = (&target.subject, target.candidate.schema_type);
+    Ok(fetch_referenced(&target.session.connection, from, declared, version).await??)
+}
+
+/// Reads a referenced version, or the latest one, for a schema of this subject and format.
+pub async fn fetch_referenced(
+    connection: &Connection,
+    (from, expected): (&Subject, SchemaType),
+    declared: &Declared,
+    version: Option<i64>,
+) -> Result<Result<Stored, InputError>> {
+    let reference = declared.name.clone();
     let missing =
-        || InputError::VersionNotFound { reference: reference.clone(), subject: declared.subject.clone(), version };
-    let subject = Subject::parse(&target.subject.qualify(&declared.subject)).map_err(|_| missing())?;
+        InputError::VersionNotFound { reference: reference.clone(), subject: declared.subject.clone(), version };
+    let Ok(subject) = Subject::parse(&from.qualify(&declared.subject)) else { return Ok(Err(missing)) };
     let planned =
         connection.versions.planned(&subject).filter(|it| version.is_none_or(|number| number == it.version.number()));
-    let result = match version {
+    let result = match version.map(Version::new) {
         _ if planned.is_some() => Ok(planned),
-        Some(number) => connection.version(&subject, Version::new(number).ok_or_else(missing)?).await,
+        Some(Some(version)) => connection.version(&subject, version).await,
+        Some(None) => Ok(None),
         None => connection.latest(&subject).await,
     };
     let named = |error: RegistryFailure| RegistryFailure {
         message: format!("reference {reference:?}: {}", error.message),
         ..error
     };
-    let stored = result.map_err(named)?.ok_or_else(missing)?;
-    let (found, expected) = (stored.schema_type, target.candidate.schema_type);
-    if found != expected {
-        return Err(InputError::OtherType { reference, found, expected }.into());
+    let Some(stored) = result.map_err(named)? else { return Ok(Err(missing)) };
+    if stored.schema_type != expected {
+        return Ok(Err(InputError::OtherType { reference, found: stored.schema_type, expected }));
     }
     connection.versions.insert(&subject, &stored);
-    Ok(stored)
+    Ok(Ok(stored))
 }
 
 /// Subjects that follow each other's `latest` would register versions forever.

@@ -2,13 +2,16 @@
 
 use std::collections::HashSet;
 
+use super::consumers;
 use super::external::ignored_change;
 use super::verdicts::disagreement;
 use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::common::messages::advice_status;
+use crate::reconcile::consumer::impact;
 use crate::reconcile::installation::FINALIZER_NEEDS_ROLE;
 use crate::reconcile::one_line;
+use crate::reconcile::schema::references::Declared;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
 use crate::schema::Version;
@@ -45,7 +48,7 @@ const DERIVED: [&str; 9] = [
     SETTINGS_LOST,
 ];
 /// Marks a truncated list.
-const MORE: &str = "MoreAdvice";
+pub const MORE: &str = "MoreAdvice";
 
 const MAX_ADVICE: usize = 12;
 const MAX_REFERENCE_ADVICE: usize = 4;
@@ -75,6 +78,7 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
         let pieces = if more == 1 { "piece" } else { "pieces" };
         all.push(plain(MORE, format!("and {more} {pieces} of advice more; schema-registrar compare lists all")));
     }
+    all.splice(0..0, consumers::advice(observed, plan, previous, is_new));
     let settings = &observed.settings;
     let derived = settings.advice.iter().cloned().chain(settings.levels.inheritance.iter().flat_map(|it| it.advice()));
     let derived = derived.chain(settings.normalize_advice.iter().cloned()).chain(unsupported_draft(observed));
@@ -97,16 +101,23 @@ fn is_of_change(code: &str) -> bool {
 /// References that are behind, then references that are pinned to a number.
 fn reference_advice(observed: &Observed) -> impl Iterator<Item = AdviceStatus> {
     let pairs = observed.inputs.declared.iter().zip(observed.inputs.resolved.iter().flatten());
-    let behind = pairs.clone().filter(|(declared, _)| declared.follow == Follow::OnOwnChange).filter_map(|(declared, used)| {
-let ReferenceStatus { name, subject, version, .. } = used;
-let newer = declared.current().ok().filter(|current| current > version)?;
-let message = format!("reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the next change of this schema, or now with follow: Always");
-Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
-});
+    let behind = pairs.clone().filter_map(|(declared, used)| reference_behind(declared, used));
     let pinned = pairs.filter(|(declared, _)| declared.is_pinned()).filter_map(|(_, used)| {
         Some(advice_status(&pinned_reference(&used.name, &used.subject, Version::new(used.version)?)))
     });
     behind.chain(pinned)
+}
+
+/// The advice for a reference that does not use the newest version.
+pub fn reference_behind(declared: &Declared, used: &ReferenceStatus) -> Option<AdviceStatus> {
+    let ReferenceStatus { name, subject, version, .. } = used;
+    let newer =
+        declared.current().ok().filter(|current| current > version && declared.follow == Follow::OnOwnChange)?;
+    let message = format!(
+        "reference {name:?} uses version {version} of subject {subject:?}, but version {newer} exists; it moves with the \
+         next change of this schema, or now with follow: Always"
+    );
+    Some(plain(REFERENCE_BEHIND, one_line(&message, 500)))
 }
 
 pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bool {
@@ -115,8 +126,9 @@ pub(crate) fn acknowledges(known: &Acknowledgement, advice: &AdviceStatus) -> bo
 
 /// Reports a misspelt code, which would otherwise silently have no effect.
 fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
-    let is_known =
-        DERIVED.contains(&known.code.as_str()) || known.code.parse::<Code>().is_ok() || is_of_change(&known.code);
+    let is_known = DERIVED.iter().chain(&impact::CODES).any(|it| *it == known.code)
+        || known.code.parse::<Code>().is_ok()
+        || is_of_change(&known.code);
     let message = || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
 }

@@ -1,12 +1,13 @@
 //! The message of a Schema's Ready condition, and of its events. Pure.
 
-use super::external;
 use super::names::Names;
 use super::verdicts::{by_engine, incompatible, is_known_to_pass};
+use super::{consumers, external};
 use crate::api::{Level, Reason, SchemaType};
 use crate::reconcile::common::messages::{
     paused_message, registry_not_found, subject_conflict_message, waiting_for_registry,
 };
+use crate::reconcile::consumer::fault::hidden_consumers;
 use crate::reconcile::one_line;
 use crate::reconcile::schema::{Blocked, Change, InSync, Observed, Plan, Refused, Step, Wait};
 
@@ -25,6 +26,9 @@ pub fn message(observed: &Observed, plan: &Plan) -> String {
         Plan::PlannedLevel(level) => format!("{OBSERVE}: would set the level to {level}"),
         Plan::RecordOverride | Plan::Override(_) => {
             format!("registering an incompatible change to subject {subject} under spec.override")
+        }
+        Plan::RecordConsumers => {
+            format!("registering a change to subject {subject} that breaks consumers, under spec.override")
         }
         Plan::Normalize => format!("registering a normalized version of subject {subject}"),
         Plan::Wait(wait) => waiting(observed, names, wait),
@@ -124,6 +128,7 @@ fn waiting(observed: &Observed, Names { registry, subject, .. }: &Names, wait: &
             "the registry no longer returns the latest version of subject {subject}; confirming that before any change"
         ),
         Wait::Config => format!("waiting for the SubjectConfig of subject {subject} to be applied"),
+        Wait::Consumers => format!("{}; nothing was written", hidden_consumers().message),
         Wait::Grace { .. } => format!("the registry rejects this schema for subject {subject}; checking once more"),
         Wait::RegistryFailed { message } => {
             format!("registry {registry} failed to process this schema ({message}); retrying")
@@ -208,6 +213,7 @@ fn blocked(observed: &Observed, names: &Names, blocked: &Blocked) -> String {
         }
         Blocked::NotAdopted { .. } => external::not_adopted(observed, names),
         Blocked::OverwritesForeign { .. } => external::overwritten(observed, names),
+        Blocked::BreaksConsumers => consumers::first_of(observed.consumers.blocking(), false).unwrap_or_default(),
         Blocked::TimesOut => format!(
             "registry {registry} timed out twice on this schema and stored nothing, so {}, or set the annotation \
              schemaregistrar.dev/reconcile-requested-at to retry now",

@@ -2,6 +2,7 @@
 
 pub mod advice;
 pub mod compatibility;
+pub mod consumers;
 pub mod external;
 pub mod messages;
 pub mod names;

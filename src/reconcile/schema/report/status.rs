@@ -3,7 +3,7 @@
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 use super::compatibility::{MAX_VIOLATIONS, compatibility};
-use super::{advice, messages, verdicts};
+use super::{advice, consumers, messages, verdicts};
 use crate::api::{
     CompatibilityStatus, LastApplied, Management, OverrideStatus, Reason, Schema, SchemaStatus, condition,
     find_condition,
@@ -23,7 +23,7 @@ pub fn status(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> Option
         // A registry resource that has only just gone missing may be part of a namespace deletion or of the same apply.
         (Plan::Wait(_), RegistryView::NotFound { missed_for }) if *missed_for < MISSING_REGISTRY_GRACE => None,
         (Plan::Paused, _) => Some(paused(observed, before)),
-        _ => Some(reported(observed, plan, before)),
+        _ => Some(consumers::within_limit(reported(observed, plan, before))),
     }
 }
 
@@ -79,6 +79,7 @@ fn reported(observed: &Observed, plan: &Plan, before: &SchemaStatus) -> SchemaSt
         references: observed.inputs.resolved.as_ref().filter(|_| is_applied).unwrap_or(&before.references).clone(),
         broken_dependents,
         broken_dependent_count,
+        consumers: consumers::summary(observed, before, previous),
         // A restored status stays marked until it has been checked against the registry.
         observed_uid: if is_unchecked { Some("restored".to_owned()) } else { provenance.uid.clone() },
         registry_epoch: if is_found { &provenance.epoch } else { &before.registry_epoch }.clone(),
@@ -118,10 +119,20 @@ fn last_applied(observed: &Observed, plan: &Plan) -> Option<Applied> {
 
 /// Adds the version once it is registered, and drops an override that was withdrawn before that.
 fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) -> Option<OverrideStatus> {
-    if matches!(plan, Plan::RecordOverride | Plan::Override(_)) {
-        return observed.override_journal();
+    match plan {
+        Plan::RecordOverride | Plan::Override(_) => {
+            return Some(with_consumers(observed.override_journal()?, observed));
+        }
+        Plan::RecordConsumers => {
+            let request = observed.settings.requested_override.clone()?;
+            return Some(with_consumers(OverrideStatus { request, ..OverrideStatus::default() }, observed));
+        }
+        _ => {}
     }
     let mut record = observed.settings.override_record.clone()?;
+    if record.version.is_none() && observed.is_override_of_spec(&record.request) {
+        record = with_consumers(record, observed);
+    }
     if observed.settings.restoring.is_none() {
         (record.restore_level, record.inherited) = (None, None);
     }
@@ -136,6 +147,19 @@ fn override_record(observed: &Observed, plan: &Plan, applied: Option<&Applied>) 
             || it.restore_level.is_some()
             || observed.settings.requested_override.as_ref() == Some(&it.request)
     })
+}
+
+/// Names the consumers that the override passes, if they were judged.
+fn with_consumers(record: OverrideStatus, observed: &Observed) -> OverrideStatus {
+    let passed = observed.consumers.blocking();
+    match observed.consumers.verdicts {
+        Some(_) => OverrideStatus {
+            consumers: passed.clone().take(MAX_VIOLATIONS).map(|it| it.consumer.key.qualified()).collect(),
+            consumer_count: i64::try_from(passed.count()).ok().filter(|it| *it > 0),
+            ..record
+        },
+        None => record,
+    }
 }
 
 fn applied_status(applied: &Applied, provenance: &Provenance) -> LastApplied {
@@ -199,9 +223,12 @@ pub fn verdict(observed: &Observed, plan: &Plan) -> Verdict {
         Plan::Keep | Plan::Paused => (Truth::Unknown, Progress::Settled, Reason::Paused),
         Plan::InSync(InSync::Superseded) => (Truth::True, Progress::Settled, Reason::Superseded),
         Plan::InSync(_) => (Truth::True, Progress::Settled, Reason::InSync),
-        Plan::RecordOverride | Plan::Override(_) | Plan::Act(_) | Plan::SetLevel(_) | Plan::Normalize => {
-            (Truth::False, Progress::Reconciling, Reason::Progressing)
-        }
+        Plan::RecordOverride
+        | Plan::RecordConsumers
+        | Plan::Override(_)
+        | Plan::Act(_)
+        | Plan::SetLevel(_)
+        | Plan::Normalize => (Truth::False, Progress::Reconciling, Reason::Progressing),
         Plan::PlannedLevel(_) | Plan::Planned(_) => (Truth::False, Progress::Settled, Reason::Planned),
         Plan::Wait(wait) => (Truth::False, Progress::Reconciling, wait_reason(wait)),
         Plan::Refused(refused) => (Truth::False, Progress::Stalled, refused_reason(refused)),
@@ -230,6 +257,7 @@ fn wait_reason(wait: &Wait) -> Reason {
         Wait::Confirmation | Wait::Readback => Reason::AwaitingReadback,
         Wait::Replication => Reason::AwaitingReplication,
         Wait::Config => Reason::WaitingForConfig,
+        Wait::Consumers => Reason::WaitingForConsumers,
         Wait::Grace { .. } => Reason::Progressing,
         Wait::RegistryFailed { .. } => Reason::RegistryError,
     }

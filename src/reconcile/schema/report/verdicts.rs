@@ -4,13 +4,15 @@ use super::names::Names;
 use crate::api::Level;
 use crate::reconcile::common::messages::versions;
 use crate::reconcile::one_line;
-use crate::reconcile::schema::{EngineAnswer, Explained, InSync, Observed, Plan, Refused};
+use crate::reconcile::schema::{Blocked, EngineAnswer, Explained, InSync, Observed, Plan, Refused};
 use crate::registry::{Rejection, Violation};
 use crate::schema::Version;
 
 /// The message of Compatible: only the verdict, because Ready has the details.
 pub fn compatible(observed: &Observed, plan: &Plan) -> String {
     let (Names { level, judged, .. }, offer) = (Names::of(observed), how_to_override(observed));
+    // The override that is offered for the level would pass them too.
+    let also = if observed.consumers.blocking().next().is_some() { ", and it breaks consumers" } else { "" };
     let is_unchecked =
         observed.reading().is_some_and(|it| it.latest.is_some() && !it.can_check) && !is_known_to_pass(observed);
     match plan {
@@ -21,10 +23,13 @@ pub fn compatible(observed: &Observed, plan: &Plan) -> String {
                 .to_owned()
         }
         Plan::Refused(Refused::Incompatible { compared, .. }) => {
-            format!("not {level} compatible{}{offer}", against(compared))
+            format!("not {level} compatible{}{also}{offer}", against(compared))
         }
         Plan::Refused(Refused::ByEngine) => {
-            format!("not {judged} compatible, according to the operator's check{offer}")
+            format!("not {judged} compatible, according to the operator's check{also}{offer}")
+        }
+        Plan::Blocked(Blocked::BreaksConsumers) => {
+            format!("no known violation of {level}, but the change breaks consumers{offer}")
         }
         Plan::Planned(_) if observed.has_planned_level() => {
             format!("no known violation of {level}, which would be set first; nothing was written")

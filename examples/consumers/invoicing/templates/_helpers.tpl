@@ -1,0 +1,16 @@
+{{/* The spec of a consumer. Takes the root context and one entry of .Values.reads. */}}
+{{- define "invoicing.reads" -}}
+{{- $root := index . 0 }}{{ $read := index . 1 -}}
+registryRef: {{ toJson $root.Values.registryRef }}
+subject: {{ quote $read.subject }}
+contact: {{ quote $root.Values.contact }}
+schemaType: {{ $read.schemaType }}
+schema: {{ $root.Files.Get $read.file | required (printf "the chart has no file %s" $read.file) | toJson }}
+{{- end }}
+
+{{/* The annotations of a resource that exists only before a rollout. Takes its position. */}}
+{{- define "invoicing.beforeRollout" -}}
+helm.sh/hook: pre-install,pre-upgrade
+helm.sh/hook-weight: {{ quote . }}
+helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+{{- end }}

@@ -1,0 +1,14 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  selector:
+    matchLabels: {app: {{ quote .Release.Name }}}
+  template:
+    metadata:
+      labels: {app: {{ quote .Release.Name }}}
+    spec:
+      containers:
+        - name: invoicing
+          image: {{ quote .Values.image }}

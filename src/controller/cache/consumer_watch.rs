@@ -1,0 +1,120 @@
+//! Watches SchemaConsumers, also where their CRD or the right to list them is missing.
+//!
+//! Without the CRD there are none, and the operator works as earlier releases did. With the CRD but without the right,
+//! there may be some, which the planner has to know.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+use kube::runtime::watcher::{Error, Event};
+use kube::{Api, Client, Resource};
+
+use super::stores::{Events, Scope, events};
+use crate::api::SchemaConsumer;
+use crate::reconcile::{CachedConsumer, Guarded};
+use crate::sync::lock;
+
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(10);
+
+type Object = Guarded<CachedConsumer>;
+
+/// The watched namespaces whose consumers may not be listed. The empty name stands for all namespaces.
+#[derive(Debug, Default)]
+pub struct Hidden(Mutex<BTreeSet<String>>);
+
+impl Hidden {
+    pub fn namespaces(&self) -> BTreeSet<String> {
+        lock(&self.0).clone()
+    }
+}
+
+pub fn consumer_events(client: &Client, scope: &Scope, hidden: Arc<Hidden>) -> Events<Object> {
+    let namespace = if let Scope::Namespace(name) = scope { name.clone() } else { String::new() };
+    let api = scope.api(client);
+    let watch = Watch { events: events(api.clone()), api, namespace, hidden, state: State::Starting };
+    let batches = stream::unfold(watch, |mut watch| async move { Some((stream::iter(watch.next().await?), watch)) });
+    batches.flatten().boxed()
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    Starting,
+    Listed,
+    NotInstalled,
+    Forbidden,
+}
+
+struct Watch {
+    events: Events<Object>,
+    api: Api<Object>,
+    namespace: String,
+    hidden: Arc<Hidden>,
+    state: State,
+}
+
+impl Watch {
+    async fn next(&mut self) -> Option<Vec<Result<Event<Object>, Error>>> {
+        Some(match self.events.next().await? {
+            Err(Error::InitialListFailed(kube::Error::Api(status))) if matches!(status.code, 403 | 404) => {
+                // Authorization comes first, so a missing CRD gives 403 under the released ClusterRole.
+                let is_installed =
+                    if status.code == 403 { is_installed(self.api.clone().into_client()).await } else { Some(false) };
+                self.unlisted(is_installed)
+            }
+            // Only a new list shows which of the two is missing.
+            Err(Error::WatchStartFailed(kube::Error::Api(status)) | Error::WatchError(status))
+                if matches!(status.code, 403 | 404) =>
+            {
+                if status.code == 403 {
+                    lock(&self.hidden.0).insert(self.namespace.clone());
+                }
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                self.events = events(self.api.clone());
+                Vec::new()
+            }
+            Ok(Event::InitDone) => {
+                self.state = State::Listed;
+                // The cache takes this event before a reconcile can run on this task.
+                lock(&self.hidden.0).remove(&self.namespace);
+                vec![Ok(Event::InitDone)]
+            }
+            event => vec![event],
+        })
+    }
+
+    /// `is_installed` is None if discovery failed, which counts as installed unless it is known otherwise.
+    fn unlisted(&mut self, is_installed: Option<bool>) -> Vec<Result<Event<Object>, Error>> {
+        let is_installed = is_installed.unwrap_or(self.state != State::NotInstalled);
+        let before =
+            std::mem::replace(&mut self.state, if is_installed { State::Forbidden } else { State::NotInstalled });
+        if before == self.state {
+            return Vec::new();
+        }
+        if is_installed {
+            lock(&self.hidden.0).insert(self.namespace.clone());
+            tracing::warn!(
+                namespace = self.namespace,
+                "cannot list SchemaConsumers, so changes that could break one are held; install this release's ClusterRole"
+            );
+        } else {
+            lock(&self.hidden.0).remove(&self.namespace);
+            tracing::warn!(
+                "the SchemaConsumer CRD is not installed, so consumers are unavailable; install this release's CRDs"
+            );
+        }
+        // Consumers that were listed stay cached while they are only hidden.
+        if before == State::Listed && is_installed { Vec::new() } else { vec![Ok(Event::Init), Ok(Event::InitDone)] }
+    }
+}
+
+/// Every authenticated account may use discovery.
+async fn is_installed(client: Client) -> Option<bool> {
+    let version = SchemaConsumer::api_version(&());
+    match tokio::time::timeout(DISCOVERY_TIMEOUT, client.list_api_group_resources(&version)).await.ok()? {
+        Ok(list) => Some(list.resources.iter().any(|it| it.name == SchemaConsumer::plural(&()))),
+        Err(kube::Error::Api(status)) if status.code == 404 => Some(false),
+        Err(_) => None,
+    }
+}

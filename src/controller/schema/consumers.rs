@@ -1,0 +1,57 @@
+//! Tells the consumers of a subject what its Schema has done to them.
+
+use futures::{StreamExt, stream};
+use kube::Resource;
+
+use crate::api::{Schema, SchemaStatus};
+use crate::controller::context::Context;
+use crate::controller::report::events::Transition;
+use crate::reconcile::consumer::impact::Affected;
+use crate::reconcile::key_of;
+use crate::reconcile::schema::drive::Outcome;
+use crate::reconcile::schema::report::consumers::first_of;
+use crate::reconcile::schema::{Blocked, Plan, Wait};
+
+const CONCURRENT_EVENTS: usize = 8;
+
+/// Updates the waiting change of the consumers that hold this Schema, or held it before.
+pub fn record_holders(schema: &Schema, Outcome { observed, plan, .. }: &Outcome, context: &Context) {
+    let holders = match (plan, &observed.spec.fingerprint) {
+        // These leave the Schema's status as it is.
+        (Plan::Keep | Plan::Wait(Wait::Grace { .. }), _) => return,
+        (Plan::Blocked(Blocked::BreaksConsumers), Ok(fingerprint)) => observed
+            .consumers
+            .blocking()
+            .map(|it| (it.consumer.key.clone(), it.waiting_change(fingerprint.as_str())))
+            .collect(),
+        _ => Default::default(),
+    };
+    let changed = context.env.index().consumers.set_holders(&key_of(schema), holders);
+    context.queues.consumers.enqueue_all(changed);
+}
+
+/// The version that `next` is the first status to record, if it follows another one of this Schema.
+pub fn new_version(before: &SchemaStatus, next: &SchemaStatus) -> Option<i64> {
+    let (old, new) = (before.last_applied.as_ref()?.version, next.last_applied.as_ref()?.version);
+    (new > old).then_some(new)
+}
+
+/// Emits an event on the Schema and on each consumer that a registered version breaks.
+pub async fn report_broken(schema: &Schema, outcome: &Outcome, version: i64, context: &Context) {
+    let all = outcome.observed.consumers.verdicts.iter().flat_map(|it| &it.affected);
+    let broken: Vec<&Affected> = all.filter(|it| it.is_broken()).collect();
+    let Some(first) = first_of(broken.iter().copied(), true) else { return };
+    context.metrics.broke_consumers(true);
+    let warning = |reason, note| Transition { warning: true, reason, note };
+    let own = warning("BreaksConsumer", format!("version {version} is registered, and {first}"));
+    context.events.publish(&own, &schema.object_ref(&())).await;
+    let events = broken.iter().filter_map(|it| {
+        let note = format!(
+            "version {version} of the subject is registered, and this consumer {}; update the application, or ask the producer to revert",
+            it.describe("that version")
+        );
+        Some((warning("BreakingChange", note), context.env.with_consumer(&it.consumer.key, |it| it.object_ref(&()))?))
+    });
+    let publish = |(event, consumer)| async move { context.events.publish(&event, &consumer).await };
+    stream::iter(events.collect::<Vec<_>>()).for_each_concurrent(CONCURRENT_EVENTS, publish).await;
+}

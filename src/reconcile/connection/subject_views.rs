@@ -1,0 +1,59 @@
+//! Recent reads of subjects. All consumers of a subject react to the same events, so one read can serve them all.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use crate::api::Level;
+use crate::registry::Stored;
+use crate::schema::{Subject, Version};
+use crate::sync::lock;
+
+const MAX_AGE: Duration = Duration::from_secs(30);
+const MAX_BYTES: usize = 8 << 20;
+/// The approximate size of a view without its texts.
+const OVERHEAD: usize = 1024;
+
+/// One read of a subject. Its parts are added as consumers need them.
+#[derive(Debug)]
+pub struct SubjectView {
+    pub started: Instant,
+    /// Oldest first.
+    pub live: Vec<Version>,
+    /// None until it is read. The inner value is None if the account may not read the level.
+    pub level: Option<Option<Level>>,
+    pub versions: BTreeMap<Version, Stored>,
+}
+
+impl SubjectView {
+    fn bytes(&self) -> usize {
+        OVERHEAD + self.versions.values().map(|it| it.text.len()).sum::<usize>()
+    }
+}
+
+/// The views, and the sum of their sizes. Callers hold the subject's lock from `take` to `put`.
+#[derive(Debug, Default)]
+pub struct SubjectViews(Mutex<(HashMap<Subject, SubjectView>, usize)>);
+
+impl SubjectViews {
+    /// Removes and returns a subject's view, if its read started at or after `since`.
+    pub fn take(&self, subject: &Subject, since: Option<Instant>) -> Option<SubjectView> {
+        let (views, bytes) = &mut *lock(&self.0);
+        let view = views.remove(subject)?;
+        *bytes -= view.bytes();
+        (view.started.elapsed() < MAX_AGE && since.is_none_or(|since| view.started >= since)).then_some(view)
+    }
+
+    pub fn put(&self, subject: &Subject, view: SubjectView) {
+        let (views, bytes) = &mut *lock(&self.0);
+        if *bytes + view.bytes() > MAX_BYTES {
+            (*views, *bytes) = Default::default();
+        }
+        if view.bytes() <= MAX_BYTES {
+            *bytes += view.bytes();
+            *bytes -= views.insert(subject.clone(), view).map_or(0, |replaced| replaced.bytes());
+        }
+    }
+}

@@ -1,0 +1,165 @@
+//! Checks one consumer. It reads the registry only if the verdict in status may be outdated.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::fault::Fault;
+use super::observed::{Checked, Observed, Reading};
+use super::reader::{self, IfPending, Text};
+use super::{owner, readability, subject};
+use crate::api::{Reason, SchemaConsumer, SchemaConsumerStatus};
+use crate::reconcile::common::messages::without_values;
+use crate::reconcile::common::naming::consumer_subject;
+use crate::reconcile::{Connection, Env, ObjectState, RegistryFailure, RunMode, Session, Written, key_of, newest};
+use crate::registry::Priority;
+use crate::schema::{Fingerprint, Subject};
+
+/// The in-memory state of one consumer between reconciles.
+#[derive(Debug, Default)]
+pub struct ConsumerState {
+    pub written: Option<Written<SchemaConsumerStatus>>,
+    /// Since when the verdict in status has been outdated. It stays until a new one is written.
+    pub outdated_since: Option<Instant>,
+    /// The connection that gave or confirmed the verdict.
+    connection: Weak<Connection>,
+    /// The reason of the current fault, and when it first occurred.
+    fault: Option<(Reason, Instant)>,
+}
+
+/// Returns the status before this reconcile, and the observation.
+pub async fn drive(
+    consumer: &SchemaConsumer,
+    env: &Arc<Env>,
+    state: &mut ObjectState<ConsumerState>,
+) -> (SchemaConsumerStatus, Observed) {
+    let (key, spec, meta) = (key_of(consumer), &consumer.spec, &consumer.metadata);
+    let before = newest(consumer.status.as_ref(), meta.resource_version.as_deref(), state.own.written.as_ref());
+    let before = before.cloned().unwrap_or_default();
+    let outdated = env.index().consumers.take_outdated(&key);
+    state.own.outdated_since = state.own.outdated_since.max(outdated).max(state.is_requested.then(Instant::now));
+    let subject = consumer_subject(consumer, env.context(&key, &spec.registry_ref).as_deref())
+        .map_err(|error| error.to_string())
+        .and_then(|name| Subject::parse(&name).map_err(|error| error.to_string()));
+    let generation = meta.generation.unwrap_or_default();
+    state.generation_age(generation, before.observed_generation, Instant::now());
+
+    let (mut fingerprint, paused_by) = (None, env.paused_by(consumer, &spec.registry_ref));
+    let result = async {
+        if let Some(by) = paused_by {
+            return Ok(Checked::Paused(by));
+        }
+        let subject = subject.clone().map_err(Fault::InvalidSubject)?;
+        let text = reader::text(consumer, env).await?;
+        fingerprint = text.as_ref().map(|it| it.fingerprint.clone());
+        if before.fingerprint.is_some()
+            && before.fingerprint.as_deref() != fingerprint.as_ref().map(Fingerprint::as_str)
+        {
+            state.mark_edited(Instant::now());
+        }
+        check(consumer, (&subject, text), &before, env, state).await
+    };
+    let result = result.await;
+    let fault = result.as_ref().err().map(Fault::reason);
+    let since =
+        state.own.fault.take().filter(|known| Some(known.0) == fault).map_or_else(Instant::now, |known| known.1);
+    state.own.fault = fault.map(|reason| (reason, since));
+    let lasted = if env.mode == RunMode::OneShot { Duration::MAX } else { since.elapsed() };
+    let observed = Observed {
+        generation,
+        uid: meta.uid.clone(),
+        now: env.now(),
+        registry_name: spec.registry_ref.name.clone(),
+        subject: subject.ok().map(|it| it.to_string()),
+        fingerprint,
+        enforcement: spec.enforcement,
+        owner: owner::find(consumer, &before, env),
+        age: state
+            .generation_age(generation, before.observed_generation, Instant::now())
+            .filter(|_| env.mode == RunMode::Continuous),
+        result: result.unwrap_or_else(|fault| Checked::Failed(fault, lasted)),
+    };
+    (before, observed)
+}
+
+async fn check(
+    consumer: &SchemaConsumer,
+    (subject, text): (&Subject, Option<Text>),
+    before: &SchemaConsumerStatus,
+    env: &Arc<Env>,
+    state: &mut ObjectState<ConsumerState>,
+) -> Result<Checked, Fault> {
+    let (key, reference) = (key_of(consumer), &consumer.spec.registry_ref);
+    let Some(registry) = env.registry(&key.namespace, reference) else {
+        return Ok(Checked::RegistryNotFound { missed_for: state.missed_for(Instant::now(), env.mode) });
+    };
+    state.missed_since = None;
+    let registry = registry.0.as_ref().map_err(|invalid| {
+        let message = format!("cannot decode SchemaRegistry {:?}: {}", reference.name, without_values(&invalid.error));
+        RegistryFailure::permanent(Reason::InvalidResource, message)
+    })?;
+    env.admit_consumer(registry, &key)?;
+    let (connection, state) = (env.connect(registry)?, &mut state.own);
+    let is_same = owner::has_verdict(consumer, before)
+        && before.subject.as_deref() == Some(subject.as_str())
+        && before.fingerprint.as_deref() == text.as_ref().map(|it| it.fingerprint.as_str());
+    // Ownership depends on the registry's identity, which the first probe reveals.
+    let is_confirmed = async || {
+        state.connection.ptr_eq(&Arc::downgrade(&connection))
+            || (connection.server().await.is_ok() && owner::find(consumer, before, env).is_some_and(|it| it.confirms))
+    };
+    if is_same && state.outdated_since.is_none() && is_confirmed().await {
+        state.connection = Arc::downgrade(&connection);
+        return Ok(Checked::AsBefore);
+    }
+    let priority = if is_same { Priority::Drift } else { Priority::Change };
+    let (session, _) = Session::open(env, connection.clone(), priority).await?;
+    match read(consumer, (subject, text), before, &session, state.outdated_since).await {
+        Ok(reading) => {
+            state.connection = Arc::downgrade(&connection);
+            // It is cleared once the verdict is in status.
+            state.outdated_since.get_or_insert_with(Instant::now);
+            Ok(Checked::Read(Box::new(reading)))
+        }
+        Err(fault) => {
+            // A retry must not be served by the read that has just failed to find something.
+            state.outdated_since = Some(Instant::now());
+            Err(if let Fault::Registry(failure) = fault { connection.classify(failure).await.into() } else { fault })
+        }
+    }
+}
+
+async fn read(
+    consumer: &SchemaConsumer,
+    (subject, text): (&Subject, Option<Text>),
+    before: &SchemaConsumerStatus,
+    session: &Session,
+    since: Option<Instant>,
+) -> Result<Reading, Fault> {
+    let own = match &text {
+        Some(text) => {
+            Some(reader::with_references(consumer, (text, Some(before)), subject, session, IfPending::Wait).await?)
+        }
+        None => None,
+    };
+    let read = subject::read(&consumer.spec, subject, session, since).await;
+    let subject::SubjectRead { latest, level, writers, reader: registered } = match (read, &own) {
+        // An invalid text is reported first, because waiting for the subject would not help.
+        (Err(fault @ Fault::SubjectMissing(_)), Some(own)) => {
+            let source = own.source.clone();
+            let invalid = session.blocking(move || readability::parse_reader(&source, None).err()).await;
+            return Err(invalid.flatten().unwrap_or(fault));
+        }
+        (read, _) => read?,
+    };
+    let reader::Reader { source, references, .. } = match (own, registered) {
+        (Some(own), _) => own,
+        (None, Some(stored)) => reader::of_version(&stored, &session.connection).await?,
+        (None, None) => return Err(Fault::InvalidText("spec.version must be at least 1".to_owned())),
+    };
+    let versions = writers.iter().map(|it| it.version).collect();
+    let readability = session.blocking(move || readability::check(&source, &writers)).await;
+    let panicked = || Fault::InvalidText("the check of this schema failed, which is a bug in the operator".to_owned());
+    Ok(Reading { latest, level, versions, references, readability: readability.ok_or_else(panicked)?? })
+}

@@ -1,0 +1,71 @@
+//! Why a consumer cannot be checked. Such a consumer blocks nobody, unless the cause is transient.
+
+use crate::api::{Reason, SchemaType};
+use crate::reconcile::{InputError, RegistryFailure};
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Fault {
+    #[error("{0}")]
+    InvalidSubject(String),
+    #[error("{0}")]
+    InvalidText(String),
+    #[error(transparent)]
+    Input(#[from] InputError),
+    #[error("the registry has no subject {0:?}; wait for its producer to register it, or correct spec.subject")]
+    SubjectMissing(String),
+    #[error(
+        "spec.{field} is {version}, but the subject has only {live}; wait for that version, or name one that exists"
+    )]
+    VersionMissing { field: &'static str, version: i32, live: String },
+    #[error(
+        "this consumer's schema is {reader}, but the subject's latest version is {writer}; correct spec.schemaType and the schema, or spec.subject"
+    )]
+    OtherType { reader: SchemaType, writer: SchemaType },
+    #[error("{}", .0.message)]
+    Registry(RegistryFailure),
+}
+
+impl From<RegistryFailure> for Fault {
+    fn from(failure: RegistryFailure) -> Fault {
+        Fault::Registry(failure)
+    }
+}
+
+impl Fault {
+    pub fn reason(&self) -> Reason {
+        match self {
+            Fault::InvalidSubject(_) => Reason::InvalidSubject,
+            Fault::InvalidText(_) => Reason::InvalidSchema,
+            Fault::Input(error) => error.reason(),
+            Fault::SubjectMissing(_) => Reason::SubjectMissing,
+            Fault::VersionMissing { .. } => Reason::VersionMissing,
+            Fault::OtherType { .. } => Reason::SchemaTypeMismatch,
+            Fault::Registry(failure) => failure.reason,
+        }
+    }
+
+    /// Whether the consumer may be valid, and only cannot be read at the moment.
+    pub fn is_transient(&self) -> bool {
+        match self {
+            Fault::Registry(failure) => failure.passes,
+            other => matches!(other, Fault::Input(InputError::ConfigMapUnreadable { .. })),
+        }
+    }
+
+    /// Whether a user has to act. Something that is missing may be part of the same apply, so it gets time to appear.
+    pub fn is_stalled(&self, timed_out: bool) -> bool {
+        match self {
+            Fault::Input(error) => error.is_stalled(timed_out),
+            Fault::SubjectMissing(_) | Fault::VersionMissing { .. } => timed_out,
+            Fault::Registry(failure) => !failure.passes,
+            Fault::InvalidSubject(_) | Fault::InvalidText(_) | Fault::OtherType { .. } => true,
+        }
+    }
+}
+
+/// The error for a write that may harm a consumer which the operator cannot see.
+pub fn hidden_consumers() -> RegistryFailure {
+    let message = "the operator may not list SchemaConsumers, so it cannot tell whether this breaks one; give it the \
+                   ClusterRole of this release's chart";
+    RegistryFailure::transient(Reason::WaitingForConsumers, message.to_owned())
+}

@@ -1,0 +1,12 @@
+//! Consumers: whether one can read its subject (`drive`), and what a change does to them (`impact`). Never writes.
+
+pub mod drive;
+pub mod fault;
+pub mod impact;
+pub mod observed;
+pub mod owner;
+pub mod readability;
+pub mod reader;
+pub mod source;
+pub mod status;
+pub mod subject;

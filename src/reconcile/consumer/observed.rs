@@ -1,0 +1,53 @@
+//! Everything that a consumer's status is built from: plain data, collected by `drive`.
+
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+
+use super::fault::Fault;
+use super::owner::Owner;
+use super::readability::Readability;
+use crate::api::{Enforcement, Level, ReferenceStatus};
+use crate::reconcile::schema::references::Declared;
+use crate::schema::{Fingerprint, SchemaId, Version};
+
+#[derive(Clone, Debug)]
+pub struct Observed {
+    pub generation: i64,
+    pub uid: Option<String>,
+    pub now: Time,
+    pub registry_name: String,
+    pub subject: Option<String>,
+    /// None without a valid text.
+    pub fingerprint: Option<Fingerprint>,
+    /// `spec.enforcement`.
+    pub enforcement: Enforcement,
+    pub owner: Option<Owner>,
+    /// The time since the spec or its text was edited. None if that edit was reported before this process saw it.
+    pub age: Option<Duration>,
+    pub result: Checked,
+}
+
+/// The result of checking a consumer.
+#[derive(Clone, Debug)]
+pub enum Checked {
+    /// Names the paused object.
+    Paused(String),
+    /// Nothing that the verdict in status depends on has changed.
+    AsBefore,
+    RegistryNotFound {
+        missed_for: Duration,
+    },
+    /// With the time for which the fault has lasted.
+    Failed(Fault, Duration),
+    Read(Box<Reading>),
+}
+
+#[derive(Clone, Debug)]
+pub struct Reading {
+    pub latest: (Version, SchemaId),
+    pub level: Option<Level>,
+    pub versions: Vec<Version>,
+    pub references: Vec<(Declared, ReferenceStatus)>,
+    pub readability: Readability,
+}

@@ -1,0 +1,94 @@
+//! What the Schema of a consumer's subject means for that consumer. Makes no request.
+//!
+//! A converged Schema already watches its subject for drift, so its consumers follow its status instead of polling.
+
+use super::readability::versions_in_data;
+use crate::api::{
+    Enforcement, Follow, ManagedKind, Reason, SchemaConsumer, SchemaConsumerStatus, SchemaStatus, WaitingChange,
+    condition, find_condition,
+};
+use crate::reconcile::common::messages::versions;
+use crate::reconcile::schema::report::status::is_converged;
+use crate::reconcile::{Env, ObjectKey, has_reason, key_of};
+use crate::schema::Version;
+
+/// The Schema that owns a consumer's subject.
+#[derive(Clone, Debug)]
+pub struct Owner {
+    /// The consumer's enforcement towards this Schema.
+    pub enforcement: Enforcement,
+    /// Whether a change is under way, which may make the consumer readable.
+    pub is_changing: bool,
+    /// Whether it is converged, and has seen the subject as the consumer's status describes it.
+    pub confirms: bool,
+    /// The latest version that it has seen.
+    pub latest_version: Option<i64>,
+    pub waiting_change: Option<WaitingChange>,
+}
+
+/// Finds the owner of a consumer's subject. `status` is the consumer's newest status.
+pub fn find(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, env: &Env) -> Option<Owner> {
+    let claim = env.consumer_claimant(consumer);
+    let key =
+        env.claimants(ManagedKind::Schema, &claim.subject, &env.registry_id_at(&claim.registry)?).into_iter().next()?;
+    env.with_schema(&key, |schema| {
+        let registry = key.registry(&schema.spec.registry_ref);
+        let enforcement = env.with_registry(&registry, |it| env.enforcement(consumer, &claim.subject, (&key, it)));
+        let own = schema.status.as_ref();
+        let conditions = own.map_or(&[][..], |it| &it.conditions);
+        let is_unobserved = own.is_none_or(|it| it.observed_generation != schema.metadata.generation);
+        Owner {
+            enforcement: enforcement.unwrap_or_default(),
+            is_changing: (is_unobserved && !has_reason(conditions, Reason::Paused))
+                || find_condition(conditions, condition::RECONCILING).is_some(),
+            confirms: is_converged(schema) && own.is_some_and(|own| has_seen_the_same(consumer, status, own)),
+            latest_version: own.and_then(|it| it.latest_version),
+            waiting_change: waiting_change(
+                &key,
+                has_reason(conditions, Reason::BreaksConsumers),
+                &key_of(consumer),
+                status,
+                env,
+            ),
+        }
+    })
+}
+
+fn waiting_change(
+    schema: &ObjectKey,
+    is_held: bool,
+    consumer: &ObjectKey,
+    status: &SchemaConsumerStatus,
+    env: &Env,
+) -> Option<WaitingChange> {
+    match env.index().consumers.holders(schema) {
+        Some(holders) => holders.get(consumer).cloned(),
+        // After a restart, the Schema may not have been reconciled yet.
+        None => status.waiting_change.clone().filter(|_| is_held),
+    }
+}
+
+/// Whether a consumer's result is for the latest version and the level that a Schema reports.
+pub fn has_seen_the_same(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, schema: &SchemaStatus) -> bool {
+    let level = schema.compatibility.as_ref().and_then(|it| it.level);
+    (status.latest_version, status.id) == (schema.latest_version, schema.id)
+        && (consumer.spec.oldest_version.is_some() || status.level == level)
+}
+
+/// Whether a consumer's result is for these live versions. An older one may have been deleted.
+pub fn has_checked(consumer: &SchemaConsumer, status: &SchemaConsumerStatus, live: &[Version]) -> bool {
+    versions_in_data(&consumer.spec, "", live, status.level).ok().map(versions) == status.checked_versions
+}
+
+/// Whether status has a verdict for the current spec.
+pub fn has_verdict(consumer: &SchemaConsumer, status: &SchemaConsumerStatus) -> bool {
+    (status.observed_generation, &status.observed_uid) == (consumer.metadata.generation, &consumer.metadata.uid)
+        && [Reason::Readable, Reason::Unreadable].into_iter().any(|it| has_reason(&status.conditions, it))
+}
+
+/// Whether the registry has to be polled for a consumer, because no watch would show that its status is outdated.
+pub fn needs_polling(consumer: &SchemaConsumer, env: &Env) -> bool {
+    let follows_subject = consumer.spec.references.iter().any(|it| it.follow == Follow::Always && it.subject.is_some());
+    let Some(status) = consumer.status.as_ref().filter(|it| has_verdict(consumer, it)) else { return true };
+    follows_subject || !find(consumer, status, env).is_some_and(|owner| owner.confirms)
+}

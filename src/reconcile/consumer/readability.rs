@@ -1,0 +1,149 @@
+//! Decides whether a consumer can read the versions in its data. Pure.
+
+use super::fault::Fault;
+use super::source::Source;
+use crate::api::{AdviceStatus, Level, ReadProblemStatus, SchemaConsumerSpec};
+use crate::compat::consumer::{Effect, Problem, problems};
+use crate::compat::formats::{Parsed, Unreadable};
+use crate::reconcile::common::messages::versions;
+use crate::reconcile::one_line;
+use crate::schema::{Version, is_plainly_another_type};
+
+/// The latest version does not write a field that the consumer declares.
+pub const FIELD_NOT_WRITTEN: &str = "FieldNotWritten";
+/// The engine cannot tell whether the consumer reads a version.
+pub const MAY_BE_UNREADABLE: &str = "MayBeUnreadable";
+
+/// Bounds the work and the output for a long history.
+const MAX_FINDINGS: usize = 100;
+
+/// One version of the subject.
+pub struct Writer {
+    pub version: Version,
+    /// Its name in messages.
+    pub name: String,
+    /// The reason, if it could not be read.
+    pub source: Result<Source, String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Readability {
+    /// Newest version first. A problem that several versions share is listed once.
+    pub problems: Vec<ReadProblemStatus>,
+    pub advice: Vec<AdviceStatus>,
+}
+
+/// The versions in a consumer's data, oldest first. Fails if the subject or a version that the spec names is missing.
+pub fn versions_in_data<'a>(
+    spec: &SchemaConsumerSpec,
+    subject: &str,
+    live: &'a [Version],
+    level: Option<Level>,
+) -> Result<&'a [Version], Fault> {
+    let Some(last) = live.len().checked_sub(1) else { return Err(Fault::SubjectMissing(subject.to_owned())) };
+    let position = |field, version: i32| {
+        live.iter().position(|it| it.number() == i64::from(version)).ok_or_else(|| Fault::VersionMissing {
+            field,
+            version,
+            live: describe_versions(live),
+        })
+    };
+    spec.version.map(|it| position("version", it)).transpose()?;
+    let first = match spec.oldest_version {
+        Some(oldest) => position("oldestVersion", oldest)?,
+        None if level.is_some_and(Level::is_transitive) => 0,
+        None => last,
+    };
+    Ok(&live[first..])
+}
+
+/// `version 3`, or `versions 1, 2, 3`.
+pub fn describe_versions(all: &[Version]) -> String {
+    format!("version{} {}", if all.len() == 1 { "" } else { "s" }, versions(all))
+}
+
+/// Parses a consumer's schema. Fails if it is invalid, or has another format than the subject's latest version.
+pub fn parse_reader(reader: &Source, latest: Option<&Source>) -> Result<Parsed, Fault> {
+    let parsed = reader.parse().map_err(|error| {
+        Fault::InvalidText(match (is_plainly_another_type(reader.schema_type, &reader.text), error) {
+            (Some(other), _) => other.to_string(),
+            (None, Unreadable::Undefined(why) | Unreadable::Elsewhere(why)) => {
+                format!("{}; define it in the schema, or add it to spec.references", one_line(&why, 400))
+            }
+            (None, error) => error.to_string(),
+        })
+    })?;
+    match latest.map(|it| it.schema_type).filter(|it| *it != reader.schema_type) {
+        Some(writer) => Err(Fault::OtherType { reader: reader.schema_type, writer }),
+        None => Ok(parsed),
+    }
+}
+
+/// Checks a consumer against its versions, which are listed oldest first.
+pub fn check(reader: &Source, writers: &[Writer]) -> Result<Readability, Fault> {
+    let reader = parse_reader(reader, writers.last().and_then(|it| it.source.as_ref().ok()))?;
+    let (mut found, mut seen) = (Readability::default(), Vec::<Problem>::new());
+    for (age, writer) in writers.iter().rev().enumerate() {
+        if seen.len() >= MAX_FINDINGS && !found.problems.is_empty() {
+            break;
+        }
+        let parsed =
+            writer.source.as_ref().map_err(Clone::clone).and_then(|it| it.parse().map_err(|why| why.to_string()));
+        let all = match parsed {
+            Ok(parsed) => problems(&reader, &parsed),
+            Err(why) => {
+                let message = format!("{} was not checked: {why}", writer.name);
+                found.advice.push(advice(MAY_BE_UNREADABLE, &message, ""));
+                continue;
+            }
+        };
+        for problem in all {
+            if !seen.contains(&problem) && found.add(&problem, writer, age == 0) {
+                seen.push(problem);
+            }
+        }
+    }
+    Ok(found)
+}
+
+impl Readability {
+    /// Returns whether the problem is reported.
+    fn add(&mut self, problem: &Problem, writer: &Writer, is_latest: bool) -> bool {
+        let message = format!("this consumer {}", problem.describe(&writer.name, false));
+        match problem.effect {
+            // Older data normally lacks newer fields.
+            Effect::Unfilled if !is_latest => return false,
+            Effect::Unfilled => {
+                let message = format!("{message}, so it receives no value; {}", problem.consumer_fix());
+                self.advice.push(advice(FIELD_NOT_WRITTEN, &message, &problem.field));
+            }
+            Effect::Unknown => self.advice.push(advice(MAY_BE_UNREADABLE, &message, &problem.field)),
+            Effect::Undecodable | Effect::Reinterpreted => {
+                let or_skip = if is_latest { "" } else { "; if no such data remains, set a higher spec.oldestVersion" };
+                self.problems.push(ReadProblemStatus {
+                    field: field_name(&problem.field),
+                    fix: one_line(&format!("{}{or_skip}", problem.consumer_fix()), 300),
+                    message: one_line(&message, 400),
+                    version: writer.version.number(),
+                });
+            }
+        }
+        true
+    }
+
+    /// The first problem with its fix, and the number of others.
+    pub fn first_problem(&self) -> Option<String> {
+        let (first, others) = self.problems.split_first()?;
+        let more = if others.is_empty() { String::new() } else { format!(" (and {} more)", others.len()) };
+        Some(format!("{}; {}{more}", first.message, first.fix))
+    }
+}
+
+/// A field's path for status. None for the schema as a whole.
+pub fn field_name(field: &str) -> Option<String> {
+    Some(one_line(field, 200)).filter(|it| !it.is_empty())
+}
+
+pub fn advice(code: &str, message: &str, field: &str) -> AdviceStatus {
+    AdviceStatus { code: code.to_owned(), message: one_line(message, 500), path: field_name(field) }
+}

@@ -1,0 +1,34 @@
+//! A schema with the texts of its references: the input of every question about consumers. Pure.
+
+use std::sync::Arc;
+
+use crate::api::SchemaType;
+use crate::compat::consumer;
+use crate::compat::formats::{Parsed, Unreadable};
+use crate::reconcile::history::references::{Named, borrowed};
+use crate::registry::Stored;
+use crate::schema::Reading;
+
+#[derive(Clone, Debug)]
+pub struct Source {
+    pub schema_type: SchemaType,
+    pub text: Arc<str>,
+    /// Direct and indirect references.
+    pub references: Vec<Named>,
+    pub reading: Reading,
+}
+
+impl Source {
+    /// A registered version, which is parsed leniently.
+    pub fn stored(stored: &Stored, references: Vec<Named>) -> Source {
+        Source { schema_type: stored.schema_type, text: stored.text.clone(), references, reading: Reading::Stored }
+    }
+
+    pub fn parse(&self) -> Result<Parsed, Unreadable> {
+        consumer::parse(self.schema_type, &self.text, &borrowed(&self.references), self.reading)
+    }
+
+    pub fn bytes(&self) -> usize {
+        self.text.len() + self.references.iter().map(|it| it.stored.text.len()).sum::<usize>()
+    }
+}

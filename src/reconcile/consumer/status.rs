@@ -1,0 +1,160 @@
+//! Builds the status of a `SchemaConsumer` from the observation. Pure.
+
+use std::time::Duration;
+
+use super::fault::Fault;
+use super::observed::{Checked, Observed, Reading};
+use super::readability::{MAY_BE_UNREADABLE, advice, describe_versions};
+use crate::api::{AdviceStatus, Enforcement, Reason, SchemaConsumerStatus, condition, find_condition};
+use crate::reconcile::common::messages::{paused_message, registry_not_found, versions, waiting_for_registry};
+use crate::reconcile::schema::observe::inputs::GRACE;
+use crate::reconcile::schema::report::advice::{MORE, reference_behind};
+use crate::reconcile::{
+    MISSING_REGISTRY_GRACE, MISSING_TIMEOUT, Progress, Truth, Verdict, conditions, frozen, has_reason,
+};
+
+/// `enforcement: Block` acts as Warn, because no access rule allows it.
+pub const BLOCK_NOT_ALLOWED: &str = "BlockNotAllowed";
+/// `enforcement: Block` has no effect, because no Schema manages the subject.
+pub const SUBJECT_NOT_MANAGED: &str = "SubjectNotManaged";
+
+const MAX_PROBLEMS: usize = 10;
+const MAX_ADVICE: usize = 8;
+
+/// The status to write, or None to keep the current one.
+pub fn status(observed: &Observed, before: &SchemaConsumerStatus) -> Option<SchemaConsumerStatus> {
+    let verdict = verdict(observed, before)?;
+    let fingerprint = observed.fingerprint.as_ref().map(|it| it.as_str().to_owned());
+    let mut next = match &observed.result {
+        Checked::Paused(_) => {
+            let conditions = frozen(&verdict, &before.conditions, before.observed_generation, &observed.now);
+            return Some(SchemaConsumerStatus { conditions, ..before.clone() });
+        }
+        Checked::AsBefore => before.clone(),
+        Checked::Read(reading) => SchemaConsumerStatus { fingerprint, ..of_reading(reading) },
+        // The versions that the application was built with outlast a fault, unless its text is known to have changed.
+        _ if fingerprint.is_none() || fingerprint == before.fingerprint => SchemaConsumerStatus {
+            fingerprint: before.fingerprint.clone(),
+            references: before.references.clone(),
+            ..SchemaConsumerStatus::default()
+        },
+        _ => SchemaConsumerStatus { fingerprint, ..SchemaConsumerStatus::default() },
+    };
+    next.advice.retain(|it| ![BLOCK_NOT_ALLOWED, SUBJECT_NOT_MANAGED].contains(&it.code.as_str()));
+    next.advice.splice(0..0, enforcement_advice(observed));
+    Some(SchemaConsumerStatus {
+        observed_generation: Some(observed.generation),
+        observed_uid: observed.uid.clone(),
+        subject: observed.subject.clone(),
+        enforcement: Some(observed.owner.as_ref().map_or(observed.enforcement, |it| it.enforcement)),
+        waiting_change: observed.owner.as_ref().and_then(|it| it.waiting_change.clone()),
+        conditions: conditions(&verdict, &before.conditions, observed.generation, &observed.now),
+        ..next
+    })
+}
+
+fn of_reading(reading: &Reading) -> SchemaConsumerStatus {
+    let behind = reading.references.iter().filter_map(|(declared, used)| reference_behind(declared, used));
+    let mut all: Vec<_> = reading.readability.advice.iter().cloned().chain(behind).collect();
+    if all.len() > MAX_ADVICE {
+        let more = all.drain(MAX_ADVICE..).count();
+        all.push(advice(MORE, &format!("and {more} more warnings, which are not listed"), ""));
+    }
+    SchemaConsumerStatus {
+        latest_version: Some(reading.latest.0.number()),
+        id: Some(reading.latest.1.0),
+        level: reading.level,
+        checked_versions: Some(versions(&reading.versions)),
+        references: reading.references.iter().map(|(_, used)| used.clone()).collect(),
+        problems: reading.readability.problems.iter().take(MAX_PROBLEMS).cloned().collect(),
+        advice: all,
+        ..SchemaConsumerStatus::default()
+    }
+}
+
+pub fn block_not_allowed() -> AdviceStatus {
+    let message = "enforcement: Block acts as Warn, because the subject's Schema is in another namespace; ask the \
+                   registry's owner for an access rule for this subject with resources: [SchemaConsumer] and \
+                   allow.block: true";
+    advice(BLOCK_NOT_ALLOWED, message, "")
+}
+
+fn enforcement_advice(observed: &Observed) -> Option<AdviceStatus> {
+    let has_verdict = matches!(observed.result, Checked::AsBefore | Checked::Read(_));
+    match &observed.owner {
+        _ if observed.enforcement != Enforcement::Block => None,
+        Some(owner) => (owner.enforcement != Enforcement::Block).then(block_not_allowed),
+        None => has_verdict.then(|| {
+            let message = "enforcement: Block cannot hold changes, because no Schema manages this subject; versions \
+                           that other clients register are checked only afterwards";
+            advice(SUBJECT_NOT_MANAGED, message, "")
+        }),
+    }
+}
+
+/// The content of the conditions, or None to keep the current status.
+pub fn verdict(observed: &Observed, before: &SchemaConsumerStatus) -> Option<Verdict> {
+    let not_ready = |is_stalled, reason, message| {
+        let progress = if is_stalled { Progress::Stalled } else { Progress::Reconciling };
+        Verdict::new(Truth::False, progress, reason, message)
+    };
+    let is_same = before.observed_generation == Some(observed.generation)
+        && before.observed_uid == observed.uid
+        && observed.fingerprint.as_ref().is_none_or(|it| before.fingerprint.as_deref() == Some(it.as_str()));
+    // A restart or a new wait must not turn a reported problem back into work in progress.
+    let was_stalled = |reason: Reason| {
+        is_same && find_condition(&before.conditions, condition::STALLED).is_some_and(|it| it.reason == reason.as_str())
+    };
+    let unreadable = |message| {
+        let may_recover = grace_left(observed).is_some() || observed.owner.as_ref().is_some_and(|it| it.is_changing);
+        not_ready(was_stalled(Reason::Unreadable) || !may_recover, Reason::Unreadable, message)
+    };
+    let readable = |message| Verdict::new(Truth::True, Progress::Settled, Reason::Readable, message);
+    let has_verdict =
+        is_same && [Reason::Readable, Reason::Unreadable].iter().any(|it| has_reason(&before.conditions, *it));
+    Some(match &observed.result {
+        Checked::Paused(by) => {
+            Verdict::new(Truth::Unknown, Progress::Settled, Reason::Paused, paused_message(Some(by)))
+        }
+        Checked::AsBefore => {
+            let message = find_condition(&before.conditions, condition::READY)?.message.clone();
+            if has_reason(&before.conditions, Reason::Readable) { readable(message) } else { unreadable(message) }
+        }
+        Checked::RegistryNotFound { missed_for } if *missed_for < MISSING_REGISTRY_GRACE => return None,
+        Checked::RegistryNotFound { missed_for } => {
+            let is_stalled = *missed_for >= MISSING_TIMEOUT || was_stalled(Reason::RegistryNotFound);
+            let message = if is_stalled { registry_not_found } else { waiting_for_registry };
+            not_ready(is_stalled, Reason::RegistryNotFound, message(&observed.registry_name))
+        }
+        // The registry resource reports an outage.
+        Checked::Failed(Fault::Registry(failure), _) if has_verdict && !failure.affects_converged() => return None,
+        Checked::Failed(fault, _) if has_verdict && fault.is_transient() && !matches!(fault, Fault::Registry(_)) => {
+            return None;
+        }
+        Checked::Failed(Fault::Registry(failure), _) => Verdict::of(failure),
+        Checked::Failed(fault, lasted) => {
+            let timed_out = *lasted >= MISSING_TIMEOUT || was_stalled(fault.reason());
+            not_ready(fault.is_stalled(timed_out), fault.reason(), fault.to_string())
+        }
+        Checked::Read(reading) => match reading.readability.first_problem() {
+            Some(message) => unreadable(message),
+            None => readable(readable_message(reading, observed.subject.as_deref().unwrap_or_default())),
+        },
+    })
+}
+
+fn readable_message(reading: &Reading, subject: &str) -> String {
+    let (all, advice) = (describe_versions(&reading.versions), &reading.readability.advice);
+    match advice.iter().any(|it| it.code == MAY_BE_UNREADABLE) {
+        true => format!(
+            "no known problem with {all} of subject {subject:?}, but the check is incomplete; see status.advice"
+        ),
+        false if advice.is_empty() => format!("can read {all} of subject {subject:?}"),
+        false => format!("can read {all} of subject {subject:?}, but some fields receive no value; see status.advice"),
+    }
+}
+
+/// The time left for a Schema of the same apply to arrive.
+pub fn grace_left(observed: &Observed) -> Option<Duration> {
+    GRACE.checked_sub(observed.age?)
+}

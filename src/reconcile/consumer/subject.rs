@@ -1,0 +1,107 @@
+//! Reads the versions that a consumer is checked against, and shares that read with the subject's other consumers.
+
+use tokio::time::Instant;
+
+use super::fault::Fault;
+use super::readability::{Writer, versions_in_data};
+use super::source::Source;
+use crate::api::{Level, Reason, SchemaConsumerSpec};
+use crate::reconcile::connection::subject_views::SubjectView;
+use crate::reconcile::history::{MAX_BYTES, MAX_VERSIONS, references};
+use crate::reconcile::{Connection, RegistryFailure, Result, Session};
+use crate::registry::Stored;
+use crate::schema::{SchemaId, Subject, Version};
+
+/// The subject as one consumer needs it.
+pub struct SubjectRead {
+    pub latest: (Version, SchemaId),
+    /// Only if it selects the versions.
+    pub level: Option<Level>,
+    /// The versions in the consumer's data, oldest first.
+    pub writers: Vec<Writer>,
+    /// The version in `spec.version`.
+    pub reader: Option<Stored>,
+}
+
+/// `since` is the earliest time at which a shared read may have started.
+pub async fn read(
+    spec: &SchemaConsumerSpec,
+    subject: &Subject,
+    session: &Session,
+    since: Option<Instant>,
+) -> Result<SubjectRead, Fault> {
+    // The lock also hides the level that an override lowers.
+    let (_lock, connection) = (session.lock(subject).await, &session.connection);
+    let mut view = match connection.views.take(subject, since) {
+        Some(view) => view,
+        None => start(subject, connection).await?,
+    };
+    let result = complete(&mut view, spec, subject, session).await;
+    if !matches!(result, Err(Fault::Registry(_))) {
+        connection.views.put(subject, view);
+    }
+    result
+}
+
+/// In a dry run, the view includes the version that its Schema would register.
+async fn start(subject: &Subject, connection: &Connection) -> Result<SubjectView> {
+    let (started, planned) = (Instant::now(), connection.versions.planned(subject));
+    let mut live = connection.versions(subject).await?;
+    live.extend(planned.as_ref().map(|it| it.version));
+    Ok(SubjectView { started, live, level: None, versions: planned.into_iter().map(|it| (it.version, it)).collect() })
+}
+
+async fn complete(
+    view: &mut SubjectView,
+    spec: &SchemaConsumerSpec,
+    subject: &Subject,
+    session: &Session,
+) -> Result<SubjectRead, Fault> {
+    let uses_level = spec.oldest_version.is_none() && !view.live.is_empty();
+    if uses_level && view.level.is_none() {
+        view.level = Some(level(subject, session).await?);
+    }
+    let level = view.level.flatten().filter(|_| uses_level);
+    let in_data = versions_in_data(spec, subject.as_str(), &view.live, level)?.to_vec();
+    let (mut writers, mut bytes, mut latest) = (Vec::new(), 0, None);
+    for version in in_data.into_iter().rev() {
+        let source = if writers.len() < MAX_VERSIONS && bytes < MAX_BYTES {
+            let stored = stored(view, subject, version, session).await?;
+            latest = latest.or(Some((version, stored.id)));
+            let all = references::resolve(&stored.subject, &stored.references, &session.connection, None).await?;
+            all.map(|references| Source::stored(&stored, references)).map_err(|why| why.to_string())
+        } else {
+            Err("the history exceeds the size limit".to_owned())
+        };
+        bytes += source.as_ref().map_or(0, Source::bytes);
+        writers.push(Writer { version, name: format!("version {version}"), source });
+    }
+    writers.reverse();
+    let reader = match spec.version.and_then(|it| Version::new(it.into())) {
+        Some(version) => Some(stored(view, subject, version, session).await?),
+        None => None,
+    };
+    let latest = latest.ok_or_else(|| Fault::SubjectMissing(subject.to_string()))?;
+    Ok(SubjectRead { latest, level, writers, reader })
+}
+
+/// None if the account may not read it.
+async fn level(subject: &Subject, session: &Session) -> Result<Option<Level>> {
+    match session.connection.level(subject, &session.server.global).await {
+        Err(failure) if failure.reason == Reason::RegistryUnauthorized && failure.is_of_subject => Ok(None),
+        result => Ok(result?.map(|it| it.level)),
+    }
+}
+
+async fn stored(view: &mut SubjectView, subject: &Subject, version: Version, session: &Session) -> Result<Stored> {
+    if let Some(known) = view.versions.get(&version) {
+        return Ok(known.clone());
+    }
+    let stored = session.connection.version(subject, version).await?.ok_or_else(|| {
+        let message =
+            format!("the registry lists version {version} of subject {:?}, but does not return it", subject.as_str());
+        RegistryFailure::transient(Reason::AwaitingReadback, message)
+    })?;
+    view.versions.insert(version, stored.clone());
+    Ok(stored)
+}

@@ -1,0 +1,107 @@
+//! The consumers of each subject, and the work that is due for them. Pure: fed by the watches.
+
+use std::collections::HashMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+
+use tokio::time::Instant;
+
+use super::dependencies::{Dependencies, Dependency};
+use super::ownership::{Claimant, Ownership};
+use crate::api::{SchemaConsumer, WaitingChange, condition, find_condition};
+use crate::reconcile::{ObjectKey, key_of};
+
+/// The consumers that hold one Schema's change.
+pub type Holders = HashMap<ObjectKey, WaitingChange>;
+
+#[derive(Default)]
+pub struct ConsumerIndex {
+    /// Consumers do not compete for a subject, so this only finds them.
+    pub subjects: Ownership,
+    /// The ConfigMaps and Schemas that consumers use.
+    pub uses: Dependencies,
+    stamps: HashMap<ObjectKey, u64>,
+    /// When the last result of a consumer became outdated.
+    outdated: HashMap<ObjectKey, Instant>,
+    /// By Schema. There is no entry before this process has reconciled a held Schema.
+    holders: HashMap<ObjectKey, Holders>,
+}
+
+impl ConsumerIndex {
+    /// Adds or updates a consumer. Returns the subjects whose producers have to judge it again.
+    pub fn set(&mut self, consumer: &SchemaConsumer, claimant: Claimant) -> Vec<String> {
+        let (key, stamp) = (key_of(consumer), stamp(consumer));
+        if self.stamps.get(&key) == Some(&stamp) && self.subjects.claimant(&key) == Some(&claimant) {
+            return Vec::new();
+        }
+        let mut subjects = Vec::from_iter(self.subjects.take(&key).map(|it| it.subject));
+        subjects.push(claimant.subject.clone());
+        subjects.dedup();
+        self.subjects.insert(claimant);
+        match used_by(consumer) {
+            used if used.is_empty() => self.uses.remove(&key),
+            used => self.uses.set_used(key.clone(), used),
+        };
+        self.stamps.insert(key, stamp);
+        subjects
+    }
+
+    /// Removes a consumer. Returns its subject.
+    pub fn remove(&mut self, key: &ObjectKey) -> Option<String> {
+        self.stamps.remove(key);
+        self.outdated.remove(key);
+        self.uses.remove(key);
+        self.subjects.take(key).map(|it| it.subject)
+    }
+
+    pub fn keys(&self) -> Vec<ObjectKey> {
+        self.stamps.keys().cloned().collect()
+    }
+
+    /// Requires the next reconcile of a consumer to use a read of the registry that starts after `now`.
+    pub fn outdate(&mut self, key: &ObjectKey, now: Instant) {
+        if self.stamps.contains_key(key) {
+            self.outdated.insert(key.clone(), now);
+        }
+    }
+
+    pub fn take_outdated(&mut self, key: &ObjectKey) -> Option<Instant> {
+        self.outdated.remove(key)
+    }
+
+    /// Records which consumers hold a Schema's change. Returns those for which that is news.
+    pub fn set_holders(&mut self, schema: &ObjectKey, now: Holders) -> Vec<ObjectKey> {
+        let before = self.holders.remove(schema).unwrap_or_default();
+        let changed = now.keys().chain(before.keys()).filter(|key| now.get(key) != before.get(key)).cloned().collect();
+        if !now.is_empty() {
+            self.holders.insert(schema.clone(), now);
+        }
+        changed
+    }
+
+    pub fn holders(&self, schema: &ObjectKey) -> Option<&Holders> {
+        self.holders.get(schema)
+    }
+}
+
+/// Changes whenever a verdict on the consumer may change. Status stands in for its ConfigMap and its references.
+pub fn stamp(consumer: &SchemaConsumer) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    (&consumer.metadata.uid, consumer.metadata.generation).hash(&mut hasher);
+    if let Some(status) = &consumer.status {
+        let is_plain = consumer.spec.schema_from.is_none() && consumer.spec.references.is_empty();
+        let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();
+        if !is_plain || names_versions {
+            let reason = find_condition(&status.conditions, condition::READY).map(|ready| &ready.reason);
+            (&status.fingerprint, reason).hash(&mut hasher);
+            status.references.iter().for_each(|it| it.version.hash(&mut hasher));
+        }
+    }
+    hasher.finish()
+}
+
+fn used_by(consumer: &SchemaConsumer) -> Vec<Dependency> {
+    let (key, spec) = (key_of(consumer), &consumer.spec);
+    let schemas = spec.references.iter().filter_map(|it| Some(key.sibling(&it.schema_ref.as_ref()?.name)));
+    let config_map = spec.schema_from.as_ref().map(|it| key.sibling(&it.config_map_key_ref.name));
+    schemas.map(Dependency::Schema).chain(config_map.map(Dependency::ConfigMap)).collect()
+}

@@ -1,0 +1,59 @@
+//! Finds the consumers of a subject, and decides which of them may block its Schema.
+
+use super::access::{Request, allows_blocking};
+use super::authorize::denial;
+use crate::api::{Enforcement, ManagedKind, Reason, SchemaConsumer, SchemaRegistry};
+use crate::reconcile::connection::registry_id::RegistryId;
+use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, context_of, key_of};
+
+impl Env {
+    /// The consumers of a subject of a registry, by namespace and name. One that is being deleted no longer counts.
+    pub fn consumers(&self, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
+        let all = self.index().consumers.subjects.claims_on(subject);
+        let counts = |registry: &ObjectKey, key: &ObjectKey| {
+            let is_admitted = |it: &_| self.registry_id(it).is_same(id) && self.admit_consumer(it, key).is_ok();
+            self.with_consumer(key, |it| it.metadata.deletion_timestamp.is_none()) == Some(true)
+                && self.with_registry(registry, is_admitted) == Some(true)
+        };
+        all.into_iter().filter(|it| counts(&it.registry, &it.object)).map(|it| it.object).collect()
+    }
+
+    /// Access rules do not restrict reading, so a namespace that a registry admits may declare any consumer.
+    pub fn admit_consumer(&self, registry: &SchemaRegistry, consumer: &ObjectKey) -> Result<()> {
+        self.installation.allows(&key_of(registry))?;
+        self.check_access(registry, &consumer.namespace, &Request::default()).map_err(|(by, denied)| {
+            RegistryFailure::permanent(Reason::AccessDenied, denial(&by, ManagedKind::SchemaConsumer, denied))
+        })
+    }
+
+    /// A consumer's enforcement towards the Schema `producer`, which uses `registry`.
+    pub fn enforcement(
+        &self,
+        consumer: &SchemaConsumer,
+        subject: &str,
+        (producer, registry): (&ObjectKey, &SchemaRegistry),
+    ) -> Enforcement {
+        let namespace = key_of(consumer).namespace;
+        let may_block = || {
+            self.trusts_enforcement
+                || namespace == producer.namespace
+                || self.grants_blocking(registry, &namespace, subject)
+        };
+        if consumer.spec.enforcement == Enforcement::Block && may_block() {
+            Enforcement::Block
+        } else {
+            Enforcement::Warn
+        }
+    }
+
+    /// Only rules that the consumer's team cannot write count: the producer's, and those of cluster-scoped resources.
+    fn grants_blocking(&self, registry: &SchemaRegistry, namespace: &str, subject: &str) -> bool {
+        let Some(namespace) = self.resources.namespace(namespace) else { return false };
+        let grants = |it: &SchemaRegistry| {
+            let rules = it.spec.access.as_deref().unwrap_or_default();
+            allows_blocking(rules, context_of(&it.spec), &namespace.labels, subject)
+        };
+        let (id, shared) = (self.registry_id(registry), self.resources.cluster_registries());
+        grants(registry) || shared.iter().flat_map(|it| &it.0).any(|it| grants(it) && self.registry_id(it).is_same(&id))
+    }
+}

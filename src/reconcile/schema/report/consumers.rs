@@ -1,0 +1,78 @@
+//! The consumers in a Schema's status and messages. Pure.
+
+use crate::api::{AdviceStatus, ConsumersStatus, SchemaStatus};
+use crate::reconcile::consumer::impact::{Affected, CODES};
+use crate::reconcile::schema::{Observed, Plan};
+
+const MAX_LISTED: usize = 10;
+const MAX_ADVICE: usize = 3;
+/// The size of a status up to which broken consumers are listed.
+const MAX_STATUS_BYTES: usize = 16 << 10;
+
+/// `previous` is the earlier status, if it describes the same change.
+pub fn summary(observed: &Observed, before: &SchemaStatus, previous: Option<&SchemaStatus>) -> Option<ConsumersStatus> {
+    let count = match observed.consumers.count {
+        Some(count) => i64::try_from(count).ok().filter(|it| *it > 0)?,
+        None => before.consumers.as_ref()?.count,
+    };
+    let Some(verdicts) = &observed.consumers.verdicts else {
+        return Some(ConsumersStatus { count, ..previous.and_then(|it| it.consumers.clone()).unwrap_or_default() });
+    };
+    let broken = || verdicts.affected.iter().filter(|it| it.is_broken());
+    Some(ConsumersStatus {
+        broken: broken().take(MAX_LISTED).map(Affected::status).collect(),
+        broken_count: i64::try_from(broken().count()).ok().filter(|it| *it > 0),
+        count,
+    })
+}
+
+/// Drops listed consumers until the status fits its size limit. Their number stays.
+pub fn within_limit(mut status: SchemaStatus) -> SchemaStatus {
+    let is_too_large = |status: &SchemaStatus| serde_json::to_vec(status).is_ok_and(|it| it.len() > MAX_STATUS_BYTES);
+    while status.consumers.as_ref().is_some_and(|it| !it.broken.is_empty()) && is_too_large(&status) {
+        status.consumers.as_mut().and_then(|it| it.broken.pop());
+    }
+    status
+}
+
+/// The advice on consumers that do not hold the change. `is_new` filters out what is acknowledged.
+pub fn advice(
+    observed: &Observed,
+    plan: &Plan,
+    previous: Option<&SchemaStatus>,
+    is_new: impl Fn(&AdviceStatus) -> bool,
+) -> Vec<AdviceStatus> {
+    let is_registered = matches!(plan, Plan::InSync(_));
+    match (&observed.consumers.verdicts, previous) {
+        _ if observed.consumers.count == Some(0) => Vec::new(),
+        (Some(verdicts), _) => {
+            let all = verdicts.affected.iter().filter(|it| is_registered || !it.blocks());
+            all.map(|it| it.advice(is_registered)).filter(is_new).take(MAX_ADVICE).collect()
+        }
+        (None, previous) => previous
+            .iter()
+            .flat_map(|it| &it.advice)
+            .filter(|it| is_about_consumer(it) && is_new(it))
+            .cloned()
+            .collect(),
+    }
+}
+
+fn is_about_consumer(advice: &AdviceStatus) -> bool {
+    CODES.contains(&advice.code.as_str())
+}
+
+/// Whether a status says anything about a particular consumer, which a change of that consumer could outdate.
+pub fn names_consumers(status: &SchemaStatus) -> bool {
+    status.consumers.as_ref().is_some_and(|it| it.broken_count.is_some()) || status.advice.iter().any(is_about_consumer)
+}
+
+/// The first of these consumers with the remedy, and the number of others.
+pub fn first_of<'a>(mut all: impl Iterator<Item = &'a Affected>, is_registered: bool) -> Option<String> {
+    let first = all.next()?.message(is_registered);
+    Some(match all.count() {
+        0 => first,
+        1 => format!("{first} (and 1 more consumer; see status.consumers)"),
+        more => format!("{first} (and {more} more consumers; see status.consumers)"),
+    })
+}
