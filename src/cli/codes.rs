@@ -8,8 +8,10 @@ pub const FILE_SKIPPED: &str = "FileSkipped";
 pub const STALE_OUTPUT: &str = "StaleOutput";
 pub const UNUSED_RULE: &str = "UnusedRule";
 pub const REMOTE_REFERENCE: &str = "RemoteReference";
+pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
 
-pub const OF_THE_GATE: [&str; 8] = [
+pub const OF_THE_GATE: [&str; 9] = [
+    CONSUMER_NOT_READY,
     LEVEL_LOOSENED,
     SUBJECT_CHANGED,
     SUBJECT_DELETED,

@@ -16,6 +16,8 @@ pub enum CliError {
     Registry(RegistryFailure),
     #[error("git: {0}")]
     Git(String),
+    #[error("--cluster: {0}")]
+    Cluster(String),
     #[error("{0}")]
     Usage(String),
     #[error("cannot write the output: {0}")]

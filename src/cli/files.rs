@@ -22,6 +22,16 @@ pub fn existing(path: &Path) -> Option<String> {
     path.symlink_metadata().ok().map(|_| read_text(path, 8).unwrap_or_default().replace("\r\n", "\n"))
 }
 
+/// Renders an HTML template into a file. It replaces only another page.
+pub fn write_page(path: &Path, template: &str, data: &impl serde::Serialize) -> Result<(), CliError> {
+    if existing(path).is_some_and(|it| !it.is_empty() && !it.starts_with("<!doctype html>")) {
+        return Err(CliError::file(path, "exists and is not a page of this program; name another file"));
+    }
+    // The extension turns on escaping.
+    let page = minijinja::Environment::new().render_named_str("page.html", template, data);
+    write(path, &page.map_err(|error| CliError::file(path, error))?)
+}
+
 /// Replaces a file atomically.
 pub fn write(path: &Path, text: &str) -> Result<(), CliError> {
     let temporary = path.with_extension(format!("tmp{}", std::process::id()));

@@ -74,7 +74,7 @@ fn resources(scope: &Scope, project: &Rc<Project>, is_whole: bool) -> Result<BTr
             "found no Avro, Protobuf or JSON Schema file; name a directory, or run schema-registrar init".into(),
         ));
     }
-    let checked = Judge::new(&revision, None, Terms { level: Some(Level::None), profile: &CONFLUENT_8_3 }).offline();
+    let checked = Judge::new(&revision, None, Terms { level: Some(Level::None), profile: &CONFLUENT_8_3 }).offline().0;
     let findings = checked.iter().flat_map(|it| &it.1.findings).filter(|it| it.severity == Severity::Error);
     errors.extend(findings.map(|it| CliError::file(it.location.to_string(), it.text())));
     if !errors.is_empty() {

@@ -14,8 +14,10 @@ mod init;
 mod input;
 mod operator;
 mod output;
+mod proxy;
 mod report;
 mod review;
+mod usage;
 mod values;
 
 use std::net::SocketAddr;
@@ -50,6 +52,7 @@ enum Command {
   schema-registrar check --against-git origin/main
   schema-registrar check schemas --against-git origin/main --fail-on NumberChanged,RenameWithoutAlias
   schema-registrar check manifests --registry https://registry.example.com
+  schema-registrar check schemas --against-git origin/main --cluster
   kustomize build overlays/prod | schema-registrar check - --against base.yaml
 
 Exit codes: 0 clean, 1 findings, 2 error or no verdict.")]
@@ -80,6 +83,14 @@ Exit codes: 0 done, 1 some subjects were skipped, 2 error.")]
   schema-registrar history schemas/orders-value.avsc --html history.html
   schema-registrar history orders-value --registry https://registry.example.com")]
     History(history::HistoryArguments),
+    /// Shows which declared consumer reads which field of a subject.
+    #[command(after_help = "Examples:
+  schema-registrar usage orders-value --cluster
+  schema-registrar usage orders-value manifests --html usage.html
+  schema-registrar usage orders-value --cluster --registry https://registry.example.com -o json
+
+Exit codes: 0 done, 1 some consumers could not be checked, 2 error.")]
+    Usage(usage::UsageArguments),
     /// Explains a rule, an advice code or a reason.
     Explain {
         /// The code, or "levels" for how to choose a level.
@@ -147,6 +158,7 @@ pub fn main(arguments: Arguments) -> ExitCode {
         Command::Generate(arguments) => generate::run(&arguments),
         Command::Export(arguments) => connect::block_on(export::run(&arguments)),
         Command::History(arguments) => connect::block_on(history::run(&arguments)),
+        Command::Usage(arguments) => connect::block_on(usage::run(&arguments)),
         Command::Explain { code } => explain::explain(&code).and_then(print),
         Command::Completions { shell } => print(completions(shell)),
         Command::Counterexample => print(counterexample::run()),

@@ -10,10 +10,11 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
 use super::RunArguments;
+use super::proxy::api_server_proxy;
 use crate::controller::webhook::server::{Webhook, tls_config};
 use crate::controller::{self, Options, Readiness, Scope, Settings};
 use crate::reconcile::installation::Installation;
-use crate::registry::network::PROXY;
+
 use crate::telemetry::{self, Metrics};
 
 /// The time that running reconciles get to finish at shutdown.
@@ -120,16 +121,4 @@ async fn start_webhook(arguments: &RunArguments, operator: Readiness) -> Result<
         .serve(operator),
     );
     Ok(())
-}
-
-/// Chooses the proxy as kubectl does; in-cluster access is always direct.
-/// kube 5.0 cannot be left to do this: it matches `NO_PROXY` against the proxy's URL instead of the server's.
-fn api_server_proxy(server: &http::Uri) -> Option<http::Uri> {
-    let kubeconfig = kube::config::Kubeconfig::read().ok()?;
-    let context = kubeconfig.contexts.iter().find(|it| Some(&it.name) == kubeconfig.current_context.as_ref())?;
-    let name = &context.context.as_ref()?.cluster;
-    let cluster = kubeconfig.clusters.iter().find(|it| it.name == *name)?.cluster.as_ref()?;
-    let is_loopback = matches!(server.host(), Some("localhost" | "127.0.0.1" | "[::1]"));
-    let from_environment = PROXY.for_url(&server.to_string()).filter(|_| !is_loopback);
-    cluster.proxy_url.as_deref().filter(|url| !url.is_empty()).or(from_environment)?.parse().ok()
 }

@@ -65,12 +65,7 @@ pub async fn run(arguments: &HistoryArguments) -> Result<u8, CliError> {
         arguments.profile.or(known).unwrap_or(&CONFLUENT_8_3),
     );
     if let Some(file) = &arguments.html {
-        if files::existing(file).is_some_and(|it| !it.is_empty() && !it.starts_with("<!doctype html>")) {
-            return Err(CliError::file(file, "exists and is not a history page; name another file"));
-        }
-        // The extension turns on escaping.
-        let page = minijinja::Environment::new().render_named_str("page.html", include_str!("page.html"), &matrix);
-        files::write(file, &page.map_err(|error| CliError::file(file, error))?)?;
+        files::write_page(file, include_str!("page.html"), &matrix)?;
     }
     output::print(&matrix.text())?;
     Ok(0)
@@ -128,8 +123,12 @@ fn from_git(arguments: &HistoryArguments) -> Result<Found, CliError> {
     }
     let hash = git::resolve(&top, &arguments.rev)?;
     let commit = Commit::open(&top, hash.as_deref())?;
-    let mut loader =
-        Loader { reader, scope: Scope { later: Some(now.inventory.projects.clone()), ..scope }, registry: None };
+    let mut loader = Loader {
+        reader,
+        scope: Scope { later: Some(now.inventory.projects.clone()), ..scope },
+        registry: None,
+        cluster: None,
+    };
     let start = |earlier: Revision| {
         Pair { earlier: &earlier, later: &now, later_tree: Some(&disk) }
             .relatives(&[placed], |_| true)

@@ -4,12 +4,12 @@ use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::resource::{Object, Resource};
+use super::resource::{Object, Resource, Role};
 use crate::api::{Schema, SchemaReference, SchemaRegistry};
 use crate::compat::formats::{self, Parsed, Unreadable};
 use crate::compat::model::profile::Profile;
 use crate::reconcile::common::input_error::InputError;
-use crate::reconcile::common::naming::{config_subject, context_of, schema_subject};
+use crate::reconcile::common::naming::{config_subject, consumer_subject, context_of, schema_subject};
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::connection::registry_id::Address;
 use crate::reconcile::history::references::{MAX_REFERENCES, Named, borrowed};
@@ -30,14 +30,16 @@ pub struct Snapshot {
 pub struct Catalog {
     pub resources: Vec<Rc<Resource>>,
     by_name: HashMap<(String, ObjectKey), Vec<usize>>,
+    by_kind: HashMap<String, Vec<usize>>,
     by_subject: HashMap<String, Vec<usize>>,
 }
 
 impl Catalog {
     pub fn new(resources: Vec<Rc<Resource>>) -> Catalog {
-        let mut catalog = Catalog { resources, by_name: HashMap::new(), by_subject: HashMap::new() };
+        let mut catalog = Catalog { resources, ..Catalog::default() };
         for (at, it) in catalog.resources.iter().enumerate() {
             catalog.by_name.entry((it.kind.clone(), it.key.clone())).or_default().push(at);
+            catalog.by_kind.entry(it.kind.clone()).or_default().push(at);
         }
         for at in 0..catalog.resources.len() {
             if let Some(Ok(subject)) = catalog.subject(&catalog.resources[at]) {
@@ -49,6 +51,10 @@ impl Catalog {
 
     pub fn named(&self, kind: &str, key: ObjectKey) -> impl Iterator<Item = &Rc<Resource>> {
         self.by_name.get(&(kind.to_owned(), key)).into_iter().flatten().map(|at| &self.resources[*at])
+    }
+
+    pub fn of_kind(&self, kind: &str) -> impl Iterator<Item = &Rc<Resource>> + use<'_> {
+        self.by_kind.get(kind).into_iter().flatten().map(|at| &self.resources[*at])
     }
 
     /// The resources of a kind for a subject, in any registry.
@@ -77,23 +83,28 @@ impl Catalog {
         )
     }
 
-    /// The subject of a Schema or SubjectConfig.
+    /// The subject of a Schema, SubjectConfig or SchemaConsumer.
     pub fn subject(&self, resource: &Resource) -> Option<Result<String, InputError>> {
         let context = self.registry(resource).and_then(|it| context_of(&it.spec));
+        let reported = resource.document.text("/status/subject");
         let name = match resource.schema() {
+            // It may be derived from a ConfigMap that was not read.
+            _ if resource.source.role == Role::Cluster && !reported.is_empty() => Ok(reported.to_owned()),
             Some(schema) if schema.spec.subject_naming.is_some() => {
                 schema_subject(schema, &self.text(resource, schema).unwrap_or_default(), context)
             }
             Some(schema) => schema_subject(schema, "", context),
-            None => config_subject(resource.config()?, context),
+            None => match resource.consumer() {
+                Some(consumer) => consumer_subject(consumer, context),
+                None => config_subject(resource.config()?, context),
+            },
         };
         Some(name.map(|it| it.strip_prefix(":.:").unwrap_or(&it).to_owned()).map_err(InputError::Naming))
     }
 
     /// The resource and the JSON pointer that hold a Schema's text.
     pub fn holder<'a>(&'a self, resource: &'a Resource) -> (&'a Resource, String) {
-        let Some(source) =
-            resource.schema().and_then(|it| it.spec.schema_from.as_ref()).map(|it| &it.config_map_key_ref)
+        let Some(source) = resource.body().and_then(|it| it.spec.schema_from.as_ref()).map(|it| &it.config_map_key_ref)
         else {
             return (resource, "/spec/schema".into());
         };
@@ -110,7 +121,8 @@ impl Catalog {
         Ok(schema_text(config_map, &source.config_map_key_ref)?.0.into())
     }
 
-    fn stored(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
+    /// The text of a Schema or a consumer as a version without references.
+    pub fn stored(&self, resource: &Resource, schema: &Schema) -> Result<Stored, InputError> {
         let (text, subject) =
             (self.text(resource, schema)?, self.subject(resource).and_then(Result::ok).unwrap_or_default());
         let properties = schema.spec.metadata.as_ref().and_then(|it| it.properties.clone()).unwrap_or_default();
@@ -146,7 +158,8 @@ impl Catalog {
         seen: &mut HashSet<String>,
         all: &mut Vec<Named>,
     ) -> Result<(), InputError> {
-        path.push(from.key.name.clone());
+        // A consumer may have the name of a Schema that it references.
+        path.push(if from.consumer().is_some() { String::new() } else { from.key.name.clone() });
         for reference in &schema.spec.references {
             let Some((target, inner)) = self.target(from, reference)?.and_then(|it| Some((it, it.schema()?))) else {
                 continue;
@@ -172,7 +185,7 @@ impl Catalog {
         let (mut all, mut seen, mut at) = (vec![resource.clone()], HashSet::from([Rc::as_ptr(resource)]), 0);
         while let Some(next) = all.get(at).cloned() {
             at += 1;
-            let Some(spec) = next.schema().map(|it| &it.spec) else { continue };
+            let Some(spec) = next.body().map(|it| &it.spec) else { continue };
             let targets = spec.references.iter().filter_map(|it| self.target(&next, it).ok()?);
             let holders = spec
                 .schema_from
@@ -195,7 +208,7 @@ impl Catalog {
             .iter()
             .flat_map(|it| self.of_subject("Schema", &it.stored.subject))
             .chain([&snapshot.resource]);
-        let mut all = users.filter_map(|it| it.schema()).flat_map(|it| &it.spec.references);
+        let mut all = users.filter_map(|it| it.body()).flat_map(|it| &it.spec.references);
         all.find(|it| pinned_version(it).is_some() || snapshot.references.iter().all(|known| known.name != it.name))
             .map(|it| it.name.clone())
     }

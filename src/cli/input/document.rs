@@ -17,7 +17,7 @@ const GROUP: &str = "schemaregistrar.dev";
 /// Files with our resources contain this, even if the group is misspelt behind it.
 pub const GROUP_STEM: &str = "schemaregistrar";
 
-const KINDS: [&str; 4] = ["Schema", "SubjectConfig", "SchemaRegistry", "ClusterSchemaRegistry"];
+const KINDS: [&str; 5] = ["Schema", "SubjectConfig", "SchemaConsumer", "SchemaRegistry", "ClusterSchemaRegistry"];
 
 /// The limit on objects and lists in one file. Each takes up to 1 KiB of memory.
 const MAX_CONTAINERS: usize = 400_000;
@@ -122,6 +122,12 @@ impl Document {
     pub fn generated(value: Value, file: SchemaFile) -> Document {
         let origin = Origin { file: file.name.clone(), outline: Outline::default().into(), ..Origin::default() };
         Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: Some(Rc::new(file)) }
+    }
+
+    /// A resource that is in no file. `name` stands for it in messages.
+    pub fn without_file(value: Value, name: String) -> Document {
+        let origin = Origin { file: name, outline: Outline::default().into(), ..Origin::default() };
+        Document { value, origin: Rc::new(origin), prefix: String::new(), schema_file: None }
     }
 
     /// The same resource with other content. Positions in a plain file then count in the new text.

@@ -5,6 +5,8 @@
 
 pub mod catalog;
 pub mod classify;
+pub mod cluster;
+pub mod consumers;
 pub mod document;
 mod idl;
 pub mod inventory;

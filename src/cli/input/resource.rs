@@ -10,7 +10,7 @@ use super::document::Document;
 use super::plain::Plain;
 use super::project::Project;
 use super::validate::{API_VERSION, prune};
-use crate::api::{RegistryRef, Schema, SchemaRegistry, SubjectConfig};
+use crate::api::{RegistryRef, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig};
 use crate::reconcile::common::object::ObjectKey;
 
 pub struct Resource {
@@ -42,6 +42,8 @@ pub enum Role {
     Included,
     /// The same, but a nearer project owns it. It only serves references and `generate`.
     Shadowed,
+    /// A resource that `--cluster` has read. It is context for the others, and is not reported.
+    Cluster,
     /// A generated file that differs from what its sources generate.
     Generated,
     /// A plain file that no project includes.
@@ -53,23 +55,24 @@ pub enum Role {
 pub enum Object {
     Schema(Box<Schema>),
     Config(Box<SubjectConfig>),
+    /// With its text and references in the form of a Schema, so that they are resolved in the same way.
+    Consumer(Box<SchemaConsumer>, Box<Schema>),
     Registry(Box<SchemaRegistry>),
     ConfigMap(Box<ConfigMap>),
     Namespace,
     Invalid(String),
 }
 
+impl Source {
+    pub fn new(path: &Path, role: Role) -> Source {
+        Source { path: path.to_owned(), role, inputs: Vec::new(), project: None, plain: None, problem: None }
+    }
+}
+
 impl Resource {
     /// None for a kind that does not affect schemas.
     pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
-        let source = Source {
-            path: path.to_owned(),
-            role: Role::Manifest,
-            inputs: Vec::new(),
-            project: None,
-            plain: None,
-            problem: None,
-        };
+        let source = Source::new(path, Role::Manifest);
         (document.is_ours() || matches!(document.text("/kind"), "ConfigMap" | "Namespace"))
             .then(|| Resource::new(document, source))
     }
@@ -91,6 +94,10 @@ impl Resource {
                 Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))
             }
             ("Schema", _) => Deserialize::deserialize(value).map(Object::Schema),
+            ("SchemaConsumer", _) => Deserialize::deserialize(value).and_then(|consumer| {
+                let reader = Deserialize::deserialize(serde_json::json!({"metadata": {}, "spec": value["spec"]}))?;
+                Ok(Object::Consumer(consumer, reader))
+            }),
             ("SubjectConfig", _) => Deserialize::deserialize(value).map(Object::Config),
             _ => Deserialize::deserialize(value).map(Object::Registry),
         };
@@ -115,13 +122,13 @@ impl Resource {
             Role::Included | Role::Shadowed => (Role::Included, project),
             Role::Generated => (Role::Generated, super::paths::parent(&self.source.path)),
             Role::Loose | Role::Incidental => (Role::Loose, project),
-            Role::Manifest => (Role::Manifest, project),
+            Role::Manifest | Role::Cluster => (Role::Manifest, project),
         }
     }
 
     /// Whether it gets an entry in the report.
     pub fn is_reported(&self) -> bool {
-        self.document.is_ours() && self.source.role != Role::Shadowed
+        self.document.is_ours() && !matches!(self.source.role, Role::Shadowed | Role::Cluster)
     }
 
     pub fn schema(&self) -> Option<&Schema> {
@@ -132,10 +139,19 @@ impl Resource {
         if let Object::Config(it) = &self.object { Some(it) } else { None }
     }
 
-    /// The key of the registry resource of a Schema or SubjectConfig.
+    pub fn consumer(&self) -> Option<&SchemaConsumer> {
+        if let Object::Consumer(it, _) = &self.object { Some(it) } else { None }
+    }
+
+    /// The text and the references of a Schema or a SchemaConsumer.
+    pub fn body(&self) -> Option<&Schema> {
+        if let Object::Schema(it) | Object::Consumer(_, it) = &self.object { Some(it) } else { None }
+    }
+
+    /// The key of the registry resource of a Schema, SubjectConfig or SchemaConsumer.
     pub fn registry(&self) -> Option<ObjectKey> {
         let reference: &RegistryRef =
-            self.schema().map(|it| &it.spec.registry_ref).or(self.config().map(|it| &it.spec.registry_ref))?;
+            self.body().map(|it| &it.spec.registry_ref).or(self.config().map(|it| &it.spec.registry_ref))?;
         Some(self.key.registry(reference))
     }
 }

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::api::BrokenConsumer;
 use crate::cli::input::pinpoint::Location;
 
 #[derive(Default)]
@@ -70,12 +71,17 @@ pub struct Entry {
     pub counterexamples: Vec<String>,
     #[serde(rename = "override")]
     pub offer: Option<Offer>,
+    #[serde(rename = "brokenConsumers", skip_serializing_if = "Vec::is_empty")]
+    pub broken_consumers: Vec<BrokenConsumer>,
     /// Whether it stands for a plain file, whose subject says more than its derived name.
     #[serde(skip)]
     pub is_plain: bool,
     /// Whether a comparison rejected it, as opposed to validation.
     #[serde(skip)]
     pub is_incompatible: bool,
+    /// Whether it is a valid consumer that would not be Ready.
+    #[serde(skip)]
+    pub is_unready: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

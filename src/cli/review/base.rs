@@ -8,6 +8,7 @@ use super::lineage::{self, Depth, Loader, Trail, Version};
 use super::revision::{Pair, Placed, Relatives, Revision};
 use crate::cli::error::CliError;
 use crate::cli::input::classify::OTHER_KINDS;
+use crate::cli::input::cluster::{self, Cluster};
 use crate::cli::input::inventory::{Inventory, State};
 use crate::cli::input::paths;
 use crate::cli::input::resource::Role;
@@ -33,6 +34,7 @@ enum Origin {
     Directory(Disk, Option<PathBuf>),
     /// The hash is None before the first commit.
     Git(Commit, Option<String>, Index),
+    Cluster,
 }
 
 /// What the base knows about a Schema.
@@ -100,9 +102,25 @@ impl Base {
         })
     }
 
-    /// The files as they were before the change.
-    pub fn before(&self) -> &Inventory {
-        self.fork.as_ref().unwrap_or(&self.tip.inventory)
+    /// The counterparts of `head` in the cluster.
+    pub fn cluster(cluster: &Cluster, head: &Inventory, loader: Loader) -> Base {
+        let inventory = Inventory {
+            resources: cluster.as_base(&head.resources),
+            projects: head.projects.clone(),
+            ..Inventory::default()
+        };
+        Base {
+            label: "the cluster".to_owned(),
+            tip: Revision::new(inventory, None),
+            fork: None,
+            loader,
+            origin: Origin::Cluster,
+        }
+    }
+
+    /// The files as they were before the change. A cluster has none.
+    pub fn before(&self) -> Option<&Inventory> {
+        (!matches!(self.origin, Origin::Cluster)).then(|| self.fork.as_ref().unwrap_or(&self.tip.inventory))
     }
 
     /// One for each Schema of `head`. Reads the rest of the base only for Schemas that the paths do not show.
@@ -113,6 +131,7 @@ impl Base {
         let whole: Option<(&dyn Tree, &Path)> = match &self.origin {
             Origin::Directory(tree, original) => original.as_deref().map(|it| (tree as &dyn Tree, it)),
             Origin::Git(commit, ..) => Some((commit, &commit.top)),
+            Origin::Cluster => None,
         };
         if let Some((tree, top)) =
             whole.filter(|it| !missing.is_empty() && !self.loader.scope.paths.iter().any(|path| path == it.1))
@@ -158,6 +177,15 @@ impl Base {
         pasts: &mut [Past],
         is_transitive: impl Fn(&Placed, &Past) -> bool,
     ) -> Result<Option<String>, CliError> {
+        if matches!(self.origin, Origin::Cluster)
+            && head
+                .schemas
+                .iter()
+                .zip(&*pasts)
+                .any(|(placed, past)| !past.versions.is_empty() && is_transitive(placed, past))
+        {
+            return Ok(Some("the cluster has only the latest version of a subject; check a transitive level with --registry or --against-git".to_owned()));
+        }
         let Origin::Git(commit, Some(hash), _) = &self.origin else { return Ok(None) };
         let (mut trails, mut owners) = (Vec::new(), Vec::new());
         for (at, (placed, past)) in head.schemas.iter().zip(&*pasts).enumerate() {
@@ -193,6 +221,17 @@ impl Base {
 
     /// Marks the Schemas that only look new.
     pub fn add_doubts(&self, head: &Revision, pasts: &mut [Past], allows_empty: bool) {
+        for past in pasts.iter_mut() {
+            let Some((old, doubt)) =
+                past.predecessors.first().and_then(|it| Some((it.resource.schema()?, cluster::doubt(&it.resource)?)))
+            else {
+                continue;
+            };
+            // The operator has read the subject, and found no version.
+            let is_new =
+                old.status.as_ref().is_some_and(|it| it.latest_version.is_none() && it.compatibility.is_some());
+            (past.versions, past.rivals, past.doubt) = (Vec::new(), Vec::new(), (!is_new).then_some(doubt));
+        }
         let Origin::Git(commit, Some(hash), _) = &self.origin else { return };
         let (has_templates, mut ignored) =
             (std::cell::LazyCell::new(|| checkout::has_templates(commit, hash)), HashMap::new());

@@ -47,7 +47,7 @@ pub fn of_reason(catalog: &Catalog, resource: &Rc<Resource>, reason: &str) -> Lo
     if is_about_references {
         resource.document.locate("/spec/references")
     } else {
-        let snapshot = resource.schema().and_then(|it| catalog.snapshot(resource, it).ok());
+        let snapshot = resource.body().and_then(|it| catalog.snapshot(resource, it).ok());
         in_text(catalog, resource, snapshot.and_then(|it| super::invalid::find(&it, &CONFLUENT_8_3, true)?.offset))
     }
 }

@@ -8,17 +8,19 @@ use super::merge::Counterparts;
 use super::offline::{self, Terms};
 use super::preflight::{self, Checked};
 use super::revision::Revision;
-use super::{live, warnings};
+use super::{live, readers, warnings};
 use crate::api::Reason;
 use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
 use crate::cli::error::CliError;
 use crate::cli::input::catalog::Catalog;
+use crate::cli::input::cluster;
 use crate::cli::input::resource::{Resource, Role};
 use crate::cli::input::sets::Set;
 use crate::cli::input::validate::Validator;
 use crate::cli::output::progress;
-use crate::cli::report::model::Action;
+use crate::cli::report::model::{Action, Entry};
+use crate::reconcile::has_reason;
 
 pub struct Judge<'a> {
     head: &'a Revision,
@@ -41,9 +43,65 @@ impl<'a> Judge<'a> {
         self.base?.1.get(*self.positions.get(&Rc::as_ptr(resource))?)
     }
 
-    pub fn offline(&mut self) -> Checked {
-        let all = self.head.sets.iter().flat_map(|set| self.offline_set(set)).collect();
-        self.finish(all)
+    /// Also returns the notes for the report.
+    pub fn offline(&mut self) -> (Checked, Vec<String>) {
+        let mut all: Checked = self.head.sets.iter().flat_map(|set| self.offline_set(set)).collect();
+        let unchecked = self.review_consumers(&mut all);
+        let note = match unchecked {
+            0 => None,
+            1 => Some(
+                "1 consumer was not compared with its subject; add --registry, or --cluster if it has a Schema there"
+                    .to_owned(),
+            ),
+            many => Some(format!(
+                "{many} consumers were not compared with their subjects; add --registry, or --cluster if they have Schemas there"
+            )),
+        };
+        (self.finish(all), Vec::from_iter(note))
+    }
+
+    /// Checks each consumer against the Schema of its subject. Returns the number for which that was not possible.
+    fn review_consumers(&self, all: &mut Checked) -> usize {
+        let Some(main) = self.head.sets.first() else { return 0 };
+        let rejected: HashSet<_> =
+            all.iter().filter(|it| it.1.action == Action::Rejected).map(|it| Rc::as_ptr(&it.0)).collect();
+        let latest = |(catalog, schema): (&Catalog, &Rc<Resource>)| match rejected.contains(&Rc::as_ptr(schema)) {
+            true => self
+                .past(schema)?
+                .versions
+                .last()
+                .map(|it| (it.snapshot.clone(), format!("the version in {}", it.label))),
+            false => {
+                let is_held =
+                    schema.schema()?.status.iter().any(|it| has_reason(&it.conditions, Reason::BreaksConsumers));
+                let snapshot = catalog
+                    .snapshot(schema, schema.schema()?)
+                    .ok()
+                    .filter(|_| is_held || cluster::doubt(schema).is_none())?;
+                Some((snapshot, schema.document.file().to_owned()))
+            }
+        };
+        let mut unchecked = 0;
+        for (resource, entry) in
+            all.iter_mut().filter(|it| it.0.consumer().is_some() && it.0.is_reported() && it.1.action == Action::Valid)
+        {
+            let latest = self.producer(resource, entry).and_then(latest);
+            unchecked += usize::from(!readers::review(&main.catalog, self.earlier_catalog(), resource, latest, entry));
+        }
+        unchecked
+    }
+
+    /// The Schema of a consumer's subject, with its catalog. A resource counts before a plain file beside it.
+    fn producer(&self, consumer: &Resource, entry: &Entry) -> Option<(&'a Catalog, &'a Rc<Resource>)> {
+        let (subject, main) = (entry.subject.as_ref()?, &*self.head.sets.first()?.catalog);
+        let own = self.head.of_subject(subject).filter(|it| it.resource.source.role != Role::Incidental);
+        let mut all =
+            own.map(|it| (&*it.catalog, &it.resource)).chain(main.of_subject("Schema", subject).map(|it| (main, it)));
+        all.find(|(catalog, schema)| catalog.is_consumer_of(consumer, schema, subject))
+    }
+
+    fn earlier_catalog(&self) -> Option<&'a Catalog> {
+        Some(&self.base?.0.sets.first()?.catalog)
     }
 
     fn offline_set(&mut self, set: &Set) -> Checked {
@@ -92,8 +150,14 @@ impl<'a> Judge<'a> {
     /// The base's revision of a set's Schemas, wherever they were, and the base's other resources.
     fn earlier(&self, set: &Set) -> Option<Catalog> {
         let predecessors = set.catalog.resources.iter().filter_map(|it| self.past(it)?.predecessors.first());
-        let main =
-            self.base?.0.sets.first()?.own.iter().filter(|it| it.kind != "Schema" || it.source.role == Role::Shadowed);
+        let main = self
+            .base?
+            .0
+            .sets
+            .first()?
+            .own
+            .iter()
+            .filter(|it| it.kind != "Schema" || matches!(it.source.role, Role::Shadowed | Role::Cluster));
         let (all, mut seen) = (predecessors.flat_map(|it| it.catalog.closure(&it.resource)), HashSet::new());
         Some(Catalog::new(
             all.chain(main.cloned()).filter(|it| seen.insert((it.kind.clone(), it.key.clone()))).collect(),
@@ -124,6 +188,24 @@ impl<'a> Judge<'a> {
             if let Some((at, past)) = self.positions.get(&Rc::as_ptr(resource)).zip(self.past(resource)) {
                 warnings::of_schema(&self.head.schemas[*at], past, self.terms, entry);
             }
+        }
+        if let Some(main) = self.head.sets.first().map(|it| &*it.catalog) {
+            for (resource, entry) in all.iter_mut().filter(|it| it.0.consumer().is_some()) {
+                if let Some((catalog, schema)) = self.producer(resource, entry) {
+                    readers::check_enforcement(catalog, resource, schema, entry);
+                }
+            }
+            let spec = |it: &Resource| {
+                it.consumer().map(|it| {
+                    (it.spec.registry_ref.clone(), it.spec.subject.clone(), it.spec.version, it.spec.oldest_version)
+                })
+            };
+            readers::excuse(&mut all, |new| {
+                let old = self
+                    .earlier_catalog()
+                    .and_then(|base| Some((base, &**base.named(&new.kind, new.key.clone()).next()?)));
+                old.is_some_and(|old| spec(new) == spec(old.1) && main.has_same_reader(new, old))
+            });
         }
         all.sort_by(|a, b| a.0.source.path.cmp(&b.0.source.path));
         all

@@ -4,12 +4,14 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use super::revision::{Pair, Placed, Revision, is_new_version};
 use crate::api::DeletionPolicy;
 use crate::cli::error::CliError;
 use crate::cli::input::catalog::Snapshot;
 use crate::cli::input::classify::is_candidate;
+use crate::cli::input::cluster::Cluster;
 use crate::cli::input::document::GROUP_STEM;
 use crate::cli::input::inventory::reader::Reader;
 use crate::cli::input::inventory::{Inventory, State};
@@ -55,17 +57,28 @@ pub struct Loader {
     pub reader: Reader,
     pub scope: Scope,
     pub registry: Option<String>,
+    pub cluster: Option<Rc<Cluster>>,
 }
 
 impl Loader {
     pub fn load(&mut self, tree: &dyn Tree) -> Result<Revision, CliError> {
-        Ok(Revision::new(Inventory::load(tree, &mut self.reader, &self.scope)?, self.registry.as_deref()))
+        let inventory = Inventory::load(tree, &mut self.reader, &self.scope)?;
+        Ok(self.revision(inventory))
     }
 
     /// Everything below `top`, whatever the paths are.
     pub fn load_all(&mut self, tree: &dyn Tree, top: &Path) -> Result<Revision, CliError> {
         let scope = Scope { paths: vec![top.to_owned()], ..self.scope.clone() };
-        Ok(Revision::new(Inventory::load(tree, &mut self.reader, &scope)?, self.registry.as_deref()))
+        let inventory = Inventory::load(tree, &mut self.reader, &scope)?;
+        Ok(self.revision(inventory))
+    }
+
+    fn revision(&self, mut inventory: Inventory) -> Revision {
+        if let Some(cluster) = &self.cluster {
+            inventory.resources = cluster.place(&inventory.resources);
+            cluster.complete(&mut inventory.resources, &[]);
+        }
+        Revision::new(inventory, self.registry.as_deref())
     }
 
     fn covers(&self, path: &Path) -> bool {

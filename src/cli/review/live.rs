@@ -1,15 +1,17 @@
 //! Runs the operator's reconcile as a dry run against a registry, and turns each status into a report entry.
 
 use std::collections::{BTreeMap, HashMap};
+use std::rc::Rc;
 
 use k8s_openapi::api::core::v1::ConfigMap;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
 use super::details::{Details, of_reason};
-use super::offer;
 use super::preflight::Checked;
+use super::{offer, readers};
 use crate::api::{
-    DriftPolicy, ManagedKind, Schema, SchemaRegistry, SchemaRegistrySpec, SubjectConfig, ViolationStatus,
+    DriftPolicy, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec, SubjectConfig,
+    ViolationStatus,
 };
 use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
@@ -21,6 +23,8 @@ use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::conditions::Verdict;
 use crate::reconcile::common::object::{ObjectKey, key_of};
 use crate::reconcile::connection::registry_id::Address;
+use crate::reconcile::consumer::impact;
+use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
 use crate::reconcile::schema::observed::Explained;
@@ -36,7 +40,17 @@ pub async fn review(
     remote: &Remote,
 ) -> Result<Vec<String>, CliError> {
     let mut used: Vec<Address> = Vec::new();
-    for address in checked.iter().filter_map(|it| catalog.registry(&it.0)).map(|it| Address::unprobed(&it.spec)) {
+    // A consumer may reach its producer's registry through another URL.
+    let selects_registry = |it: &&Rc<Resource>| {
+        it.source.role != Role::Cluster && (it.consumer().is_none() || producer(catalog, it).is_none())
+    };
+    for address in checked
+        .iter()
+        .map(|it| &it.0)
+        .filter(selects_registry)
+        .filter_map(|it| catalog.registry(it))
+        .map(|it| Address::unprobed(&it.spec))
+    {
         if !used.iter().any(|known| known.is_same_tenant(&address)) {
             used.push(address);
         }
@@ -59,6 +73,11 @@ pub async fn review(
         let prediction = match &resource.object {
             Object::Schema(_) => predictions.get(&(ManagedKind::Schema, resource.key.clone())).cloned(),
             Object::Config(_) => predictions.get(&(ManagedKind::SubjectConfig, resource.key.clone())).cloned(),
+            Object::Consumer(..) => {
+                let prediction = predictions.get(&(ManagedKind::SchemaConsumer, resource.key.clone()));
+                prediction.into_iter().for_each(|it| report_consumer(it, catalog, resource, entry));
+                None
+            }
             Object::Registry(it) if used.iter().all(|used| used.is_same_tenant(&Address::unprobed(&it.spec))) => {
                 predict_global(&it.spec, entry, remote).await?
             }
@@ -79,7 +98,7 @@ pub async fn review(
 }
 
 async fn plan(input: Manifests, remote: &Remote, assumes_ownership: bool) -> Result<Planned, CliError> {
-    let bar = progress(input.schemas.len() + input.configs.len());
+    let bar = progress(input.schemas.len() + input.configs.len() + input.consumers.len());
     one_shot::plan_with(input, remote.secrets.clone(), assumes_ownership, &|| bar.inc(1))
         .await
         .map_err(|it| CliError::Usage(it.to_string()))
@@ -101,6 +120,14 @@ fn manifests(catalog: &Catalog, checked: &Checked, remote: &Remote) -> Manifests
         match &resource.object {
             Object::Schema(it) => all.schemas.push(Schema { metadata, ..*it.clone() }),
             Object::Config(it) => all.configs.push(SubjectConfig { metadata, ..*it.clone() }),
+            Object::Consumer(it, _) => {
+                let (producer, mut consumer) =
+                    (producer(catalog, resource), SchemaConsumer { metadata, ..*it.clone() });
+                let subject = catalog.subject(resource).and_then(Result::ok).unwrap_or_default();
+                let seen = catalog.seen_by(resource, producer.map(|it| &**it), &subject);
+                consumer.spec.enforcement = seen.map(|it| it.enforcement).unwrap_or_default();
+                all.consumers.extend((producer.is_some() || resource.is_reported()).then_some(consumer));
+            }
             Object::ConfigMap(it) => all.config_maps.push(ConfigMap { metadata, ..*it.clone() }),
             _ => {}
         }
@@ -120,11 +147,17 @@ fn manifests(catalog: &Catalog, checked: &Checked, remote: &Remote) -> Manifests
     all
 }
 
+/// The Schema of a consumer's subject.
+fn producer<'a>(catalog: &'a Catalog, consumer: &Rc<Resource>) -> Option<&'a Rc<Resource>> {
+    let subject = catalog.subject(consumer)?.ok()?;
+    catalog.of_subject("Schema", &subject).find(|it| catalog.is_consumer_of(consumer, it, &subject))
+}
+
 fn metadata(key: &ObjectKey) -> ObjectMeta {
     ObjectMeta { namespace: Some(key.namespace.clone()), name: Some(key.name.clone()), ..ObjectMeta::default() }
 }
 
-/// Gives each Schema the `lastApplied` that its base revision has in the cluster.
+/// Gives each Schema the `lastApplied` that its base revision has in the cluster, and each consumer its referenced versions.
 async fn take_statuses(
     input: &mut Manifests,
     (base, checked): (&Catalog, &Checked),
@@ -132,12 +165,18 @@ async fn take_statuses(
 ) -> Result<(), CliError> {
     let mut before = manifests(base, checked, remote);
     before.configs.clear();
+    before.consumers.retain(|it| !it.spec.references.is_empty());
+    before.consumers.iter_mut().for_each(|it| it.spec.enforcement = Default::default());
     let specs: HashMap<_, _> = before.schemas.iter().map(|it| (key_of(it), &it.spec)).collect();
     input.unedited = input.schemas.iter().filter(|it| specs.get(&key_of(*it)) == Some(&&it.spec)).map(key_of).collect();
     // This policy finds the text among older versions too.
     before.schemas.iter_mut().for_each(|it| it.spec.drift_policy = DriftPolicy::Ignore);
-    let mut statuses: HashMap<_, _> =
-        plan(before, remote, true).await?.schemas.into_iter().map(|it| (key_of(&it), it.status)).collect();
+    let Planned { schemas, consumers, .. } = plan(before, remote, true).await?;
+    let mut of_consumers: HashMap<_, _> = consumers.into_iter().map(|it| (key_of(&it), it.status)).collect();
+    for consumer in input.consumers.iter_mut().filter(|it| it.status.is_none()) {
+        consumer.status = of_consumers.remove(&key_of(consumer)).flatten();
+    }
+    let mut statuses: HashMap<_, _> = schemas.into_iter().map(|it| (key_of(&it), it.status)).collect();
     for schema in input.schemas.iter_mut().filter(|it| it.status.is_none()) {
         schema.status = statuses.remove(&key_of(schema)).flatten();
     }
@@ -153,7 +192,8 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
         Expected::Incompatible | Expected::Invalid | Expected::Blocked => Action::Rejected,
         Expected::Unknown => Action::Unknown,
     };
-    if !prediction.violations.is_empty() {
+    let is_held = *reason == Reason::BreaksConsumers;
+    if !prediction.violations.is_empty() || is_held {
         let message = prediction.compatibility();
         let offered = prediction.offer.as_ref().and_then(|(pair, text)| Some((pair, message.strip_suffix(text)?)));
         details.entry.summary = offered.map_or(message, |it| it.1).to_owned();
@@ -175,7 +215,10 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
         details.entry.summary = prediction.plan.unwrap_or_else(|| message.clone());
     }
     details.entry.action = action;
-    if let Some(advice) = prediction.advice {
+    details.add_consumers(&prediction.consumers, action != Action::Rejected);
+    if let Some(mut advice) = prediction.advice {
+        // Status lists only the first few consumers.
+        advice.retain(|it| !impact::CODES.contains(&it.code.as_str()));
         details.add_changes();
         details.add_advice(advice);
     }
@@ -183,6 +226,18 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
     if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
         report_estimate(&work, details);
     }
+}
+
+fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {
+    if prediction.expected != Expected::Unchanged {
+        readers::not_ready(catalog, resource, (prediction.verdict.reason, &prediction.verdict.message), entry);
+    }
+    if prediction.expected == Expected::Unknown {
+        entry.action = Action::Unknown;
+    }
+    // The subject's Schema may be in another repository.
+    let advice = prediction.advice.iter().flatten().filter(|it| it.code != SUBJECT_NOT_MANAGED);
+    readers::add_advice(catalog, resource, advice.cloned().collect(), entry);
 }
 
 /// A change that the registry cannot check in advance must not pass if Confluent's rules reject it.

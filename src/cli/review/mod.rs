@@ -3,6 +3,7 @@
 pub mod accounts;
 pub mod base;
 mod checkout;
+mod consumers;
 pub mod details;
 mod invalid;
 pub mod judge;
@@ -13,11 +14,13 @@ mod merge;
 mod offer;
 pub mod offline;
 mod preflight;
+mod readers;
 pub mod revision;
 mod undeclared;
 mod warnings;
 
 use std::path::PathBuf;
+use std::rc::Rc;
 
 use self::base::{Base, Past};
 use self::judge::Judge;
@@ -27,6 +30,7 @@ use self::preflight::Checked;
 use self::revision::Revision;
 use super::connect::{RegistryFlags, block_on};
 use super::error::CliError;
+use super::input::cluster::ClusterFlags;
 use super::input::inventory::reader::Reader;
 use super::input::inventory::{Inventory, State};
 use super::input::paths;
@@ -77,15 +81,17 @@ pub struct ReviewArguments {
     verbose: bool,
     #[command(flatten)]
     connection: RegistryFlags,
+    #[command(flatten)]
+    cluster: ClusterFlags,
 }
 
 pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
     let terms = Terms { level: arguments.level, profile: arguments.profile };
-    let is_live = is_plan || arguments.connection.registry.is_some();
+    let is_live = arguments.connection.registry.is_some() || (is_plan && !arguments.cluster.cluster);
     let disk = Disk::without(arguments.against.as_deref().map(paths::absolute));
-    let (head, mut base) = arguments.read(&disk)?;
+    let (head, mut base, mut notes) = arguments.read(&disk)?;
 
-    let (mut pasts, mut notes) = (Vec::new(), Vec::new());
+    let mut pasts = Vec::new();
     if let Some(base) = &mut base {
         pasts = base.pasts(&head, &disk)?;
         if !is_live {
@@ -98,9 +104,9 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
     let mut judge = Judge::new(&head, base.as_ref().map(|it| (&it.tip, &pasts[..])), terms);
     let (mut checked, more) = match is_live {
         true => block_on(async { judge.live(&arguments.connection.connect().await?).await })?,
-        false => (judge.offline(), Vec::new()),
+        false => judge.offline(),
     };
-    let before = base.as_ref().map(Base::before);
+    let before = base.as_ref().and_then(Base::before);
     let skipped = undeclared::drop(&head, before, &judge, &mut checked, is_plan);
     let (removed, renamed) = base.as_ref().map(|it| warnings::removed(&it.tip, &head, &pasts)).unwrap_or_default();
     notes.extend(more.into_iter().chain(renamed));
@@ -120,8 +126,8 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
 }
 
 impl ReviewArguments {
-    /// The working tree as it will be after the merge, and the base.
-    fn read(&self, disk: &Disk) -> Result<(Revision, Option<Base>), CliError> {
+    /// The working tree as it will be after the merge, the base, and notes on how they were read.
+    fn read(&self, disk: &Disk) -> Result<(Revision, Option<Base>, Vec<String>), CliError> {
         let (scope, mut reader) = (Scope::new(&self.paths, self.config.as_deref())?, Reader::default());
         let mut head = Inventory::load(disk, &mut reader, &scope)?.complete()?;
         let has_invalid = head.files.values().any(|it| matches!(it.state, State::Invalid { is_declared: true, .. }));
@@ -144,25 +150,34 @@ impl ReviewArguments {
         {
             return Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")));
         }
+        let cluster =
+            self.cluster.cluster.then(|| block_on(self.cluster.read(&head.resources, None))).transpose()?.map(Rc::new);
+        if let Some(cluster) = &cluster {
+            head.resources = cluster.place(&head.resources);
+        }
         let loader = Loader {
             reader,
             scope: Scope { later: Some(head.projects.clone()), ..scope },
             registry: self.registry_name.clone(),
+            cluster: cluster.clone(),
         };
         let base = match (&self.against, &self.against_git) {
             (Some(directory), _) => Some(Base::directory(directory, &head, loader, self.allow_empty_base)?),
             (_, Some(revision)) => Some(Base::git(revision, &mut head, loader)?),
-            _ => None,
+            _ => cluster.as_ref().map(|it| Base::cluster(it, &head, loader)),
         };
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
             head.resources = merge::merge(&head.resources, &fork.resources, &tip.inventory.resources);
         }
-        Ok((Revision::new(head, registry), base))
+        if let Some(cluster) = &cluster {
+            cluster.complete(&mut head.resources, base.as_ref().map_or(&[], |it| &it.tip.inventory.resources));
+        }
+        Ok((Revision::new(head, registry), base, cluster.map(|it| it.notes.clone()).unwrap_or_default()))
     }
 
     /// Says which of two settings applies.
     fn level_notes(&self, head: &Revision) -> Vec<String> {
-        let note = |project: &std::rc::Rc<super::input::project::Project>| {
+        let note = |project: &Rc<super::input::project::Project>| {
             let (flag, level) = self.level.zip(project.compatibility).filter(|it| it.0 != it.1)?;
             Some(format!(
                 "{} sets {level} for its plain files; --level {flag} applies only to resources that declare no level",
@@ -176,6 +191,7 @@ impl ReviewArguments {
 fn assumption(base: Option<&Base>, checked: &Checked) -> Option<&'static str> {
     match base {
         None => Some("compatibility was not checked; add --registry, --against or --against-git"),
+        Some(base) if base.before().is_none() => None,
         Some(_) if checked.iter().any(|it| it.1.is_incompatible) => Some(
             "the base's versions are assumed to be registered; if the operator rejected one, check with --registry",
         ),

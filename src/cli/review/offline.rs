@@ -4,7 +4,7 @@ use super::base::Past;
 use super::details::{Details, in_text, of_reason};
 use super::lineage::Version;
 use super::revision::{Placed, is_new_version};
-use super::{invalid, levels, offer, preflight};
+use super::{consumers, invalid, levels, offer, preflight};
 use crate::api::{Level, Reason, RecordRole, Schema};
 use crate::cli::codes;
 use crate::cli::counterexample::Searches;
@@ -155,10 +155,26 @@ impl<'a> Case<'a> {
         if action == Action::Rejected {
             details.add_violations(evaluation.violations);
         }
+        if let Some(old) =
+            versions.last().filter(|it| action != Action::Unknown && self.placed.has_subject_of(&it.snapshot))
+        {
+            self.review_consumers(&old.snapshot, &work, &mut details);
+        }
         let advice = evaluation.advice.iter().map(advice_status);
         details.add_advice(
             advice.filter(|it| !self.schema.spec.acknowledge.iter().any(|known| acknowledges(known, it))).collect(),
         );
+    }
+
+    fn review_consumers(&self, old: &Snapshot, work: &Work, details: &mut Details<'_>) {
+        let verdicts = consumers::judge(self.placed, self.predecessor(), (old, &self.snapshot));
+        let permits = |it| offer::permits(it, &self.snapshot, old, work);
+        let is_overridden = self.schema.spec.breaking_change.as_ref().map_or(Some(false), permits);
+        if details.add_consumers(&verdicts.affected, is_overridden == Some(true)) {
+            let offer = offer::fingerprints(&self.snapshot, old, work);
+            details.entry.offer = offer.and_then(|it| offer::offer(&self.placed.resource, &self.placed.subject, it));
+        }
+        details.add_unknown_consumers(&verdicts, is_overridden == Some(true));
     }
 
     /// The summary of a Schema that is new, but could be compared with something.

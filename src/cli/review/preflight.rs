@@ -11,7 +11,7 @@ use crate::cli::input::validate::Validator;
 use crate::cli::report::model::{Action, Entry};
 use crate::reconcile::common::naming::context_of;
 use crate::reconcile::common::object::ObjectKey;
-use crate::reconcile::index::access::{self, Denied, Labels};
+use crate::reconcile::index::access::{self, Denied};
 use crate::reconcile::index::authorize::{Managed as _, denial};
 use crate::schema::{CanonicalForm, Subject};
 
@@ -79,7 +79,7 @@ fn problem(catalog: &Catalog, resource: &Rc<Resource>) -> Option<(Reason, String
     };
     if let Some(other) = catalog
         .of_subject(&resource.kind, subject.as_str())
-        .filter(is_other)
+        .filter(|it| is_other(it) && resource.consumer().is_none())
         .find(|it| catalog.share_registry(resource, it) == Some(true))
     {
         let why = format!(
@@ -111,13 +111,11 @@ fn denied(catalog: &Catalog, resource: &Resource, subject: &Subject) -> Option<S
     if registry.is_cluster_scoped() && spec.access.as_ref().is_none_or(Vec::is_empty) {
         return Some(denial(&registry, Default::default(), Denied::Namespace));
     }
-    let namespace = catalog.named("Namespace", ObjectKey { namespace: String::new(), name: name.clone() }).next()?;
-    let mut labels: Labels =
-        serde_json::from_value(namespace.document.value["metadata"]["labels"].clone()).unwrap_or_default();
-    labels.insert("kubernetes.io/metadata.name".into(), name.clone());
-    let mut request =
-        resource.schema().map(|it| it.request(subject)).or_else(|| Some(resource.config()?.request(subject)))?;
-    request.subjects.push(subject.to_string());
+    let labels = catalog.labels(name)?;
+    let request = resource.schema().map(|it| it.request(subject)).or_else(|| Some(resource.config()?.request(subject)));
+    // A consumer only needs its namespace to be admitted.
+    let mut request = request.unwrap_or_default();
+    request.subjects.extend(resource.consumer().is_none().then(|| subject.to_string()));
     let denied = access::check(spec.access.as_ref()?, context_of(spec), &labels, &request).err()?;
     Some(denial(&registry, request.kind, denied))
 }
@@ -127,6 +125,9 @@ pub fn immutable_change(
     (catalog, resource): (&Catalog, &Resource),
     (base, old): (&Catalog, &Resource),
 ) -> Option<String> {
+    if resource.consumer().is_some() {
+        return None;
+    }
     let (from, to) = (base.subject(old)?.ok()?, catalog.subject(resource)?.ok()?);
     let naming = |it: &Resource| it.document.value["spec"]["subjectNaming"].is_object();
     let is_moved = from != to || old.registry() != resource.registry() || naming(old) != naming(resource);

@@ -87,7 +87,9 @@ pub fn is_new_version(old: &Snapshot, new: &Snapshot) -> bool {
 impl Revision {
     /// `registry` keeps only the resources whose registryRef has this name.
     pub fn new(mut inventory: Inventory, registry: Option<&str>) -> Revision {
-        inventory.resources.retain(|it| it.registry().zip(registry).is_none_or(|(key, name)| key.name == name));
+        if let Some(name) = registry {
+            select_registry(&mut inventory.resources, name);
+        }
         let (sets, mut schemas) = (sets::split(&inventory.resources), Vec::new());
         let mut by_subject: HashMap<_, Vec<_>> = HashMap::new();
         for Set { catalog, own } in &sets {
@@ -128,6 +130,19 @@ impl Revision {
     pub fn in_place(&self, wanted: &Placed) -> Option<&Placed> {
         self.of_subject(&wanted.subject).find(|it| it.path() == wanted.path() && it.has_same_registry(wanted))
     }
+}
+
+/// Keeps the resources whose registryRef has this name, and the consumers that reach their registries under another one.
+pub fn select_registry(resources: &mut Vec<Rc<Resource>>, name: &str) {
+    let is_named = |it: &Resource| it.registry().is_none_or(|key| key.name == name);
+    let catalog = Catalog::new(resources.clone());
+    let is_reader = |it: &Resource| {
+        let subject = it.consumer().and_then(|_| catalog.subject(it)?.ok()).unwrap_or_default();
+        catalog
+            .of_subject("Schema", &subject)
+            .any(|schema| is_named(schema) && catalog.reach_same_registry(it, schema) == Some(true))
+    };
+    resources.retain(|it| is_named(it) || is_reader(it));
 }
 
 /// Two consecutive revisions.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use percent_encoding::percent_decode_str;
 
-use crate::api::{Role, SchemaRegistrySpec};
+use crate::api::{Role, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::ObjectKey;
 use crate::registry::BaseUrl;
 use crate::registry::settings::GROUP_HEADER;
@@ -69,6 +69,13 @@ impl Address {
     /// The address in a manifest.
     pub fn unprobed(spec: &SchemaRegistrySpec) -> Address {
         Address::of(spec, Reported::default())
+    }
+
+    /// The address with the cluster id that the operator has recorded in status, if it has.
+    pub fn recorded(registry: &SchemaRegistry) -> Address {
+        let name = registry.status.as_ref().and_then(|status| status.identity.clone());
+        let cluster_id = name.filter(|name| !name.contains("://") && registry.spec.identity.is_none());
+        Address::of(&registry.spec, Reported { cluster_id, ..Reported::default() })
     }
 
     /// `status.identity`: the declared identity, else the cluster id, else the URL.

@@ -9,7 +9,8 @@ use futures::{StreamExt, stream};
 use super::manifests::{MemoryStore, store};
 use super::prediction::Prediction;
 use crate::api::{
-    LastApplied, ManagedKind, Management, Reason, Schema, SchemaRegistrySpec, SchemaStatus, SubjectConfig, condition,
+    LastApplied, ManagedKind, Management, Reason, Schema, SchemaConsumer, SchemaConsumerStatus, SchemaRegistrySpec,
+    SchemaStatus, SubjectConfig, condition,
 };
 use crate::reconcile::connection::pool::Connections;
 use crate::reconcile::connection::version_cache::PLANNED_ID;
@@ -17,7 +18,7 @@ use crate::reconcile::index::ownership::Claimant;
 use crate::reconcile::schema::drive::Outcome;
 use crate::reconcile::schema::{self, Plan, SchemaState};
 use crate::reconcile::{
-    Connection, Env, InputError, ObjectKey, ObjectState, RegistryFailure, RunMode, key_of, subject_config,
+    Connection, Env, InputError, ObjectKey, ObjectState, RegistryFailure, RunMode, consumer, key_of, subject_config,
 };
 use crate::registry::credentials::{self, Objects};
 
@@ -34,6 +35,7 @@ pub struct Planned {
     pub configs: Vec<SubjectConfig>,
     /// The Schemas.
     pub schemas: Vec<Schema>,
+    pub(crate) consumers: Vec<SchemaConsumer>,
     pub(crate) predictions: Predictions,
 }
 
@@ -103,10 +105,12 @@ pub(crate) async fn plan_with(
         claim(ManagedKind::Schema, env.schema_claimant(&cached), &env)?;
         store(&objects.schemas, cached);
     }
-    for consumer in consumers {
-        let claimant = env.consumer_claimant(&consumer);
-        env.index().consumers.set(&consumer, claimant);
-        store(&objects.consumers, consumer.into());
+    for consumer in &mut consumers {
+        let SchemaConsumerStatus { fingerprint, references, .. } = consumer.status.take().unwrap_or_default();
+        consumer.status = Some(SchemaConsumerStatus { fingerprint, references, ..SchemaConsumerStatus::default() });
+        let claimant = env.consumer_claimant(consumer);
+        env.index().consumers.set(consumer, claimant);
+        store(&objects.consumers, consumer.clone().into());
     }
     // Levels first: a Schema is evaluated at the level that its SubjectConfig would set.
     let plan_config = |config| async {
@@ -120,7 +124,17 @@ pub(crate) async fn plan_with(
     let mut predictions: Predictions =
         stream::iter(&mut configs).map(plan_config).buffer_unordered(CONCURRENCY).collect().await;
     predictions.extend(plan_schemas(&mut schemas, &objects, &env, progress).await);
-    Ok(Planned { configs, schemas, predictions })
+    // Consumers last: they read the versions that would be registered.
+    let plan_consumer = |consumer| async {
+        let consumer: &mut SchemaConsumer = consumer;
+        let (before, observed) = consumer::drive::drive(consumer, &env, &mut ObjectState::default()).await;
+        consumer.status = consumer::status::status(&observed, &before);
+        progress();
+        ((ManagedKind::SchemaConsumer, key_of(consumer)), Prediction::of_consumer(&observed, consumer.status.as_ref()))
+    };
+    let of_consumers = stream::iter(&mut consumers).map(plan_consumer).buffer_unordered(CONCURRENCY);
+    predictions.extend(of_consumers.collect::<Vec<_>>().await);
+    Ok(Planned { configs, schemas, consumers, predictions })
 }
 
 /// Repeats the Schemas that wait for another one. Adopting a version and following a reference take a pass each, so it

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::{AdviceStatus, Reason, SchemaStatus, SubjectConfigStatus, ViolationStatus};
+use crate::api::{AdviceStatus, Reason, SchemaConsumerStatus, SchemaStatus, SubjectConfigStatus, ViolationStatus};
+use crate::reconcile::consumer::impact::Affected;
 use crate::reconcile::schema::evaluate::Work;
 use crate::reconcile::schema::report::{status, verdicts};
 use crate::reconcile::schema::{self, Plan};
-use crate::reconcile::{Progress, Truth, Verdict, subject_config};
+use crate::reconcile::{Progress, Truth, Verdict, consumer, subject_config};
 
 /// What the operator would do with a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +43,8 @@ pub struct Prediction {
     pub compared: Option<Arc<Work>>,
     /// The two fingerprints that an override would need, and the end of the Compatible message that offers them.
     pub offer: Option<((String, String), String)>,
+    /// The consumers that a pending change affects.
+    pub consumers: Vec<Affected>,
 }
 
 impl Prediction {
@@ -55,7 +58,8 @@ impl Prediction {
             | Reason::RegistryUnauthorized
             | Reason::RegistryError
             | Reason::AwaitingReadback
-            | Reason::WaitingForConfig => Expected::Unknown,
+            | Reason::WaitingForConfig
+            | Reason::WaitingForConsumers => Expected::Unknown,
             _ => Expected::Blocked,
         };
         Prediction {
@@ -68,6 +72,7 @@ impl Prediction {
             is_unverified: false,
             compared: None,
             offer: None,
+            consumers: Vec::new(),
         }
     }
 
@@ -88,6 +93,13 @@ impl Prediction {
             caveat: observed.settings.caveat.filter(|_| is_planned),
             is_unverified: is_planned && observed.is_unverified(),
             compared: outcome.compared.clone(),
+            consumers: observed
+                .consumers
+                .verdicts
+                .iter()
+                .filter(|_| !matches!(outcome.plan, Plan::InSync(_)))
+                .flat_map(|it| it.affected.clone())
+                .collect(),
             offer: observed
                 .override_pair()
                 .filter(|_| observed.is_pending() && !observed.is_overridden())
@@ -100,6 +112,17 @@ impl Prediction {
         status.map_or_else(Prediction::unread, |status| {
             Prediction::of(subject_config::status::verdict(outcome), status.plan.clone())
         })
+    }
+
+    /// `status` is the one that the observation leads to.
+    pub fn of_consumer(observed: &consumer::observed::Observed, status: Option<&SchemaConsumerStatus>) -> Prediction {
+        let Some((verdict, status)) = consumer::status::verdict(observed, &Default::default()).zip(status) else {
+            return Prediction::unread();
+        };
+        let base = Prediction::of(verdict, None);
+        // A consumer causes no write, not even for a subject that is missing.
+        let expected = if base.expected == Expected::Update { Expected::Blocked } else { base.expected };
+        Prediction { expected, advice: Some(status.advice.clone()), ..base }
     }
 
     /// The message of the Compatible condition, which offers the override block.

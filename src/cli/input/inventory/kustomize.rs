@@ -1,4 +1,4 @@
-//! Gives a Schema with `schemaFrom` the text of the plain file in a kustomization's `configMapGenerator`.
+//! Gives a Schema or a consumer with `schemaFrom` the text of the plain file in a kustomization's `configMapGenerator`.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -45,7 +45,7 @@ pub fn attach_files<'a>(
     let config_maps: HashSet<_> =
         resources.iter().filter(|it| it.kind == "ConfigMap").map(|it| it.key.clone()).collect();
     let wanted = |resource: &Resource| {
-        let spec = &resource.schema().filter(|it| it.spec.schema.is_empty())?.spec;
+        let spec = &resource.body().filter(|it| it.spec.schema.is_empty())?.spec;
         let key = &spec.schema_from.as_ref()?.config_map_key_ref;
         (!config_maps.contains(&resource.key.sibling(&key.name))).then(|| (key.name.clone(), key.key.clone()))
     };

@@ -1,0 +1,125 @@
+//! Reads resources from the API server of the current kubeconfig context. It only lists and gets.
+
+use std::time::Duration;
+
+use kube::api::{DynamicObject, ListParams};
+use kube::core::{ApiResource, GroupVersionKind};
+use kube::{Api, Client, Config};
+use serde_json::{Value, json};
+
+use crate::api::GROUP;
+use crate::cli::error::CliError;
+use crate::cli::proxy::api_server_proxy;
+use crate::reconcile::ObjectKey;
+
+const TIMEOUT: Duration = Duration::from_secs(30);
+const PAGE: u32 = 200;
+
+/// A kind with its plural.
+pub type Kind = (&'static str, &'static str);
+
+pub struct Server {
+    client: Client,
+    pub url: String,
+    /// The namespace of the kubeconfig context.
+    pub namespace: String,
+}
+
+impl Server {
+    pub async fn connect() -> Result<Server, CliError> {
+        let mut config = Config::infer().await.map_err(|_| {
+            CliError::Cluster(
+                "found no kubeconfig with a current context; set KUBECONFIG, or run kubectl config use-context".into(),
+            )
+        })?;
+        config.proxy_url = api_server_proxy(&config.cluster_url);
+        let (url, namespace) = (
+            config.cluster_url.authority().map(|it| it.as_str().rsplit('@').next().unwrap_or_default().to_owned()),
+            config.default_namespace.clone(),
+        );
+        let client = Client::try_from(config)
+            .map_err(|error| CliError::Cluster(format!("cannot use the current kubeconfig context: {error}")))?;
+        Ok(Server { client, url: url.unwrap_or_default(), namespace })
+    }
+
+    /// All objects of a kind, in all namespaces. None if the kind is not installed.
+    pub async fn list(&self, kind: Kind) -> Result<Option<Vec<Value>>, CliError> {
+        let api = Api::<DynamicObject>::all_with(self.client.clone(), &resource(kind));
+        let (mut all, mut params) = (Vec::new(), ListParams::default().limit(PAGE));
+        loop {
+            let page = match tokio::time::timeout(TIMEOUT, api.list(&params)).await.map_err(|_| self.timed_out())? {
+                Ok(page) => page,
+                Err(kube::Error::Api(status)) if status.code == 404 => return Ok(None),
+                Err(error) => return Err(self.failed(&format!("list {} in all namespaces", qualified(kind)), &error)),
+            };
+            all.extend(page.items.into_iter().map(|it| to_value(it, kind)));
+            params.continue_token = page.metadata.continue_.filter(|it| !it.is_empty());
+            if params.continue_token.is_none() {
+                return Ok(Some(all));
+            }
+        }
+    }
+
+    pub async fn config_map(&self, key: &ObjectKey) -> Result<Option<Value>, CliError> {
+        const KIND: Kind = ("ConfigMap", "configmaps");
+        let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &resource(KIND));
+        let found = tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())?;
+        let action = || format!("get configmap {:?}, which holds the text of a schema", key.qualified());
+        Ok(found.map_err(|error| self.failed(&action(), &error))?.map(|it| to_value(it, KIND)))
+    }
+
+    fn timed_out(&self) -> CliError {
+        CliError::Cluster(format!(
+            "the API server at {} did not respond within {} s; check the current kubeconfig context",
+            self.url,
+            TIMEOUT.as_secs()
+        ))
+    }
+
+    fn failed(&self, action: &str, error: &kube::Error) -> CliError {
+        CliError::Cluster(match error {
+            kube::Error::Api(status) if status.code == 403 => {
+                format!(
+                    "this account may not {action}, so consumers could be missed; grant it that right (docs/consumers.md has a ClusterRole)"
+                )
+            }
+            kube::Error::Api(status) if status.code == 401 => format!(
+                "the API server at {} rejected the credentials of the current kubeconfig context; log in again",
+                self.url
+            ),
+            kube::Error::Api(status) => {
+                format!("cannot {action}: the API server answered {} ({})", status.code, status.message)
+            }
+            error => {
+                format!("cannot reach the API server at {} ({error}); check the current kubeconfig context", self.url)
+            }
+        })
+    }
+}
+
+fn is_built_in((kind, _): Kind) -> bool {
+    matches!(kind, "ConfigMap" | "Namespace")
+}
+
+fn resource(kind: Kind) -> ApiResource {
+    let (group, version) = if is_built_in(kind) { ("", "v1") } else { (GROUP, "v1alpha1") };
+    ApiResource::from_gvk_with_plural(&GroupVersionKind::gvk(group, version, kind.0), kind.1)
+}
+
+fn qualified(kind: Kind) -> String {
+    if is_built_in(kind) { kind.1.to_owned() } else { format!("{}.{GROUP}", kind.1) }
+}
+
+/// Keeps the metadata that decides anything. The items of a list may lack their kind.
+fn to_value(DynamicObject { metadata, mut data, .. }: DynamicObject, kind: Kind) -> Value {
+    data["apiVersion"] = resource(kind).api_version.into();
+    data["kind"] = kind.0.into();
+    data["metadata"] = json!({
+        "name": metadata.name,
+        "namespace": metadata.namespace,
+        "labels": metadata.labels,
+        "generation": metadata.generation,
+        "deletionTimestamp": metadata.deletion_timestamp,
+    });
+    data
+}

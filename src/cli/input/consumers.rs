@@ -1,0 +1,202 @@
+//! Relates the consumers of a catalog to its Schemas, as the operator would. No IO.
+//!
+//! Manifests may leave a question open, such as the labels of a namespace. A consumer then counts and may block, so that
+//! a check does not pass on a guess.
+
+use std::rc::Rc;
+
+use super::catalog::{Catalog, Snapshot};
+use super::resource::{Object, Resource, Role};
+use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaRegistry};
+use crate::reconcile::connection::registry_id::{Address, RegistryId};
+use crate::reconcile::consumer::fault::Fault;
+use crate::reconcile::consumer::impact::Consumer;
+use crate::reconcile::consumer::source::Source;
+use crate::reconcile::index::access::{Labels, allows_blocking};
+use crate::reconcile::{InputError, ObjectKey, context_of, has_reason};
+use crate::schema::{CanonicalForm, Reading};
+
+/// Why manifests do not give a consumer's schema.
+pub enum NoReader {
+    /// The operator has none either.
+    Invalid(Fault),
+    /// The operator may have it. Says what is missing, and where to get it.
+    Elsewhere(String),
+}
+
+impl Catalog {
+    /// Like [`Catalog::share_registry`], by the operator's rules for ownership, which know cluster ids.
+    pub fn reach_same_registry(&self, one: &Resource, other: &Resource) -> Option<bool> {
+        Some(one.registry() == other.registry() || self.registry_id(one)?.is_same(&self.registry_id(other)?))
+    }
+
+    fn registry_id(&self, user: &Resource) -> Option<RegistryId> {
+        let (registry, is_shared) = (self.registry(user)?, user.registry()?.is_cluster_scoped());
+        let shared =
+            self.cluster_registries().filter(|_| !is_shared).map(|(key, it)| (key.clone(), Address::recorded(it)));
+        Some(RegistryId::new(Address::recorded(registry), registry.spec.role, shared))
+    }
+
+    /// The labels of a namespace, if it is in the catalog.
+    pub fn labels(&self, namespace: &str) -> Option<Labels> {
+        let found =
+            self.named("Namespace", ObjectKey { namespace: String::new(), name: namespace.to_owned() }).next()?;
+        let labels: Labels =
+            serde_json::from_value(found.document.value["metadata"]["labels"].clone()).unwrap_or_default();
+        Some(labels.into_iter().chain(name_label(namespace)).collect())
+    }
+
+    /// The consumers of a Schema's subject.
+    pub fn consumers_of<'a>(
+        &'a self,
+        producer: &'a Resource,
+        subject: &'a str,
+    ) -> impl Iterator<Item = &'a Rc<Resource>> {
+        self.of_subject("SchemaConsumer", subject).filter(move |it| self.is_consumer_of(it, producer, subject))
+    }
+
+    /// Whether a consumer reads the subject in this Schema's registry.
+    pub fn is_consumer_of(&self, consumer: &Resource, producer: &Resource, subject: &str) -> bool {
+        let is_known = |it: &Rc<Resource>| {
+            self.reach_same_registry(consumer, it) == Some(true) && self.reach_same_registry(producer, it) != Some(true)
+        };
+        // A plain file outside a project names no registry.
+        let is_same = self.reach_same_registry(consumer, producer).filter(|_| !producer.is_loose());
+        is_active(consumer)
+            && is_same.unwrap_or_else(|| producer.is_loose() || !self.of_subject("Schema", subject).any(is_known))
+    }
+
+    /// A consumer as its producer sees it.
+    pub fn seen_by(&self, resource: &Resource, producer: Option<&Resource>, subject: &str) -> Option<Consumer> {
+        let spec = &resource.consumer()?.spec;
+        let may_block = producer.is_none_or(|it| self.may_block(&resource.key.namespace, it, subject));
+        let enforcement = if may_block { spec.enforcement } else { Enforcement::Warn };
+        Some(Consumer { key: resource.key.clone(), contact: spec.contact.clone(), enforcement })
+    }
+
+    fn may_block(&self, namespace: &str, producer: &Resource, subject: &str) -> bool {
+        let is_placed = !producer.document.text("/metadata/namespace").is_empty() && !producer.is_loose();
+        let Some((own, id)) = self.registry(producer).zip(self.registry_id(producer)) else { return true };
+        let labels = self.labels(namespace);
+        let grants = |registry: &SchemaRegistry| {
+            let rules = registry.spec.access.iter().flatten().cloned();
+            let rules: Vec<_> = rules.map(|it| if labels.is_some() { it } else { by_name_only(it) }).collect();
+            let labels = labels.clone().unwrap_or_else(|| name_label(namespace).into());
+            allows_blocking(&rules, context_of(&registry.spec), &labels, subject)
+        };
+        let is_same =
+            |it: &SchemaRegistry| RegistryId::new(Address::recorded(it), it.spec.role, std::iter::empty()).is_same(&id);
+        !is_placed
+            || namespace == producer.key.namespace
+            || grants(own)
+            || self.cluster_registries().any(|(_, it)| is_same(it) && grants(it))
+    }
+
+    fn cluster_registries(&self) -> impl Iterator<Item = (&ObjectKey, &SchemaRegistry)> {
+        self.of_kind("ClusterSchemaRegistry").filter_map(|it| match &it.object {
+            Object::Registry(registry) => Some((&it.key, &**registry)),
+            _ => None,
+        })
+    }
+
+    /// The schema that a consumer reads with. `earlier` is the catalog before the change, and `latest` the subject's
+    /// latest version.
+    pub fn reader(
+        &self,
+        resource: &Rc<Resource>,
+        earlier: Option<&Catalog>,
+        latest: Option<&Snapshot>,
+    ) -> Result<Source, NoReader> {
+        let invalid = || NoReader::Invalid(Fault::InvalidText("it does not match its CRD".to_owned()));
+        let spec = &resource.consumer().ok_or_else(invalid)?.spec;
+        let newest = latest.and_then(|it| it.resource.schema()?.status.as_ref()?.latest_version);
+        for (field, version) in [("version", spec.version), ("oldestVersion", spec.oldest_version)] {
+            if let Some((version, newest)) = version.zip(newest).filter(|it| i64::from(it.0) > it.1) {
+                return Err(NoReader::Invalid(Fault::VersionMissing {
+                    field,
+                    version,
+                    live: format!("versions up to {newest}"),
+                }));
+            }
+        }
+        if let Some(version) = spec.version {
+            let same = latest.filter(|it| registered_version(it) == Some(version.into()));
+            let source = same.map(|it| Source::stored(&it.stored, it.references.clone()));
+            return source.ok_or_else(|| {
+                NoReader::Elsewhere(format!("only the registry has its version {version}; add --registry"))
+            });
+        }
+        // A reference keeps its version for as long as the consumer's text is the same.
+        let kept =
+            earlier.filter(|_| spec.references.iter().all(|it| it.follow == Follow::OnOwnChange)).and_then(|earlier| {
+                let old = earlier.named("SchemaConsumer", resource.key.clone()).next()?;
+                self.has_same_reader(resource, (earlier, old)).then_some((earlier, old))
+            });
+        let (catalog, resource) = kept.unwrap_or((self, resource));
+        let snapshot =
+            catalog.snapshot(resource, resource.body().ok_or_else(invalid)?).map_err(|error| match error {
+                InputError::ConfigMapNotFound(name) | InputError::SchemaNotFound { schema: name, .. }
+                    if resource.source.role != Role::Cluster =>
+                {
+                    NoReader::Elsewhere(format!("it needs {name:?}, which is not in the input; add that, or --cluster"))
+                }
+                error => NoReader::Invalid(error.into()),
+            })?;
+        match catalog.external_reference(&snapshot).or_else(|| kept.and_then(|_| catalog.outdated_reference(resource)))
+        {
+            Some(name) => Err(NoReader::Elsewhere(format!(
+                "only the registry has the text of its reference {name:?}; add --registry"
+            ))),
+            None => Ok(Source { reading: Reading::New, ..Source::stored(&snapshot.stored, snapshot.references) }),
+        }
+    }
+
+    /// Whether two revisions of a consumer declare the same text and references.
+    pub fn has_same_reader(&self, new: &Resource, (earlier, old): (&Catalog, &Resource)) -> bool {
+        let form = |catalog: &Catalog, it: &Resource| {
+            let body = it.body()?;
+            let text = catalog.text(it, body).ok()?;
+            let text = CanonicalForm::read(body.spec.schema_type, &text).map_err(|_| text.clone());
+            Some((text, body.spec.references.clone()))
+        };
+        form(self, new) == form(earlier, old)
+    }
+
+    /// A reference that status pins to an older version than the one in this catalog.
+    fn outdated_reference(&self, consumer: &Resource) -> Option<String> {
+        let applied = |it: &Rc<Resource>| Some(it.schema()?.status.as_ref()?.last_applied.as_ref()?.version);
+        let mut used = consumer.consumer()?.status.as_ref()?.references.iter();
+        used.find(|it| self.of_subject("Schema", &it.subject).filter_map(applied).any(|version| version != it.version))
+            .map(|it| it.name.clone())
+    }
+}
+
+/// False for a consumer of the cluster that is being deleted, or that its registry does not admit.
+fn is_active(resource: &Resource) -> bool {
+    let Some(consumer) = resource.consumer().filter(|_| resource.source.role == Role::Cluster) else { return true };
+    let conditions = consumer.status.as_ref().map_or(&[][..], |it| &it.conditions);
+    consumer.metadata.deletion_timestamp.is_none()
+        && ![Reason::RegistryNotFound, Reason::AccessDenied].into_iter().any(|it| has_reason(conditions, it))
+}
+
+/// The version that a Schema's status records for this text.
+fn registered_version(snapshot: &Snapshot) -> Option<i64> {
+    let status = snapshot.resource.schema()?.status.as_ref()?;
+    let applied = status.last_applied.as_ref()?;
+    let form = CanonicalForm::read(snapshot.stored.schema_type, &snapshot.stored.text).ok()?;
+    let is_from_cluster = super::cluster::is_from_cluster(&snapshot.resource) && status.candidate.is_none();
+    (is_from_cluster || form.has_fingerprint(&applied.fingerprint)).then_some(applied.version)
+}
+
+const NAME_LABEL: &str = "kubernetes.io/metadata.name";
+
+fn name_label(namespace: &str) -> [(String, String); 1] {
+    [(NAME_LABEL.to_owned(), namespace.to_owned())]
+}
+
+/// Drops the requirements on labels that are not known.
+fn by_name_only(mut rule: AccessRule) -> AccessRule {
+    rule.namespace_selector.match_labels.iter_mut().for_each(|all| all.retain(|key, _| key == NAME_LABEL));
+    rule.namespace_selector.match_expressions.iter_mut().for_each(|all| all.retain(|it| it.key == NAME_LABEL));
+    rule
+}

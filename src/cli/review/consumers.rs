@@ -1,0 +1,97 @@
+//! Judges a Schema's change against the consumers of its subject, and reports each affected one. No IO.
+
+use super::details::{Details, in_text};
+use super::revision::Placed;
+use crate::api::{Enforcement, Reason};
+use crate::cli::codes;
+use crate::cli::input::catalog::Snapshot;
+use crate::cli::input::consumers::NoReader;
+use crate::cli::report::model::Action;
+use crate::reconcile::consumer::impact::{self, Affected, CONSUMER_NOT_CHECKED, Change, Consumer};
+use crate::reconcile::consumer::source::Source;
+use crate::reconcile::schema::report::advice::acknowledges;
+use crate::schema::Reading;
+
+/// The limit on the findings about consumers of one Schema.
+const MAX_LISTED: usize = 50;
+
+/// The verdicts that manifests allow.
+#[derive(Default)]
+pub struct Verdicts {
+    pub affected: Vec<Affected>,
+    /// The consumers whose schema only the operator knows, with the reason.
+    unknown: Vec<(Consumer, String)>,
+    /// Whether the change could break those.
+    is_risky: bool,
+}
+
+/// `predecessor` is the Schema in the base.
+pub fn judge(placed: &Placed, predecessor: Option<&Placed>, (old, new): (&Snapshot, &Snapshot)) -> Verdicts {
+    let (Placed { catalog, resource, subject, .. }, mut verdicts) = (placed, Verdicts::default());
+    let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
+    if all.is_empty() {
+        return verdicts;
+    }
+    let latest = Source::stored(&old.stored, old.references.clone());
+    let candidate = Source { reading: Reading::New, ..Source::stored(&new.stored, new.references.clone()) };
+    let (change, external) = (Change::new(&latest, &candidate), catalog.external_reference(new));
+    for declared in all {
+        let Some(consumer) = catalog.seen_by(declared, Some(resource), subject) else { continue };
+        match (catalog.reader(declared, predecessor.map(|it| &*it.catalog), Some(old)), &external) {
+            (Err(NoReader::Invalid(fault)), _) => verdicts.affected.extend(change.judge(consumer, Err(fault.reason()))),
+            (Err(NoReader::Elsewhere(why)), _) => verdicts.unknown.push((consumer, why)),
+            (Ok(_), Some(name)) => verdicts
+                .unknown
+                .push((consumer, format!("only the registry has the text of reference {name:?}; add --registry"))),
+            (Ok(reader), None) => verdicts.affected.extend(change.judge(consumer, Ok(&reader))),
+        }
+    }
+    impact::sort(&mut verdicts.affected);
+    verdicts.unknown.sort_by_key(|(it, _)| it.enforcement != Enforcement::Block);
+    verdicts.is_risky = !verdicts.unknown.is_empty() && (external.is_some() || change.is_risky());
+    verdicts
+}
+
+impl Details<'_> {
+    /// Adds a finding for each affected consumer. Returns whether one of them holds the change.
+    pub fn add_consumers(&mut self, all: &[Affected], is_overridden: bool) -> bool {
+        let location = || in_text(self.catalog, self.resource, None);
+        let known = self.resource.schema().map_or(&[][..], |it| &it.spec.acknowledge);
+        let blocking = all.iter().filter(|it| it.blocks()).count();
+        let is_held = blocking > 0 && !is_overridden;
+        if blocking > 0 && self.entry.action != Action::Rejected {
+            let whom =
+                if blocking == 1 { "a blocking consumer".to_owned() } else { format!("{blocking} blocking consumers") };
+            let permitted = if is_overridden { ", which spec.override permits" } else { "" };
+            self.entry.summary += &format!("; it breaks {whom}{permitted}");
+        }
+        for one in all.iter().take(MAX_LISTED) {
+            let advice = one.advice(false);
+            if one.blocks() && is_held {
+                self.entry.reject(Reason::BreaksConsumers, advice.message, location());
+            } else if !known.iter().any(|it| acknowledges(it, &advice)) {
+                self.entry.warn(&advice.code, advice.message, location());
+            }
+        }
+        if all.len() > MAX_LISTED {
+            self.entry.summary += &format!(" (the first {MAX_LISTED} of {} consumers)", all.len());
+        }
+        self.entry.is_incompatible |= is_held;
+        self.entry.broken_consumers = all.iter().filter(|it| it.is_broken()).map(Affected::status).collect();
+        is_held
+    }
+
+    /// A change must not pass if it could break a blocking consumer that was not checked.
+    pub fn add_unknown_consumers(&mut self, verdicts: &Verdicts, is_overridden: bool) {
+        for (consumer, why) in verdicts.unknown.iter().take(MAX_LISTED) {
+            let (message, action) = (format!("{} was not checked: {why}", consumer.name()), self.entry.action);
+            let location = in_text(self.catalog, self.resource, None);
+            if verdicts.is_risky && consumer.enforcement == Enforcement::Block && !is_overridden {
+                self.entry.reject(codes::NOT_CHECKED, message, location);
+                self.entry.action = if action == Action::Rejected { action } else { Action::Unknown };
+            } else {
+                self.entry.warn(CONSUMER_NOT_CHECKED, message, location);
+            }
+        }
+    }
+}

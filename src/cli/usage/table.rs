@@ -1,0 +1,181 @@
+//! The fields of a subject against its consumers, as data and as text. Its JSON form is stable: keys may be added.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+
+use crate::api::{Enforcement, SchemaType};
+use crate::cli::output::bounded;
+use crate::compat::consumer::{Effect, Field, Parsed, Unreadable, fields, fields_read, problems};
+use crate::reconcile::consumer::impact::Consumer;
+use crate::reconcile::consumer::readability::parse_reader;
+use crate::reconcile::consumer::source::Source;
+use crate::reconcile::one_line;
+
+/// With more consumers, the terminal shows only their number for each field.
+const MAX_COLUMNS: usize = 24;
+/// A longer path or type does not widen its column.
+const MAX_WIDTH: usize = 48;
+
+/// A consumer with its schema, or the reason why that is not known.
+pub struct Column {
+    pub consumer: Consumer,
+    pub reader: Result<Source, String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Table {
+    subject: String,
+    schema_type: SchemaType,
+    /// The version or the file that the fields come from.
+    source: String,
+    consumers: Vec<ConsumerEntry>,
+    fields: Vec<FieldEntry>,
+    /// Whether every consumer was checked. Otherwise no field can be called unread.
+    pub complete: bool,
+    /// Whether the schema has more fields than are listed.
+    truncated: bool,
+    notes: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct ConsumerEntry {
+    /// `namespace/name`.
+    consumer: String,
+    contact: Option<String>,
+    enforcement: Enforcement,
+    /// Whether its fields are known.
+    checked: bool,
+    /// Why it was not checked, or why it cannot read the schema.
+    problem: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct FieldEntry {
+    path: String,
+    #[serde(rename = "type")]
+    type_name: String,
+    read_by: Vec<String>,
+    /// None if no checked consumer reads it, but another one may.
+    unread: Option<bool>,
+}
+
+impl Table {
+    pub fn new(
+        subject: &str,
+        (writer, source): (&Source, String),
+        columns: &[Column],
+        mut notes: Vec<String>,
+    ) -> Result<Table, Unreadable> {
+        let parsed = writer.parse()?;
+        let (consumers, read): (Vec<_>, Vec<_>) = columns.iter().map(|it| check(it, (writer, &parsed))).unzip();
+        let (complete, all) = (consumers.iter().all(|it| it.checked), fields(&parsed));
+        let entry = |field: Field| {
+            let readers = consumers.iter().zip(&read).filter(|(_, paths)| paths.contains(&field.path));
+            let read_by: Vec<_> = readers.map(|(it, _)| it.consumer.clone()).collect();
+            let unread = (complete || !read_by.is_empty()).then_some(read_by.is_empty());
+            FieldEntry { path: field.path, type_name: field.type_name, read_by, unread }
+        };
+        notes.extend(
+            all.is_truncated.then(|| format!("the schema has more fields than the {} that are listed", all.all.len())),
+        );
+        notes.push("an application without a SchemaConsumer may read any field".to_owned());
+        let (truncated, fields) = (all.is_truncated, all.all.into_iter().map(entry).collect());
+        Ok(Table {
+            subject: subject.to_owned(),
+            schema_type: writer.schema_type,
+            source,
+            consumers,
+            fields,
+            complete,
+            truncated,
+            notes,
+        })
+    }
+
+    pub fn text(&self) -> String {
+        let shown = if self.consumers.len() <= MAX_COLUMNS { &self.consumers[..] } else { &[] };
+        let header = ["FIELD", "TYPE"].map(str::to_owned).into_iter().chain((1..=shown.len()).map(|it| it.to_string()));
+        let mut rows = vec![header.chain(["READERS".to_owned()]).collect::<Vec<_>>()];
+        for field in &self.fields {
+            let mark = |it: &ConsumerEntry| match (it.checked, field.read_by.contains(&it.consumer)) {
+                (false, _) => "?",
+                (true, true) => "x",
+                (true, false) => ".",
+            };
+            let readers = match field.unread {
+                Some(true) => "unread".to_owned(),
+                Some(false) => field.read_by.len().to_string(),
+                None => "unknown".to_owned(),
+            };
+            let cells = [bounded(&field.path), bounded(&field.type_name)].into_iter();
+            rows.push(cells.chain(shown.iter().map(|it| mark(it).to_owned())).chain([readers]).collect());
+        }
+        let legend = self.consumers.iter().zip(1..).map(|(it, number): (_, usize)| {
+            let (contact, problem) =
+                (it.contact.as_deref().unwrap_or_default(), it.problem.as_deref().unwrap_or_default());
+            vec![
+                number.to_string(),
+                bounded(&it.consumer),
+                format!("{:?}", it.enforcement),
+                bounded(contact),
+                bounded(problem),
+            ]
+        });
+        let unread = self.fields.iter().filter(|it| it.unread == Some(true)).count();
+        let total = match self.complete {
+            true => format!(
+                "Fields: {}, of which no declared consumer reads {unread}. Consumers: {}.",
+                self.fields.len(),
+                self.consumers.len()
+            ),
+            false => format!(
+                "Fields: {}. Consumers: {}, of which some were not checked.",
+                self.fields.len(),
+                self.consumers.len()
+            ),
+        };
+        let title = bounded(&format!("Subject {:?} ({}), from {}", self.subject, self.schema_type, self.source));
+        let notes = self.notes.iter().map(|it| format!("note: {}\n", bounded(it))).collect::<String>();
+        let parts = [title + "\n", aligned(&rows), aligned(&legend.collect::<Vec<_>>()), notes + &total + "\n"];
+        parts.into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// A consumer's entry, and the paths that it reads.
+fn check(
+    Column { consumer, reader }: &Column,
+    (source, writer): (&Source, &Parsed),
+) -> (ConsumerEntry, BTreeSet<String>) {
+    let parsed = reader
+        .as_ref()
+        .map_err(Clone::clone)
+        .and_then(|it| parse_reader(it, Some(source)).map_err(|fault| fault.to_string()));
+    let problem = match &parsed {
+        Ok(reader) => {
+            let worst = problems(reader, writer).into_iter().find(|it| it.effect != Effect::Unknown);
+            worst.map(|it| it.describe("this schema", false))
+        }
+        Err(why) => Some(format!("not checked: {why}")),
+    };
+    let entry = ConsumerEntry {
+        consumer: consumer.key.qualified(),
+        contact: consumer.contact.clone(),
+        enforcement: consumer.enforcement,
+        checked: parsed.is_ok(),
+        problem: problem.map(|it| one_line(&it, 500)),
+    };
+    (entry, parsed.map(|reader| fields_read(&reader, writer)).unwrap_or_default())
+}
+
+fn aligned(rows: &[Vec<String>]) -> String {
+    let width = |at: usize| {
+        rows.iter().filter_map(|row| row.get(at)).map(|it| it.chars().count()).filter(|it| *it <= MAX_WIDTH).max()
+    };
+    let widths: Vec<_> = (0..rows.first().map_or(0, Vec::len)).map(|at| width(at).unwrap_or_default()).collect();
+    let line =
+        |row: &Vec<String>| row.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}  ")).collect::<String>();
+    rows.iter().map(|row| format!("{}\n", line(row).trim_end())).collect()
+}
