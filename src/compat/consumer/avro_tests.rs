@@ -9,8 +9,8 @@ use crate::api::SchemaType;
 
 /// Parses the fields of record `R`.
 ///
-/// A field is `name:type`, with `=default` and `~alias`. A type is a primitive, a name, `a|b`, `[a]`, `Name(A B)` for an
-/// enum, `Name{fields}`, or one of the logical types below.
+/// A field is `name~alias:type=default`. A type is a primitive, a name, `a|b`, `[a]`, `Name{fields}`, one of the
+/// logical types below, or `Name(*A B)` for an enum with the default `A`.
 fn avro(fields: &str) -> Parsed {
     parsed(
         SchemaType::Avro,

@@ -6,20 +6,27 @@ use serde_json::{Map, Value, json};
 use super::notation::parsed;
 use super::{Effect, Parsed, breaks, fields, fields_read, problems};
 use crate::api::SchemaType::{self, Avro, Json, Protobuf};
+use crate::schema::{Reading, Reference};
 
 /// A schema whose type `at` has the fields `members(at)`: a name, and the index of a type or none for an integer.
 /// In Avro, a type can use only itself and later ones.
 fn schema(format: SchemaType, types: usize, members: impl Fn(usize) -> Vec<(String, Option<usize>)>) -> Parsed {
     let text = match format {
         Avro => {
-            let field = |(name, to): (String, Option<usize>)| json!({"name": name, "type": ["null", to.map_or("int".to_owned(), |to| format!("T{to}"))], "default": null});
-            let record = |at| json!({"type": "record", "name": format!("T{at}"), "fields": Value::from_iter(members(at).into_iter().map(field))});
+            let field = |(name, to): (String, Option<usize>)| {
+                let kind = to.map_or("int".to_owned(), |to| format!("T{to}"));
+                json!({"name": name, "type": ["null", kind], "default": null})
+            };
+            let record = |at| {
+                let fields = Value::from_iter(members(at).into_iter().map(field));
+                json!({"type": "record", "name": format!("T{at}"), "fields": fields})
+            };
             // References define the types without nesting them.
             let texts: Vec<(String, String)> =
                 (0..types).rev().map(|at| (format!("T{at}"), record(at).to_string())).collect();
-            let references: Vec<_> = texts.iter().map(|(name, text)| crate::schema::Reference { name, text }).collect();
+            let references: Vec<_> = texts.iter().map(|(name, text)| Reference { name, text }).collect();
             let (root, references) = references.split_last().unwrap();
-            return super::parse(Avro, root.text, references, crate::schema::Reading::Stored).unwrap();
+            return super::parse(Avro, root.text, references, Reading::Stored).unwrap();
         }
         Protobuf => {
             let field = |(number, (name, to)): (usize, (String, Option<usize>))| {
@@ -91,9 +98,14 @@ fn too_many_pairs_of_types_are_unknown() {
     assert_eq!(Vec::from_iter(found.iter().map(|it| it.effect)), [Effect::Unknown]);
 }
 
+fn minimums(count: usize) -> Value {
+    (0..count).map(|at| json!({"minimum": at})).collect()
+}
+
 #[rstest]
-#[case::many_branches(json!({"oneOf": Value::from_iter((0..3_000).map(|at| json!({"required": [format!("p{at}")]})))}))]
-#[case::multiplied_branches(json!({"allOf": vec![json!({"anyOf": Value::from_iter((0..30).map(|at| json!({"minimum": at})))}); 8]}))]
+#[case::many_branches(json!({"oneOf": minimums(3_000)}))]
+#[case::many_types_in_each_branch(json!({"oneOf": minimums(1_000)}))]
+#[case::multiplied_branches(json!({"allOf": vec![json!({"anyOf": minimums(30)}); 8]}))]
 fn too_many_cases_are_unknown(#[case] writer: Value) {
     let found = problems(&parsed(Json, r#"{"maximum": 5}"#), &parsed(Json, &writer.to_string()));
     assert_eq!(Vec::from_iter(found.iter().map(|it| it.effect)), [Effect::Unknown]);

@@ -97,7 +97,8 @@ fn as_stored(schema: &Avro) -> Avro {
     fn strip(kind: &mut Type) {
         match kind {
             Type::Logical(at) => {
-                *kind = Type::Primitive(PRIMITIVES.iter().position(|it| *it == LOGICAL[*at].0).unwrap())
+                *kind =
+                    Type::Primitive(PRIMITIVES.iter().position(|it| *it == LOGICAL[*at].0).expect("it is a primitive"))
             }
             Type::Array(part) | Type::Map(part) => strip(part),
             Type::Union(branches) => branches.iter_mut().for_each(strip),

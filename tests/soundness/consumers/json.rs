@@ -178,7 +178,8 @@ fn visit(
 ) {
     let [read, written] = [0, 1].map(|side| match nodes[side]["$ref"].as_str() {
         Some(target) => {
-            &schemas[side].definitions[target.trim_start_matches("#/definitions/D").parse::<usize>().unwrap()]
+            &schemas[side].definitions
+                [target.trim_start_matches("#/definitions/D").parse::<usize>().expect("it is an index")]
         }
         None => nodes[side],
     });

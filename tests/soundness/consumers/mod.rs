@@ -98,13 +98,15 @@ impl Counts {
 /// A consumer that declares the producer's own schema is ready, whatever constructs that schema uses.
 #[test]
 fn recorded_schemas_read_their_own_data() {
-    let counts = Counts::default();
+    let (counts, mut failures) = (Counts::default(), Vec::new());
     for (name, format) in [("AVRO", SchemaType::Avro), ("JSON", SchemaType::Json), ("PROTOBUF", SchemaType::Protobuf)] {
         for (id, texts, _) in verdict::judged_pairs(name) {
             let Ok(schema) = consumer::parse(format, &texts.text, &texts.referred(), Reading::Stored) else { continue };
-            assert_eq!(consumer::problems(&schema, &schema), [], "{id}");
+            let problems = consumer::problems(&schema, &schema);
+            failures.extend(problems.first().map(|problem| format!("{id}: {problem:?}\n{}", texts.text)));
             counts.add(name, 1).unwrap();
         }
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     counts.report("schemas that read their own data", &[("AVRO", 100), ("JSON", 100), ("PROTOBUF", 100)]);
 }

@@ -5,7 +5,7 @@ mod roots;
 mod rules;
 mod slots;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::cause::{Cause, Need};
 use super::graph::{Graph, NodeId, Part, ROOT, Source, Step};
@@ -68,10 +68,11 @@ impl<'s> Builder<'s> {
         }
         let (read, written) = (reader.slots(), writer.slots());
         self.graph.charge(written.iter().map(|slot| BYTES_PER_MEMBER + slot.name.len()).sum());
-        // The first of duplicates wins.
+        // Registries accept duplicate numbers. The first wins on both sides.
         let by_number: HashMap<i32, &Slot<'s>> = written.iter().rev().map(|slot| (slot.number, slot)).collect();
         let mut message = rules::MessageRules::new(&read, &written, writer.is_proto3);
-        for slot in &read {
+        let mut numbers = HashSet::new();
+        for slot in read.iter().filter(|slot| numbers.insert(slot.number)) {
             let written = by_number.get(&slot.number);
             let to = match written {
                 Some(written) => {

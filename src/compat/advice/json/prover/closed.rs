@@ -78,9 +78,14 @@ impl<'v> ClosedProver<'_, '_, 'v> {
 
     /// Splits a shape by its first union, or else by type. None if it is one case.
     pub(crate) fn cases(&mut self, shape: &Shape<'v>) -> Option<Vec<Shape<'v>>> {
-        // Each case of a oneOf lists the other branches.
+        // Each case copies the shape, and that of a oneOf also lists the other branches.
         let branches = shape.next_union().map_or(0, |union| union.branches.len());
-        if self.spend(branches * branches / 16) { None } else { self.0.cases(shape) }
+        let cases = branches.max(shape.types.count_ones() as usize);
+        if self.spend(cases * (shape.parts.len() + shape.excluded.len() + branches) / 4) {
+            None
+        } else {
+            self.0.cases(shape)
+        }
     }
 
     /// The shape of each branch of a union, without the keywords around it.
