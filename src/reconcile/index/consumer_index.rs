@@ -83,7 +83,7 @@ impl ConsumerIndex {
     }
 }
 
-/// Changes whenever a verdict on the consumer may change. Status stands in for its ConfigMap and its references.
+/// Changes whenever a verdict on the consumer may change. Status stands in for its ConfigMap, references and versions.
 pub fn stamp(consumer: &SchemaConsumer) -> u64 {
     let mut hasher = DefaultHasher::new();
     (&consumer.metadata.uid, consumer.metadata.generation).hash(&mut hasher);
@@ -92,7 +92,7 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
         let names_versions = consumer.spec.version.or(consumer.spec.oldest_version).is_some();
         if !is_plain || names_versions {
             let reason = find_condition(&status.conditions, condition::READY).map(|ready| &ready.reason);
-            (&status.fingerprint, reason).hash(&mut hasher);
+            (&status.fingerprint, reason, status.latest_version.filter(|_| names_versions)).hash(&mut hasher);
             status.references.iter().for_each(|it| it.version.hash(&mut hasher));
         }
     }
