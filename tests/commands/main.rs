@@ -9,6 +9,7 @@ mod fake;
 mod harness;
 
 mod check;
+mod cluster;
 mod generate;
 mod live;
 mod outputs;

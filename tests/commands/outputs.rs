@@ -4,7 +4,7 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 
-use crate::harness::workspace::{Workspace, manifest};
+use crate::harness::workspace::{Workspace, consumer, manifest};
 use crate::harness::{programs, python, tools};
 
 const NAME: &str = "<img src=x>]]>[a](b)\n::error::`|*x*";
@@ -55,23 +55,56 @@ async fn names_stay_text_in_every_format() {
     );
 }
 
-#[tokio::test]
-async fn a_click_on_a_cell_shows_its_differences() {
+/// Opens `page.html` in Chromium, and returns the values of a script as text. None without a browser.
+async fn evaluate(it: &Workspace, script: &str) -> Option<String> {
     let Some(browser) = ["chromium", "chromium-browser", "google-chrome"].into_iter().find_map(programs::on_path)
     else {
-        return programs::skip("Chromium is not installed");
+        programs::skip("Chromium is not installed");
+        return None;
     };
-    let it = broken();
-    it.commit();
-    it.expect("history <b>,\n.yaml --html page.html", 0, "2 cannot read 1").await;
-    let probe = "<script>onload = () => { const shown = () => document.body.innerText.includes('<img src=x>'), before = shown(); \
-        document.querySelector('a.no').click(); document.title = [before, shown(), document.querySelectorAll('img, b, [src]').length]; }</script>";
-    it.write("page.html", it.read("page.html") + probe);
+    let probe = format!("<script>onload = () => document.title = (() => {{ {script} }})()</script>");
+    it.write("page.html", it.read("page.html") + &probe);
     let mut command = Command::new(browser);
     command.args("--headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update --disable-sync --dump-dom".split(' '));
     command.arg(format!("--user-data-dir={}", it.0.join("profile").display())).arg(it.0.join("page.html"));
     let page = tools::run("chromium", command, "").await.ok();
-    assert!(page.contains("<title>false,true,0</title>"), "{page}");
+    Some(page.split("<title>").nth(1).and_then(|it| it.split("</title>").next()).expect("a title").to_owned())
+}
+
+#[tokio::test]
+async fn a_click_on_a_cell_shows_its_differences() {
+    let it = broken();
+    it.commit();
+    it.expect("history <b>,\n.yaml --html page.html", 0, "2 cannot read 1").await;
+    let script = "const shown = () => document.body.innerText.includes('<img src=x>'), before = shown(); \
+        document.querySelector('a.no').click(); return [before, shown(), document.querySelectorAll('img, b, [src]').length];";
+    let Some(values) = evaluate(&it, script).await else { return };
+    assert_eq!(values, "false,true,0");
+}
+
+#[tokio::test]
+async fn the_usage_page_shows_markup_as_text_and_filters_unread_fields() {
+    let (it, subject) = (Workspace::new(), "</title><b>&amp;");
+    let text = |names: &[&str]| {
+        let properties: serde_json::Map<_, _> =
+            names.iter().map(|it| ((*it).into(), json!({"type": "string"}))).collect();
+        json!({"type": "object", "properties": properties}).to_string()
+    };
+    let quoted = json!(subject).to_string();
+    it.write("<b>.yaml", manifest("a", &format!("schemaType: JSON\n  subject: {quoted}"), &text(&[NAME, "<b>old"])));
+    let fields = r#"schemaType: JSON, contact: "<script>document.body.remove()</script>""#;
+    it.write("reader.yaml", consumer("reader", &quoted, fields, &text(&[NAME, "<img src=y>"])));
+
+    let terminal = it.expect(&format!("usage {subject} --html page.html"), 0, "unread").await;
+
+    assert!(!terminal.contains("\n::"), "{terminal}");
+    let script = "const has = (text) => document.body.innerText.includes(text), \
+        rows = () => [...document.querySelectorAll('tbody tr')].filter((row) => row.checkVisibility()).length, all = rows(), \
+        texts = ['</title><b>&amp;', '<img src=x>', '<b>old', '<b>.yaml', '<script>', '<img src=y>'].every(has); \
+        document.querySelector('label').click(); \
+        return [texts, all, rows(), has('<b>old'), document.querySelectorAll('img, b, link, [src]').length, document.scripts.length];";
+    let Some(values) = evaluate(&it, script).await else { return };
+    assert_eq!(values, "true,2,1,true,0,1");
 }
 
 /// Runs the commands of the GitHub Action, the GitLab job and the pre-commit hook.

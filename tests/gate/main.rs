@@ -7,6 +7,7 @@
 mod harness;
 
 mod bases;
+mod consumers;
 mod files;
 mod formats;
 mod hidden_break;
@@ -14,6 +15,7 @@ mod init;
 mod json_references;
 mod output;
 mod projects;
+mod usage;
 
 use harness::workspace::{Workspace, manifest, record};
 

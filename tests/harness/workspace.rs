@@ -6,6 +6,9 @@ use serde_json::{Value, json};
 
 use super::{Output, Scratch, tools};
 
+/// Commands never see the developer's own cluster.
+const KUBECONFIG: &str = ".git/kubeconfig";
+
 pub struct Workspace(pub Scratch);
 
 impl Workspace {
@@ -50,9 +53,16 @@ impl Workspace {
         self.git("commit --quiet --allow-empty --message=change");
     }
 
+    /// Makes this the kubeconfig of later commands.
+    pub fn use_cluster(&self, kubeconfig: &std::path::Path) {
+        std::fs::copy(kubeconfig, self.0.join(KUBECONFIG)).expect("a kubeconfig");
+    }
+
     pub async fn pipe(&self, line: &str, stdin: &str) -> Output {
         let mut command = Command::new(super::operator::binary());
         command.current_dir(self.0.path()).args(line.split(' '));
+        command.env("KUBECONFIG", self.0.join(KUBECONFIG)).env_remove("KUBERNETES_SERVICE_HOST");
+
         tools::run("schema-registrar", command, stdin).await
     }
 
@@ -94,5 +104,13 @@ pub fn manifest(name: &str, field: &str, text: &str) -> String {
     let block: String = text.lines().map(|line| format!("    {line}\n")).collect();
     format!(
         "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\nmetadata: {{name: {name}}}\nspec:\n  {field}\n  schema: |\n{block}"
+    )
+}
+
+/// A SchemaConsumer of `subject`. `fields` are more fields of its spec, as in a YAML flow mapping.
+pub fn consumer(name: &str, subject: &str, fields: &str, text: &str) -> String {
+    let schema = if text.is_empty() { String::new() } else { format!("schema: {}, ", json!(text)) };
+    format!(
+        "apiVersion: schemaregistrar.dev/v1alpha1\nkind: SchemaConsumer\nmetadata: {{name: {name}}}\nspec: {{subject: {subject}, {schema}{fields}}}\n"
     )
 }

@@ -123,7 +123,7 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
 )]
 #[case::no_default(
     ["a:int", "", "a:int=0"],
-    r#"reads field "a", which this version no longer writes; the consumer has no default for it"#,
+    r#"reads field "a", which this version no longer writes, and has no default for it"#,
     ["keep the field", "give the field a default, or remove it"]
 )]
 #[case::ignored_alias(

@@ -23,7 +23,7 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
         Cause::Missing { need, record_alias } => {
             let need = match need {
                 Need::Optional | Need::HasDefault => "",
-                Need::NoDefault => "; the consumer has no default for it",
+                Need::NoDefault => ", and has no default for it",
                 Need::InvalidDefault => "; the consumer has no valid default for it",
                 Need::Required => "; the consumer requires it",
             };

@@ -4,6 +4,7 @@
 //! its namespace. Those that change the whole registry are ignored by default, and run one at a time.
 
 pub mod commands;
+mod consumer_commands;
 mod consumer_status;
 pub mod consumers;
 mod contracts;

@@ -1,0 +1,145 @@
+//! `--cluster` shows a producer's repository the consumers that other teams declare.
+
+use serde_json::{Value, json};
+use tokio::sync::OnceCell;
+
+use crate::harness::workspace::{Workspace, consumer, manifest, record};
+use crate::harness::{ApiServer, Operator, Registry, Release, Storage, chart, docs};
+
+const ORIGINAL: &str = r#"id:string user_id:string="" note:int=0"#;
+const RENAMED: &str = r#"id:string userId:string="" note:int=0"#;
+const SHARED: &str = "registryRef: {kind: ClusterSchemaRegistry, name: main}";
+const ROLE: &str = "schema-registrar-check";
+
+/// Namespace `shop` produces `orders`. `billing` may block it, and `analytics` asks to, but may not.
+async fn cluster() -> &'static (ApiServer, Registry, Operator) {
+    static CLUSTER: OnceCell<(ApiServer, Registry, Operator)> = OnceCell::const_new();
+    let start = async || {
+        let name = "commands-cluster";
+        let (server, real) =
+            tokio::join!(ApiServer::start(name), Registry::start(name, Release::V3_3_3, Storage::Memory));
+        real.set_global_level("BACKWARD").await;
+        chart::install(&server).await;
+        let operator = chart::start_operator(&server).await;
+        let rule = |team: &str, block: bool| {
+            let resources = ["Schema", "SubjectConfig", "SchemaConsumer"];
+            json!({"namespaceSelector": {"matchLabels": {"team": team}}, "resources": resources, "allow": {"block": block}})
+        };
+        let spec = json!({"urls": [real.url()], "access": [rule("shop", false), rule("billing", true), rule("analytics", false)]});
+        let registry = json!({"apiVersion": "schemaregistrar.dev/v1alpha1", "kind": "ClusterSchemaRegistry", "metadata": {"name": "main"}, "spec": spec});
+        let role = docs::manifests().into_iter().find(|it| it.contains(ROLE)).expect("the guide has the role");
+        server.kubectl(&["apply", "-f-"], &format!("{role}---\n{registry}")).await.ok();
+        for (namespace, resource) in [
+            ("shop", orders(ORIGINAL)),
+            ("billing", reader("invoicing", r#"user_id:string="""#)),
+            ("analytics", reader("reports", "note:int=0")),
+        ] {
+            kubectl(&server, &format!("create namespace {namespace}")).await;
+            kubectl(&server, &format!("label namespace {namespace} team={namespace}")).await;
+            for verb in [&["apply"][..], &["wait", "--for=condition=Ready", "--timeout=90s"]] {
+                server.kubectl(&[verb, &["-n", namespace, "-f-"]].concat(), &resource).await.ok();
+            }
+        }
+        (server, real, operator)
+    };
+    CLUSTER.get_or_init(start).await
+}
+
+async fn kubectl(server: &ApiServer, line: &str) {
+    server.kubectl(&line.split(' ').collect::<Vec<_>>(), "").await.ok();
+}
+
+fn orders(fields: &str) -> String {
+    manifest("orders", SHARED, &record("Order", fields))
+}
+
+fn reader(name: &str, fields: &str) -> String {
+    consumer(name, "orders", &format!("{SHARED}, enforcement: Block"), &record("Order", fields))
+}
+
+/// A repository with the producer's Schema, and an account of this name with a ClusterRole.
+async fn repository(account: &str, role: &str) -> Workspace {
+    let (it, server) = (Workspace::new(), &cluster().await.0);
+    kubectl(server, &format!("create serviceaccount {account}")).await;
+    kubectl(
+        server,
+        &format!("create clusterrolebinding {account} --clusterrole={role} --serviceaccount=default:{account}"),
+    )
+    .await;
+    it.use_cluster(&server.service_account("default", account).await);
+    it.write("orders.yaml", orders(ORIGINAL));
+    it.commit();
+    it
+}
+
+#[tokio::test]
+async fn a_change_fails_for_a_consumer_that_only_the_cluster_has() {
+    let it = repository("producer", ROLE).await;
+    it.expect("check --cluster", 0, "1 unchanged").await;
+    it.expect("plan --cluster", 0, r#"are taken to be in "shop""#).await;
+    it.write("orders.yaml", orders(RENAMED));
+
+    it.expect("check --against-git HEAD", 0, "BACKWARD compatible").await;
+    let registry = format!("plan --registry {}", cluster().await.1.url());
+    for command in ["check", "check --against-git HEAD", "check -n shop", "plan", &registry] {
+        let error = r#"error[BreaksConsumers]: consumer "billing/invoicing" reads field "user_id""#;
+        it.expect(&format!("{command} --cluster"), 1, error).await;
+    }
+    let requests = cluster().await.0.audit_of("system:serviceaccount:default:producer");
+    assert!(!requests.is_empty() && requests.iter().all(|it| it.verb == "list"), "{requests:?}");
+}
+
+#[tokio::test]
+async fn a_consumer_without_the_grant_to_block_gives_a_warning() {
+    let it = repository("warned", ROLE).await;
+    it.write("orders.yaml", orders(r#"id:string user_id:string="""#));
+    let warning = r#"warning[BreaksConsumer]: consumer "analytics/reports" reads field "note""#;
+    it.expect("check --cluster", 0, warning).await;
+    it.expect("plan --cluster", 3, warning).await;
+}
+
+#[tokio::test]
+async fn a_consumers_repository_is_checked_against_the_schema_in_the_cluster() {
+    let it = repository("consumer", ROLE).await;
+    it.remove("orders.yaml");
+    it.write("reports.yaml", reader("reports", "id:string"));
+    it.expect("check --cluster", 0, "warning[BlockNotAllowed]").await;
+    it.write("reports.yaml", reader("reports", "currency:string"));
+    it.expect("check --cluster", 1, r#"error[Unreadable]: this consumer reads field "currency""#).await;
+}
+
+#[tokio::test]
+async fn usage_needs_no_files() {
+    let it = repository("usage", ROLE).await;
+    it.remove("orders.yaml");
+    let table = it.report("usage orders --cluster").await;
+    let column =
+        |list: &str, key: &str| table[list].as_array().unwrap().iter().map(|it| it[key].clone()).collect::<Value>();
+    assert_eq!(column("fields", "readBy"), json!([[], ["billing/invoicing"], ["analytics/reports"]]));
+    assert_eq!(column("consumers", "enforcement"), json!(["Warn", "Block"]));
+}
+
+#[rstest::rstest]
+#[tokio::test]
+async fn a_missing_right_is_an_error_and_never_means_no_consumers(
+    #[values("schemaconsumers", "namespaces")] missing: &str,
+) {
+    let all =
+        ["schemas", "subjectconfigs", "schemaconsumers", "schemaregistries", "clusterschemaregistries", "namespaces"];
+    let (name, others) =
+        (format!("without-{missing}"), all.into_iter().filter(|it| *it != missing).collect::<Vec<_>>());
+    kubectl(&cluster().await.0, &format!("create clusterrole {name} --verb=list --resource={}", others.join(",")))
+        .await;
+    let it = repository(&name, &name).await;
+    it.write("orders.yaml", orders(RENAMED));
+    for command in ["check", "plan", "usage orders"] {
+        it.expect(&format!("{command} --cluster"), 2, &format!("this account may not list {missing}")).await;
+    }
+}
+
+#[tokio::test]
+async fn a_missing_kubeconfig_is_an_error() {
+    let it = Workspace::new();
+    it.write("orders.yaml", orders(ORIGINAL));
+    it.expect("check --cluster", 2, "found no kubeconfig").await;
+}
