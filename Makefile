@@ -104,9 +104,9 @@ ifeq ($(REGISTRY_URL),)
 endif
 	cargo bench --locked --bench converge
 
-## bench-scale: memory, CPU, restart and handover with 1,000 and 10,000 Schemas
+## bench-scale: memory, CPU, restart and handover with up to 10,000 Schemas or consumers; ONLY=consumers skips the Schemas
 bench-scale:
-	cargo bench --locked --bench scale
+	cargo bench --locked --bench scale -- $(ONLY)
 
 # Minutes for each target of `make fuzz`.
 MINUTES ?= 10

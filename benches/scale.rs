@@ -1,4 +1,4 @@
-//! Measures the operator with 1,000 and 10,000 Schemas of 4 KiB, on a real API server and the emulated Confluent.
+//! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
 
 #[path = "../tests/fake/mod.rs"]
 mod fake;
@@ -11,21 +11,34 @@ use fake::{Fake, Flavour};
 use futures::{StreamExt, stream};
 use harness::{ApiServer, Operator, chart};
 use kube::Api;
-use schema_registrar::api::Schema;
+use kube::api::Patch;
+use schema_registrar::api::{Schema, SchemaConsumer};
 use serde_json::json;
 
+const FIELDS: usize = 64;
 const LEADER: &str = "schema_registrar_leader ";
 const TIMEOUT: Duration = Duration::from_secs(900);
 
-async fn create(api: &Api<Schema>, at: usize) {
+/// The text of a subject's schema with its first `fields` fields.
+fn text(at: usize, fields: usize) -> String {
     // Random names keep the text from compressing unrealistically well.
     let mut rng = fastrand::Rng::with_seed(at as u64);
     let mut name = || (0..12).map(|_| rng.lowercase()).collect::<String>();
     let fields: Vec<_> =
-        (0..64).map(|_| json!({"name": name(), "type": ["null", "string"], "default": null})).collect();
-    let text = json!({"type": "record", "name": format!("R{at}"), "fields": fields}).to_string();
-    let spec = serde_json::from_value(json!({"schema": text})).expect("a spec");
+        (0..fields).map(|_| json!({"name": name(), "type": ["null", "string"], "default": null})).collect();
+    json!({"type": "record", "name": format!("R{at}"), "fields": fields}).to_string()
+}
+
+async fn create(api: &Api<Schema>, at: usize) {
+    let spec = serde_json::from_value(json!({"schema": text(at, FIELDS)})).expect("a spec");
     api.create(&Default::default(), &Schema::new(&format!("s{at}"), spec)).await.expect("it is created");
+}
+
+/// Creates a blocking consumer that reads all fields of a subject.
+async fn create_consumer(api: &Api<SchemaConsumer>, at: usize, subject: usize) {
+    let spec = json!({"subject": format!("s{subject}"), "schema": text(subject, FIELDS), "enforcement": "Block"});
+    let consumer = SchemaConsumer::new(&format!("c{at}"), serde_json::from_value(spec).expect("a spec"));
+    api.create(&Default::default(), &consumer).await.expect("it is created");
 }
 
 async fn connect(server: &ApiServer, fake: &Fake, rate: u32) {
@@ -83,12 +96,100 @@ async fn measure(count: usize) -> f64 {
     cpu
 }
 
+/// The registry requests and the Schema reconciles, during three drift checks of a converged cluster.
+async fn drift_checks(server: &ApiServer, operator: &Operator, fake: &Fake) -> (usize, f64) {
+    let every = async |seconds: u32| {
+        let patch = format!("--patch={}", json!({"spec": {"driftCheckSeconds": seconds}}));
+        server.kubectl(&["patch", "rregistry/default", "--type=merge", &patch], "").await.ok();
+        tokio::time::sleep(Duration::from_secs(30)).await;
+    };
+    let reconciles = async || operator.metric("reconciles_total{kind=\"Schema\"").await;
+    every(20).await;
+    let before = reconciles().await;
+    fake.clear_log();
+    tokio::time::sleep(Duration::from_secs(60)).await;
+    let counted = (fake.log().len(), reconciles().await - before);
+    every(3600).await;
+    counted
+}
+
+/// Edits the first Schema. Returns the time until it has this reason, and the time that its reconciles took.
+async fn edit(api: &Api<Schema>, operator: &Operator, fields: usize, reason: &str) -> (Duration, f64) {
+    let spent = async || operator.metric("reconcile_seconds_sum{kind=\"Schema\"").await;
+    let (before, started) = (spent().await, Instant::now());
+    let patch = Patch::Merge(json!({"spec": {"schema": text(0, fields)}}));
+    let generation = api.patch("s0", &Default::default(), &patch).await.expect("it is edited").metadata.generation;
+    harness::until(reason, TIMEOUT, async || {
+        let status = api.get("s0").await.ok().and_then(|it| it.status).unwrap_or_default();
+        let is_reported =
+            status.observed_generation == generation && status.conditions.iter().any(|it| it.reason == reason);
+        is_reported.then_some(()).ok_or_else(|| format!("{:?}", status.conditions))
+    })
+    .await;
+    let elapsed = started.elapsed();
+    // A reconcile is counted when it ends, which is after its status write.
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    (elapsed, spent().await - before)
+}
+
+async fn measure_consumers() {
+    const SUBJECTS: usize = 1_000;
+    const CONSUMERS: usize = 10_000;
+    let (server, fake) = (ApiServer::start("scale").await, Fake::start(Flavour::Confluent).await);
+    chart::install(&server).await;
+    connect(&server, &fake, 100_000).await;
+    let (schemas, consumers) =
+        (Api::namespaced(server.client().await, "default"), Api::namespaced(server.client().await, "default"));
+    stream::iter(0..SUBJECTS).for_each_concurrent(16, |at| create(&schemas, at)).await;
+    let mut first = start(&server).await;
+    reach(&first, "reason=\"InSync\"", SUBJECTS, 2000).await;
+    let without = drift_checks(&server, &first, &fake).await;
+
+    // The first subject has 200 consumers, and the others share the rest.
+    let subject = |at: usize| if at < 200 { 0 } else { 1 + at % (SUBJECTS - 1) };
+    fake.clear_log();
+    stream::iter(0..CONSUMERS).for_each_concurrent(16, |at| create_consumer(&consumers, at, subject(at))).await;
+    reach(&first, "reason=\"Readable\"", CONSUMERS, 2000).await;
+    let requests = fake.log().len();
+    let with = drift_checks(&server, &first, &fake).await;
+    let added = edit(&schemas, &first, FIELDS + 1, "InSync").await;
+    let removed = edit(&schemas, &first, FIELDS - 1, "BreaksConsumers").await;
+    edit(&schemas, &first, FIELDS + 1, "InSync").await;
+    let memory = first.peak_memory();
+    first.sigterm(TIMEOUT).await;
+
+    fake.clear_log();
+    let second = start(&server).await;
+    reach(&second, "reconciles_total{kind=\"Schema\"", SUBJECTS, 200).await;
+    reach(&second, "reconciles_total{kind=\"SchemaConsumer\"", CONSUMERS, 200).await;
+
+    println!("\n| {CONSUMERS} consumers of {SUBJECTS} subjects | |\n|---|---|");
+    println!("| Peak memory | {} MiB |", memory.max(second.peak_memory()) >> 20);
+    println!("| Registry requests until all are Ready | {requests} |");
+    for (name, (requests, checks)) in [("without", without), ("with", with)] {
+        println!(
+            "| Registry requests in a minute of drift checks, {name} consumers | {requests} for {checks} checks |"
+        );
+    }
+    println!("| Registry requests for a restart | {} |", fake.log().len());
+    for (name, (elapsed, spent)) in
+        [("An added field, until it is registered", added), ("A removed field, until it is held", removed)]
+    {
+        println!("| {name}, with 200 consumers | {elapsed:.2?}, of which {spent:.2} s in reconciles |");
+    }
+}
+
 #[tokio::main]
 async fn main() {
+    if std::env::args().any(|it| it == "consumers") {
+        return measure_consumers().await;
+    }
+
     println!(
         "| Schemas | Peak memory | CPU to converge | Restart verified | Requests at restart | New Schema meanwhile | Handover, SIGTERM | Handover, SIGKILL |\n{}|",
         "|---".repeat(8)
     );
     let (small, large) = (measure(1_000).await, measure(10_000).await);
     println!("CPU ratio: {:.1}", large / small);
+    measure_consumers().await;
 }
