@@ -7,6 +7,7 @@
 mod harness;
 
 mod checkout;
+mod consumers;
 mod readme;
 mod screen;
 mod shell;

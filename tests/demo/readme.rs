@@ -6,13 +6,14 @@ use std::path::Path;
 
 use super::shell::Failure;
 
-/// Returns the README.md console lines missing from `printed`. Skips elisions (`…`) and commands (`$`).
-pub fn differs_from(printed: &[&str]) -> Result<Vec<String>, Failure> {
+/// Returns the console lines of a README.md section that are missing from `printed`. Skips elisions (`…`) and commands (`$`).
+pub fn differs_from(heading: &str, printed: &[&str]) -> Result<Vec<String>, Failure> {
     let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("README.md"));
     let readme = readme.map_err(|error| Failure::new(format!("README.md cannot be read: {error}")))?;
-    let shown: Vec<&str> = readme.split("```console\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+    let section = readme.split("\n## ").find(|it| it.starts_with(heading)).unwrap_or_default();
+    let shown: Vec<&str> = section.split("```console\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
     if shown.len() != printed.len() {
-        return Err(Failure::new(format!("README.md has {} blocks of console output", shown.len())));
+        return Err(Failure::new(format!("README.md has {} blocks of console output under {heading:?}", shown.len())));
     }
     let printed: HashSet<String> = printed.iter().flat_map(|text| text.lines()).map(without_numbers).collect();
     let lines = shown.iter().flat_map(|block| block.lines()).filter(|line| *line != "…" && !line.starts_with('$'));

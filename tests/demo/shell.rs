@@ -7,7 +7,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use super::checkout::Checkout;
-use super::harness::{Output, programs, tools};
+use super::harness::{Output, operator, programs, tools};
 use super::screen::Screen;
 use super::stage::Stage;
 
@@ -35,7 +35,7 @@ impl Failure {
     }
 }
 
-/// A terminal with kubectl and curl.
+/// A terminal with kubectl, schema-registrar and curl.
 #[derive(Debug)]
 pub struct Shell {
     pub screen: Screen,
@@ -63,7 +63,7 @@ impl Shell {
         Ok(shell)
     }
 
-    /// Runs a kubectl command and echoes it with its output.
+    /// Runs a command and echoes it with its output.
     pub async fn run(&self, line: &str) -> Result<String, Failure> {
         self.screen.command(line);
         let printed = self.quietly(line).await?;
@@ -71,7 +71,7 @@ impl Shell {
         Ok(printed)
     }
 
-    /// Runs a kubectl command. Its words are split at spaces.
+    /// Runs a command. Its words are split at spaces.
     pub async fn quietly(&self, line: &str) -> Result<String, Failure> {
         let Output { stdout, stderr, code, .. } = self.start(line).await;
         if code == 0 {
@@ -131,12 +131,17 @@ impl Shell {
 
     async fn start(&self, line: &str) -> Output {
         let mut words = line.split_whitespace();
-        assert_eq!(words.next(), Some("kubectl"), "this shell only runs kubectl");
-        let mut command = Command::new(programs::kubernetes().kubectl);
+        let program = words.next().unwrap_or_default();
+        let mut command = if program == "schema-registrar" {
+            Command::new(operator::binary())
+        } else {
+            assert_eq!(program, "kubectl", "this shell runs no other program");
+            Command::new(programs::kubernetes().kubectl)
+        };
         let home = self.kubeconfig.parent().unwrap_or(self.checkout.folder());
         command.env("KUBECONFIG", &self.kubeconfig).env("HOME", home).env_remove("KUBECACHEDIR");
         command.current_dir(self.checkout.folder()).args(words);
-        tools::run("kubectl", command, "").await
+        tools::run(program, command, "").await
     }
 
     async fn get(&self, path: &str) -> Result<String, Failure> {

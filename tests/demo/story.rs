@@ -3,9 +3,9 @@
 use serde_json::{Value, json};
 
 use super::harness::{Request, User, chart};
-use super::readme;
 use super::shell::{Failure, Shell};
 use super::stage::{ACCOUNT, Stage};
+use super::{consumers, readme};
 
 const ORDERS: &str = "examples/orders-value.yaml";
 
@@ -23,6 +23,8 @@ pub async fn tell(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
     behind_the_back(shell, stage).await?;
     taken_over(shell, stage).await?;
     advised(shell).await?;
+    consumers::tell(shell).await?;
+
     all_along(shell, stage)
 }
 
@@ -125,7 +127,11 @@ async fn incompatible_change(shell: &Shell) -> Result<(), Failure> {
     shell.check("the status names the rule", rule, Some("READER_FIELD_MISSING_DEFAULT_VALUE"))?;
     shell.check("and the field", message.contains("currency"), true)?;
     shell.check("kubectl describe shows it", described.contains(message), true)?;
-    shell.check("README.md shows the same", readme::differs_from(&[&listed, &described])?, Vec::<String>::new())
+    shell.check(
+        "README.md shows the same",
+        readme::differs_from("A rejected change", &[&listed, &described])?,
+        Vec::<String>::new(),
+    )
 }
 
 async fn the_fix(shell: &Shell) -> Result<(), Failure> {
@@ -261,15 +267,15 @@ fn all_along(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
     shell.check(&claim, forbidden, Vec::new())
 }
 
-async fn apply(shell: &Shell, file: &str) -> Result<String, Failure> {
+pub async fn apply(shell: &Shell, file: &str) -> Result<String, Failure> {
     shell.run(&format!("kubectl apply -f {file}")).await
 }
 
-fn ready(what: &str) -> String {
+pub fn ready(what: &str) -> String {
     format!("kubectl wait --for=condition=Ready --timeout=2m {what}")
 }
 
-fn stalled(what: &str) -> String {
+pub fn stalled(what: &str) -> String {
     format!("kubectl wait --for=condition=Stalled --timeout=2m {what}")
 }
 
@@ -309,6 +315,6 @@ fn condition<'a>(object: &'a Value, name: &str) -> &'a Value {
     all.iter().find(|condition| condition["type"] == name).unwrap_or(&Value::Null)
 }
 
-fn reason(object: &Value) -> &str {
+pub fn reason(object: &Value) -> &str {
     condition(object, "Ready")["reason"].as_str().unwrap_or_default()
 }

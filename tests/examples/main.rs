@@ -1,7 +1,11 @@
 //! Validates the files in `examples/` and the YAML in the docs.
 
+#[path = "../fake/mod.rs"]
+mod fake;
 #[path = "../harness/mod.rs"]
 mod harness;
+
+mod consumer_chart;
 
 use std::fs;
 use std::path::{Path, PathBuf};
