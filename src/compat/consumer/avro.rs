@@ -57,6 +57,8 @@ impl<'s> Builder<'s> {
             _ => vec![&actions[id]],
         };
         let is_branch = branches.len() > 1;
+        let records = branches.iter().filter(|it| matches!(self.writer.kind(it.writer), Kind::Record(_))).count();
+
         for branch in branches {
             if self.graph.is_full() {
                 self.graph.report(node, Cause::TooComplex);
@@ -70,6 +72,9 @@ impl<'s> Builder<'s> {
                 Some(cause) => (None, self.graph.add_with(cause)),
                 None => (Some(selected.reader.index() as u64), self.pair(selected)),
             };
+            if let Some(cause) = self.other_record_name(selected, records > 1) {
+                self.graph.report(node, cause);
+            }
             let label = self.writer.kind(branch.writer).branch_name().to_owned();
             self.graph.link(node, Step::Branch { target, label }, to);
         }
@@ -89,6 +94,20 @@ impl<'s> Builder<'s> {
             }
             _ => None,
         }
+    }
+
+    /// Java pairs records by their fields. The specification, and other libraries, require the same name.
+    fn other_record_name(&self, action: &Action, is_branch: bool) -> Option<Cause> {
+        let (Kind::Record(reader), Kind::Record(writer)) =
+            (self.reader.kind(action.reader), self.aliased.kind(action.writer))
+        else {
+            return None;
+        };
+        (reader.name.short() != writer.name.short()).then(|| Cause::RecordName {
+            reader: quoted(reader.name.full()),
+            writer: quoted(writer.name.full()),
+            is_branch,
+        })
     }
 
     fn pair(&mut self, action: &'s Action) -> NodeId {

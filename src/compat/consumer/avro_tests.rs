@@ -81,11 +81,18 @@ fn split(text: &str, at: char) -> Vec<&str> {
 #[case::field_added("a:int", "a:int", "a:int, b:int", "")]
 #[case::removed_without_default("a:int, b:int", "a:int, b:int", "a:int", "Undecodable b")]
 #[case::worst_first("a:int=0, b:int", "a:int, b:int", "", "Undecodable b, Unfilled a")]
-#[case::record_renamed("a:int", "a:int", "Other{a:int}", "")]
+#[case::record_renamed("a:int", "a:int", "Other{a:int}", "Unknown")]
+#[case::record_renamed_with_reader_alias("Other~R{a:int}", "a:int", "Other{a:int}", "")]
+#[case::branch_added_with_the_fields_of_another(
+    "e:null|A{z:int}",
+    "e:null|A{z:int}",
+    "e:null|A{z:int}|B{z:int}",
+    "Reinterpreted e"
+)]
 #[case::in_optional_record("c:null|C{z:int=0}", "c:null|C{z:int}", "c:null|C{y:int}", "Unfilled c.z")]
 #[case::in_array("c:[C{z:int}]", "c:[C{z:int}]", "c:[C{z:string}]", "Undecodable c.z")]
 #[case::shared_type("a:C{z:int=0}, b:C", "a:C{z:int}, b:C", "a:C{}, b:C", "Unfilled a.z, Unfilled b.z")]
-#[case::shared_type_broken_elsewhere("a:C{z:int=0}, b:C", "a:D{}, b:C{z:int}", "a:D{}, b:D", "Unfilled b.z")]
+#[case::shared_type_broken_elsewhere("a:C{z:int=0}, b:C", "a:D{}, b:C{z:int}", "a:D{}, b:D", "Unfilled b.z, Unknown b")]
 #[case::recursive("n:null|R, v:int=0", "n:null|R, v:int", "n:null|R", "Unfilled v")]
 #[case::symbol_added("e:E(A B)", "e:E(A B)", "e:E(A B C)", "Undecodable e")]
 #[case::symbol_added_with_default("e:E(*A B)", "e:E(A B)", "e:E(A B C)", "")]
@@ -127,9 +134,9 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
     ["keep the field", "give the field a default, or remove it"]
 )]
 #[case::ignored_alias(
-    ["View{b~a:int=0}", "a:int", "View~R{b~a:int=0}"],
-    r#"reads field "b", which this version no longer writes; the field's alias is ignored because its record is neither named nor aliased "R""#,
-    ["keep the field", r#"add the alias "R" to the field's record"#]
+    ["c:v.C{b~a:int=0}", "c:C{a:int}", "c:C{b~a:int=0}"],
+    r#"reads field "c.b", which this version no longer writes; the field's alias is ignored because its record is neither named nor aliased "C""#,
+    ["keep the field", r#"add the alias "C" to the field's record"#]
 )]
 #[case::alias_conflict(
     ["b~a:int", "a:int, b:int", "b:int"],
@@ -146,7 +153,18 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
     r#"reads field "a" as null or int, but this version can write string or record "C""#,
     [r#"do not allow string or record "C""#, r#"also accept string and record "C""#]
 )]
+#[case::record_name(
+    ["View{a:int}", "a:int", "View~R{a:int}"],
+    r#"reads the top-level value as record "View", but this version names it "R", which some Avro libraries reject"#,
+    [r#"keep the name "View""#, r#"name the record "R", or add that name as its alias"#]
+)]
+#[case::branch_with_the_same_fields(
+    ["e:null|A{z:int}", "e:A{z:int}|B{z:int}", "e:A{z:int}|B{z:int}"],
+    r#"has no branch in field "e" for record "B", which this version can write, so it is rejected or read as "A""#,
+    [r#"leave out record "B""#, r#"also accept record "B""#]
+)]
 #[case::symbols(
+
     ["e:E(A)", "e:E(A B C)", "e:E(A B C)"],
     r#"reads field "e" without the values "B" and "C", which this version can write"#,
     [r#"leave out "B" and "C""#, r#"add "B" and "C" to the enum"#]

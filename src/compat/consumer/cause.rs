@@ -58,6 +58,8 @@ pub(super) enum Cause {
     AliasConflict { name: String },
     /// An alias makes the reader decode one Avro type as another.
     AliasCapture { writer: String, reader: String },
+    /// The Avro records have different names, which only Java accepts. `is_branch`: the writer has other records too.
+    RecordName { reader: String, writer: String, is_branch: bool },
     /// The reader rejects this property.
     Forbidden,
     /// The reader rejects the keys of the writer's map.
@@ -93,6 +95,7 @@ impl Cause {
             | Cause::ValueName { is_reuse: false, .. }
             | Cause::Keyword { unproven: Some(_), .. }
             | Cause::Opaque { .. }
+            | Cause::RecordName { is_branch: false, .. }
             | Cause::TooComplex => Effect::Unknown,
             Cause::Values { is_rejected: false, .. }
             | Cause::Meaning { .. }
@@ -103,6 +106,7 @@ impl Cause {
             | Cause::ZeroOmitted { .. }
             | Cause::FieldName { .. }
             | Cause::ValueName { .. }
+            | Cause::RecordName { .. }
             | Cause::AliasCapture { .. } => Effect::Reinterpreted,
             Cause::Format { .. }
             | Cause::Missing { .. }
@@ -152,6 +156,7 @@ impl Cause {
     fn covers(&self, later: &Cause) -> bool {
         match (self, later) {
             (Cause::Lossy { width, .. }, Cause::Lossy { width: later, .. }) => later <= width,
+            (Cause::RecordName { writer, .. }, Cause::RecordName { writer: later, .. }) => writer == later,
             (Cause::FieldName { key, .. }, Cause::FieldName { key: later, .. }) => key == later,
             (Cause::ValueName { number, writer, .. }, Cause::ValueName { number: later, writer: name, .. }) => {
                 (number, writer) == (later, name)

@@ -24,7 +24,7 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
             let need = match need {
                 Need::Optional | Need::HasDefault => "",
                 Need::NoDefault => ", and has no default for it",
-                Need::InvalidDefault => "; the consumer has no valid default for it",
+                Need::InvalidDefault => ", and has no valid default for it",
                 Need::Required => "; the consumer requires it",
             };
             let alias = record_alias.as_ref().map(|name| {
@@ -86,6 +86,12 @@ pub(super) fn describe(cause: &Cause, place: &str, version: &str, is_change: boo
         Cause::AliasCapture { writer, reader } => {
             format!("reads type {writer} of {version} in {place} as {reader}, because of an alias")
         }
+        Cause::RecordName { reader, writer, is_branch: true } => format!(
+            "has no branch in {place} for record {writer}, which {version} can write, so it is rejected or read as {reader}"
+        ),
+        Cause::RecordName { reader, writer, .. } => format!(
+            "reads {place} as record {reader}, but {version} names it {writer}, which some Avro libraries reject"
+        ),
         Cause::Forbidden => format!("does not allow {place}, which {version} writes"),
         Cause::KeysForbidden => format!("allows only declared properties in {place}, but {version} writes a map"),
         Cause::Keyword { keyword, value, unproven } => {
@@ -120,6 +126,8 @@ pub(super) fn producer_fix(cause: &Cause) -> String {
         Cause::ValueName { .. } => "keep the value's name and number, and give new values unused numbers".to_owned(),
         Cause::AliasConflict { name } => format!("leave out {name}"),
         Cause::AliasCapture { writer, .. } => format!("leave out type {writer}"),
+        Cause::RecordName { writer, is_branch: true, .. } => format!("leave out record {writer}"),
+        Cause::RecordName { reader, .. } => format!("keep the name {reader}"),
         Cause::SeveralBranches => "keep the properties that tell the branches apart".to_owned(),
         Cause::Forbidden => "leave out the field".to_owned(),
         Cause::KeysForbidden => "declare each property instead of a map".to_owned(),
@@ -160,6 +168,8 @@ pub(super) fn consumer_fix(cause: &Cause, is_filled: bool) -> String {
         Cause::ValueName { number, writer, .. } => format!("declare value {number} as {writer}"),
         Cause::AliasConflict { .. } => "remove that alias".to_owned(),
         Cause::AliasCapture { writer, .. } => format!("remove the alias {writer}"),
+        Cause::RecordName { writer, is_branch: true, .. } => format!("also accept record {writer}"),
+        Cause::RecordName { writer, .. } => format!("name the record {writer}, or add that name as its alias"),
         Cause::Forbidden => "declare the field".to_owned(),
         Cause::KeysForbidden => "allow additional properties".to_owned(),
         Cause::SeveralBranches => "use anyOf instead of oneOf".to_owned(),
