@@ -236,3 +236,28 @@ async fn a_cluster_registry_grants_blocking_by_namespace_label() {
     drop(operator);
     tokio::join!(shop.end(), billing.end());
 }
+
+#[tokio::test]
+async fn a_consumer_that_is_deleted_and_created_again_keeps_holding_a_change_and_a_deletion() {
+    let (stage, fake) = Stage::with_fake("consumers-replaced", Flavour::Confluent).await;
+    fake.judge(engine(Flavour::Confluent));
+    register_with_consumer(&stage, "Block").await;
+    let replace = async || {
+        stage.delete("SchemaConsumer", "invoicing").await;
+        tokio::time::sleep(Duration::from_millis(1500)).await;
+        stage.apply(&reading(&stage, "invoicing", READS_USER_ID, "Block")).await;
+        // Longer than the operator waits for the replacement.
+        tokio::time::sleep(Duration::from_secs(7)).await;
+        assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    };
+    stage.apply_schema("orders", &order(RENAMED), json!({"deletionPolicy": "SoftDelete"})).await;
+    until_held(&stage, "orders").await;
+
+    replace().await;
+    stage.try_delete("Schema", "orders").await.expect("the Schema stays");
+    replace().await;
+
+    stage.delete("SchemaConsumer", "invoicing").await;
+    stage.until_gone("Schema", "orders").await;
+    stage.end_without_vetting().await;
+}

@@ -1,11 +1,13 @@
 //! Keeps consumers and the Schemas of their subjects in step: a change to one side enqueues the other.
 
 use kube::runtime::watcher::Event;
+use tokio::time::Instant;
 
 use crate::api::{Schema, SchemaConsumer, SchemaConsumerStatus};
 use crate::controller::context::Context;
 use crate::reconcile::consumer::owner::{has_checked, has_seen_the_same};
 use crate::reconcile::index::dependencies::Dependency;
+use crate::reconcile::schema::observe::inputs::GRACE;
 use crate::reconcile::schema::report::consumers::names_consumers;
 use crate::reconcile::schema::report::status::is_converged;
 use crate::reconcile::{CachedConsumer, Guarded, ObjectKey, key_of};
@@ -29,6 +31,10 @@ pub fn on_consumer(context: &Context, event: &Event<Guarded<CachedConsumer>>) {
             Err(_) => remove(context, &key_of(object)),
         },
         Event::Delete(object) => {
+            if let Ok(consumer) = &object.0 {
+                context.env.index().consumers.expect_replacement(consumer, (Instant::now(), GRACE));
+            }
+
             remove(context, &key_of(object));
             lock(&context.states.unreadable).remove(&("SchemaConsumer".to_owned(), key_of(object)));
         }

@@ -2,12 +2,13 @@
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::time::Duration;
 
 use tokio::time::Instant;
 
 use super::dependencies::{Dependencies, Dependency};
 use super::ownership::{Claimant, Ownership};
-use crate::api::{SchemaConsumer, WaitingChange, condition, find_condition};
+use crate::api::{Enforcement, SchemaConsumer, WaitingChange, condition, find_condition};
 use crate::reconcile::{ObjectKey, key_of};
 
 /// The consumers that hold one Schema's change.
@@ -17,13 +18,15 @@ pub type Holders = HashMap<ObjectKey, WaitingChange>;
 pub struct ConsumerIndex {
     /// Consumers do not compete for a subject, so this only finds them.
     pub subjects: Ownership,
-    /// The ConfigMaps and Schemas that consumers use.
+    /// The ConfigMaps, Schemas and subjects that consumers use.
     pub uses: Dependencies,
     stamps: HashMap<ObjectKey, u64>,
     /// When the last result of a consumer became outdated.
     outdated: HashMap<ObjectKey, Instant>,
     /// By Schema. There is no entry before this process has reconciled a held Schema.
     holders: HashMap<ObjectKey, Holders>,
+    /// By subject: until when a deleted blocking consumer may still be created again.
+    expected: HashMap<String, Instant>,
 }
 
 impl ConsumerIndex {
@@ -51,6 +54,22 @@ impl ConsumerIndex {
         self.outdated.remove(key);
         self.uses.remove(key);
         self.subjects.take(key).map(|it| it.subject)
+    }
+
+    /// Notes that a blocking consumer is being deleted. Tools replace a resource by deleting it and creating it again.
+    pub fn expect_replacement(&mut self, consumer: &SchemaConsumer, (now, wait): (Instant, Duration)) {
+        let Some(status) = consumer.status.as_ref().filter(|it| it.enforcement == Some(Enforcement::Block)) else {
+            return;
+        };
+        self.expected.retain(|_, until| *until > now);
+        let own = self.subjects.claimant(&key_of(consumer)).map(|it| it.subject.clone());
+        let subjects = own.into_iter().chain(status.references.iter().map(|it| it.subject.clone()));
+        self.expected.extend(subjects.map(|it| (it, now + wait)));
+    }
+
+    /// For how long a subject still waits for the replacement of a consumer.
+    pub fn replacement_wait(&self, subject: &str, now: Instant) -> Option<Duration> {
+        self.expected.get(subject)?.checked_duration_since(now)
     }
 
     pub fn keys(&self) -> Vec<ObjectKey> {
@@ -93,7 +112,7 @@ pub fn stamp(consumer: &SchemaConsumer) -> u64 {
         if !is_plain || names_versions {
             let reason = find_condition(&status.conditions, condition::READY).map(|ready| &ready.reason);
             (&status.fingerprint, reason, status.latest_version.filter(|_| names_versions)).hash(&mut hasher);
-            status.references.iter().for_each(|it| it.version.hash(&mut hasher));
+            status.references.iter().for_each(|it| (&it.subject, it.version).hash(&mut hasher));
         }
     }
     hasher.finish()
@@ -103,5 +122,7 @@ fn used_by(consumer: &SchemaConsumer) -> Vec<Dependency> {
     let (key, spec) = (key_of(consumer), &consumer.spec);
     let schemas = spec.references.iter().filter_map(|it| Some(key.sibling(&it.schema_ref.as_ref()?.name)));
     let config_map = spec.schema_from.as_ref().map(|it| key.sibling(&it.config_map_key_ref.name));
-    schemas.map(Dependency::Schema).chain(config_map.map(Dependency::ConfigMap)).collect()
+    let subjects =
+        consumer.status.iter().flat_map(|it| &it.references).map(|it| Dependency::Subject(it.subject.clone()));
+    schemas.map(Dependency::Schema).chain(config_map.map(Dependency::ConfigMap)).chain(subjects).collect()
 }

@@ -1,10 +1,17 @@
 //! Finds the consumers of a subject, and decides which of them may block its Schema.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use tokio::time::Instant;
+
 use super::access::{Request, allows_blocking};
 use super::authorize::denial;
+use super::dependencies::Dependency;
 use crate::api::{Enforcement, ManagedKind, Reason, SchemaConsumer, SchemaRegistry};
 use crate::reconcile::connection::registry_id::RegistryId;
 use crate::reconcile::{Env, ObjectKey, RegistryFailure, Result, context_of, key_of};
+use crate::schema::Subject;
 
 impl Env {
     /// The consumers of a subject of a registry, by namespace and name. One that is being deleted no longer counts.
@@ -16,6 +23,19 @@ impl Env {
                 && self.with_registry(registry, is_admitted) == Some(true)
         };
         all.into_iter().filter(|it| counts(&it.registry, &it.object)).map(|it| it.object).collect()
+    }
+
+    /// The consumers of other subjects in one registry whose schemas reference this subject.
+    pub fn referring_consumers(&self, subject: &str, id: &RegistryId) -> Vec<ObjectKey> {
+        let users = self.index().consumers.uses.users(&Dependency::Subject(subject.to_owned()));
+        let own = |key| self.index().consumers.subjects.claimant(key).map(|it| it.subject.clone());
+        let subjects: BTreeSet<_> = users.iter().filter_map(own).filter(|it| it != subject).collect();
+        subjects.iter().flat_map(|it| self.consumers(it, id)).filter(|it| users.contains(it)).collect()
+    }
+
+    /// For how long a subject still waits for a deleted blocking consumer to be created again.
+    pub fn replacement_wait(&self, subject: &Subject) -> Option<Duration> {
+        self.index().consumers.replacement_wait(subject.without_default_context(), Instant::now())
     }
 
     /// Access rules do not restrict reading, so a namespace that a registry admits may declare any consumer.

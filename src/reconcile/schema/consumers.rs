@@ -29,6 +29,18 @@ const CONCURRENCY: usize = 8;
 
 /// The consumers of a Schema's subject, each with the stamp of its spec.
 pub fn find(schema: &Schema, subject: &Subject, session: &Session) -> Vec<(Consumer, u64)> {
+    let all = session.env.consumers(subject.without_default_context(), &session.registry_id());
+    as_seen_by(schema, subject, session, all)
+}
+
+/// The consumers with `enforcement: Block` that would become invalid, and stop blocking, if this subject were deleted.
+pub fn referring(schema: &Schema, subject: &Subject, session: &Session) -> Vec<Consumer> {
+    let all = session.env.referring_consumers(subject.without_default_context(), &session.registry_id());
+    let all = as_seen_by(schema, subject, session, all).into_iter().map(|(consumer, _)| consumer);
+    all.filter(|it| it.enforcement == Enforcement::Block).collect()
+}
+
+fn as_seen_by(schema: &Schema, subject: &Subject, session: &Session, all: Vec<ObjectKey>) -> Vec<(Consumer, u64)> {
     let (env, name) = (&session.env, subject.without_default_context());
     let producer = (&key_of(schema), &session.connection.resource);
     let describe = |key: ObjectKey| {
@@ -37,7 +49,7 @@ pub fn find(schema: &Schema, subject: &Subject, session: &Session) -> Vec<(Consu
             (Consumer { key: key.clone(), contact: it.spec.contact.clone(), enforcement }, stamp(it))
         })
     };
-    env.consumers(name, &session.registry_id()).into_iter().filter_map(describe).collect()
+    all.into_iter().filter_map(describe).collect()
 }
 
 /// Judges the pending change against the latest version.

@@ -30,8 +30,10 @@ struct Observed {
     is_applied: bool,
     /// None if the reads contradict each other.
     referrers: Option<Referrers>,
-    /// The consumers with `enforcement: Block`.
+    /// The consumers with `enforcement: Block` that read or reference the subject.
     consumers: Vec<Consumer>,
+    /// Whether such a consumer was deleted so recently that it may be created again.
+    awaits_replacement: bool,
     /// Whether there may be consumers that the operator is not allowed to list.
     hides_consumers: bool,
     /// The last delete that the registry accepted.
@@ -51,6 +53,7 @@ enum Plan {
     Referenced,
     Consumed,
     ConsumersHidden,
+    AwaitReplacement,
 }
 
 fn plan(observed: &Observed) -> Plan {
@@ -61,6 +64,7 @@ fn plan(observed: &Observed) -> Plan {
         _ if is_referenced => Plan::Referenced,
         _ if is_live && !observed.consumers.is_empty() => Plan::Consumed,
         _ if is_live && observed.hides_consumers => Plan::ConsumersHidden,
+        _ if is_live && observed.awaits_replacement => Plan::AwaitReplacement,
         _ if is_live && observed.referrers.is_none() => Plan::ConfirmAbsence,
         _ if is_live => Plan::Write(Delete::Soft),
         (Some(_), _) => Plan::Write(Delete::Permanent),
@@ -99,6 +103,11 @@ pub async fn drive(schema: &Schema, env: &Arc<Env>, state: &mut ObjectState<Sche
                 )));
             }
             Plan::Consumed => return Err(Obstacle::Blocked(consumed(&observed.consumers))),
+            Plan::AwaitReplacement => {
+                return Err(Obstacle::Blocked(
+                    "a blocking consumer was just deleted; waiting a few seconds in case it is created again".into(),
+                ));
+            }
             Plan::ConsumersHidden => return Err(hidden_consumers().into()),
             Plan::Referenced => return Err(Obstacle::Blocked(referenced(&observed.referrers.unwrap_or_default()))),
         };
@@ -144,7 +153,10 @@ async fn observe(
         None => None,
     };
     let consumers = match &latest {
-        Some(latest) => consumers::blocking(schema, subject, latest.version, session).await?,
+        Some(latest) => {
+            let readers = consumers::blocking(schema, subject, latest.version, session).await?;
+            [readers, consumers::referring(schema, subject, session)].concat()
+        }
         None => Vec::new(),
     };
     state.absent_since = version.is_none().then(|| absent_since.unwrap_or_else(Instant::now));
@@ -156,6 +168,7 @@ async fn observe(
         is_applied,
         referrers,
         consumers,
+        awaits_replacement: session.env.replacement_wait(subject).is_some(),
         hides_consumers: session.env.resources.hides_consumers(),
         accepted: state.deleted,
         absent_for,

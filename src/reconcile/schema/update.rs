@@ -50,6 +50,8 @@ pub struct SessionFacts {
     pub override_denied: Option<RegistryFailure>,
     pub consumer_count: usize,
     pub hides_consumers: bool,
+    /// For how long a deleted blocking consumer may still be created again.
+    pub replacement_wait: Option<Duration>,
 }
 
 /// The outcome of resolving references.
@@ -105,6 +107,7 @@ impl Observed {
                 (inputs.has_unsupported_draft, settings.override_denied) =
                     (facts.has_unsupported_draft, facts.override_denied);
                 (self.consumers.count, self.consumers.are_hidden) = (Some(facts.consumer_count), facts.hides_consumers);
+                self.may_be_tightened = self.may_be_tightened.max(facts.replacement_wait);
                 // The version is looked up in every reconcile, as for a new resource.
                 if facts.is_replica {
                     (settings.is_replica, self.spec.drift_policy, self.last_applied) =

@@ -392,6 +392,29 @@ async fn a_consumer_keeps_the_referenced_version_that_it_was_built_with() {
 }
 
 #[tokio::test]
+async fn a_subject_that_a_blocking_consumer_references_is_not_deleted() {
+    let stage = Stage::new("consumer-referenced").await;
+    stage.apply_schema("money", &record("Money", "referenced:long=0"), json!({"deletionPolicy": "SoftDelete"})).await;
+    stage.until_version("money", 1).await;
+    let inline = json!({"type": "record", "name": "Order", "fields": [
+        {"name": "total", "type": record("Money", "referenced:long=0").parse::<Value>().unwrap()},
+    ]});
+    stage.register("orders", &inline.to_string(), 1).await;
+    let references = json!([{"name": "Money", "subject": stage.subject("money"), "version": 1}]);
+    let spec = json!({"schema": order("total:Money"), "references": references, "enforcement": "Block"});
+    stage.apply(&stage.consumer("invoicing", spec)).await;
+    stage.until_consumer_is("invoicing", "True", "Readable").await;
+    stage.vet().await;
+
+    let blocked = stage.try_delete("Schema", "money").await.expect("the Schema stays");
+
+    assert!(blocked.message().contains("/invoicing"), "{blocked}");
+    stage.delete("SchemaConsumer", "invoicing").await;
+    stage.until_gone("Schema", "money").await;
+    stage.end_without_vetting().await;
+}
+
+#[tokio::test]
 async fn a_consumer_in_a_context_holds_only_the_subject_of_that_context() {
     let Some(stage) = Stage::with("consumer-context", Feature::Contexts).await else { return };
     let in_context = json!({"registryRef": {"name": "staging"}});
