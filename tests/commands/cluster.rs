@@ -138,6 +138,131 @@ async fn a_missing_right_is_an_error_and_never_means_no_consumers(
 }
 
 #[tokio::test]
+async fn a_schema_that_git_lacks_is_compared_with_the_cluster() {
+    let it = repository("moved-in", ROLE).await;
+    it.git("update-ref -d HEAD");
+    it.git("rm --quiet --cached orders.yaml");
+    it.git("commit --quiet --allow-empty --message=empty");
+    it.write("orders.yaml", orders(RENAMED));
+    it.expect("check --against-git HEAD --cluster", 1, "error[BreaksConsumers]").await;
+}
+
+#[tokio::test]
+async fn a_consumer_in_the_cluster_counts_until_the_whole_repository_lacks_it() {
+    let it = repository("moved-out", ROLE).await;
+    let in_namespace =
+        |text: String, name: &str| text.replace("metadata: {", &format!("metadata: {{namespace: {name}, "));
+    it.remove("orders.yaml");
+    it.write("schemas/orders.yaml", in_namespace(orders(ORIGINAL), "shop"));
+    it.write("schemas/invoicing.yaml", in_namespace(reader("invoicing", r#"user_id:string="""#), "billing"));
+    it.commit();
+    it.git("mv schemas/invoicing.yaml invoicing.yaml");
+    it.write("schemas/orders.yaml", in_namespace(orders(RENAMED), "shop"));
+    it.expect("check schemas --against-git HEAD --cluster", 1, "error[BreaksConsumers]").await;
+    it.remove("invoicing.yaml");
+    it.expect("check --against-git HEAD --cluster", 0, "BACKWARD compatible").await;
+
+    // Another team's consumer of the same name is not replaced on a guess.
+    it.write("own.yaml", reader("invoicing", "id:string"));
+    it.expect("check --cluster", 2, "could belong to billing or shop").await;
+    it.expect("check --cluster -n shop", 1, "error[BreaksConsumers]").await;
+}
+
+#[tokio::test]
+async fn a_namespace_in_the_input_keeps_its_labels_from_the_cluster() {
+    let it = repository("labels", ROLE).await;
+    it.write("billing.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: billing}\n");
+    it.write("orders.yaml", orders(RENAMED));
+    it.expect("check --cluster", 1, "error[BreaksConsumers]").await;
+}
+
+#[tokio::test]
+async fn a_plain_file_is_the_producers_unless_it_is_the_text_of_a_consumer_beside_it() {
+    let it = repository("plain", ROLE).await;
+    it.remove("orders.yaml");
+    let reader = |name: &str, fields: &str| {
+        consumer(name, "plain-value", &format!("{SHARED}, enforcement: Block"), &record("Plain", fields))
+    };
+    deploy("shop", &manifest("plain-value", SHARED, &record("Plain", ORIGINAL)), "Ready").await;
+    deploy("billing", &reader("plain", "user_id:string"), "Ready").await;
+    deploy("analytics", &reader("plain", "note:int"), "Ready").await;
+    it.write("plain-value.avsc", record("Plain", r#"id:string user_id:string="""#));
+    it.expect("check --cluster", 0, r#"warning[BreaksConsumer]: consumer "analytics/plain""#).await;
+    it.write("plain-value.avsc", record("Plain", "id:string"));
+    it.expect("check --cluster", 1, "error[BreaksConsumers]").await;
+    it.write("audit.yaml", reader("audit", "id:string"));
+    assert!(!it.expect("check --cluster -n billing", 0, "").await.contains("BreaksConsumer"));
+}
+
+/// Applies resources, and waits for a condition of each.
+async fn deploy(namespace: &str, text: &str, condition: &str) {
+    for verb in [&["apply"][..], &["wait", &format!("--for=condition={condition}"), "--timeout=90s"]] {
+        cluster().await.0.kubectl(&[verb, &["-n", namespace, "-f-"]].concat(), text).await.ok();
+    }
+}
+
+#[tokio::test]
+async fn a_text_that_is_held_in_the_cluster_is_not_taken_for_the_latest_version() {
+    let it = repository("held", ROLE).await;
+    let schema = |fields: &str| manifest("held", SHARED, &record("Held", fields));
+    let holder =
+        |fields: &str| consumer("holder", "held", &format!("{SHARED}, enforcement: Block"), &record("Held", fields));
+    deploy("shop", &schema(ORIGINAL), "Ready").await;
+    deploy("billing", &holder("user_id:string"), "Ready").await;
+    deploy("shop", &schema(RENAMED), "Stalled").await;
+    it.write("orders.yaml", schema(RENAMED));
+    it.commit();
+
+    it.write("orders.yaml", schema(&format!("{RENAMED} total:int=0")));
+    it.expect("check --against-git HEAD --cluster", 2, r#"consumer "billing/holder" was not checked"#).await;
+    it.write("orders.yaml", schema(&format!(r#"{RENAMED} user_id:string="""#)));
+    it.expect("check --against-git HEAD --cluster", 0, "BACKWARD compatible").await;
+
+    it.write("orders.yaml", holder("id:string user_id:string"));
+    assert!(!it.expect("check --cluster", 0, "add --registry").await.contains("does not write"));
+}
+
+#[tokio::test]
+async fn a_subject_without_a_schema_is_not_taken_for_a_new_one() {
+    let it = repository("adopting", ROLE).await;
+    deploy("shop", &manifest("legacy", SHARED, &record("Legacy", ORIGINAL)), "Ready").await;
+    kubectl(&cluster().await.0, "delete -n shop rschema/legacy").await;
+    let spec = format!("{SHARED}, enforcement: Block");
+    deploy("billing", &consumer("legacy", "legacy", &spec, &record("Legacy", "user_id:string")), "Ready").await;
+    it.write("orders.yaml", manifest("legacy", SHARED, &record("Legacy", RENAMED)));
+    it.expect("check --cluster -n shop", 2, r#"consumer "billing/legacy" was not checked"#).await;
+    it.write("orders.yaml", manifest("legacy", SHARED, &record("Legacy", ORIGINAL)));
+    it.expect("check --cluster -n shop", 0, "1 new").await;
+}
+
+#[tokio::test]
+async fn a_config_map_that_the_account_may_not_read_fails_only_for_a_blocking_consumer() {
+    let it = repository("config-map", ROLE).await;
+    let schema = |fields: &str| manifest("mapped", SHARED, &record("Mapped", fields));
+    let spec = format!("{SHARED}, enforcement: Block, schemaFrom: {{configMapKeyRef: {{name: reader, key: text}}}}");
+    deploy("shop", &schema(ORIGINAL), "Ready").await;
+    it.write("orders.yaml", schema(RENAMED));
+    for (namespace, code) in [("analytics", 0), ("billing", 2)] {
+        let text = format!("--from-literal=text={}", record("Mapped", "id:string"));
+        cluster().await.0.kubectl(&["create", "configmap", "reader", "-n", namespace, &text], "").await.ok();
+        deploy(namespace, &consumer("mapped", "mapped", &spec, ""), "Ready").await;
+        it.expect("check --cluster", code, &format!(r#"may not get configmap "{namespace}/reader""#)).await;
+    }
+}
+
+#[tokio::test]
+async fn the_level_in_the_cluster_applies_if_no_resource_declares_one() {
+    let it = repository("level", ROLE).await;
+    let schema = |fields: &str| manifest("unchecked", SHARED, &record("Unchecked", fields));
+    let loose = schema("id:string").replace("spec:", "spec:\n  compatibility: NONE");
+    deploy("shop", &loose, "Ready").await;
+    // The level stays in the registry.
+    deploy("shop", &schema("id:string"), "Ready").await;
+    it.write("orders.yaml", schema("id:int"));
+    it.expect("check --cluster", 0, "the level is NONE").await;
+}
+
+#[tokio::test]
 async fn a_missing_kubeconfig_is_an_error() {
     let it = Workspace::new();
     it.write("orders.yaml", orders(ORIGINAL));

@@ -117,6 +117,7 @@ async fn a_consumer_whose_version_is_not_known_offline_stops_only_a_change_that_
     r#"error[Unreadable]: this consumer reads field "currency""#
 )]
 #[case::a_field_with_a_default(reader("", r#"currency:string="""#), 0, "warning[FieldNotWritten]")]
+#[case::older_versions(reader("oldestVersion: 1", "id:string"), 0, "are not all known; add --registry")]
 #[case::invalid_text(consumer("invoicing", "orders-value", "", "{"), 1, "error[InvalidSchema]")]
 #[case::a_schema_and_a_version(reader("version: 1", "id:string"), 1, "exactly one of schema, schemaFrom and version")]
 #[case::an_unknown_enforcement(reader("enforcement: Deny", "id:string"), 1, "Block")]

@@ -67,6 +67,7 @@ async fn protobuf_fields_are_matched_by_number_at_any_depth() {
 async fn an_unknown_subject_or_an_invalid_consumer_is_an_error() {
     let it = two_consumers();
     it.expect("usage order-value", 2, r#"found no Schema for subject "order-value""#).await;
+    it.expect("usage orders-value --registry-name typo", 2, "correct --registry-name").await;
     it.write("audit.yaml", consumer("audit", "orders-value", "enforcement: 1", &avro("coupon:string")));
     it.expect("usage orders-value", 2, r#"SchemaConsumer "audit" is invalid"#).await;
 }

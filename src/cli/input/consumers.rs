@@ -6,14 +6,15 @@
 use std::rc::Rc;
 
 use super::catalog::{Catalog, Snapshot};
+use super::cluster::{blocks_in_cluster, is_active, is_from_cluster};
 use super::resource::{Object, Resource, Role};
-use crate::api::{AccessRule, Enforcement, Follow, Reason, SchemaRegistry};
+use crate::api::{AccessRule, Enforcement, Follow, SchemaRegistry};
 use crate::reconcile::connection::registry_id::{Address, RegistryId};
 use crate::reconcile::consumer::fault::Fault;
 use crate::reconcile::consumer::impact::Consumer;
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::index::access::{Labels, allows_blocking};
-use crate::reconcile::{InputError, ObjectKey, context_of, has_reason};
+use crate::reconcile::{InputError, ObjectKey, context_of};
 use crate::schema::{CanonicalForm, Reading};
 
 /// Why manifests do not give a consumer's schema.
@@ -63,19 +64,33 @@ impl Catalog {
         // A plain file outside a project names no registry.
         let is_same = self.reach_same_registry(consumer, producer).filter(|_| !producer.is_loose());
         is_active(consumer)
+            && !(is_from_cluster(consumer) && self.is_readers_copy(producer))
             && is_same.unwrap_or_else(|| producer.is_loose() || !self.of_subject("Schema", subject).any(is_known))
+    }
+
+    /// Whether a plain file beside resources is the schema of a consumer in the input, and so not a producer's.
+    pub fn is_readers_copy(&self, file: &Resource) -> bool {
+        let form =
+            |it: &Resource| CanonicalForm::read(it.body()?.spec.schema_type, &self.text(it, it.body()?).ok()?).ok();
+        let readers =
+            || self.of_subject("SchemaConsumer", file.document.text("/spec/subject")).filter(|it| it.is_reported());
+        file.source.role == Role::Incidental
+            && form(file).is_some_and(|own| readers().any(|it| form(it).as_ref() == Some(&own)))
     }
 
     /// A consumer as its producer sees it.
     pub fn seen_by(&self, resource: &Resource, producer: Option<&Resource>, subject: &str) -> Option<Consumer> {
         let spec = &resource.consumer()?.spec;
-        let may_block = producer.is_none_or(|it| self.may_block(&resource.key.namespace, it, subject));
+        let may_block = match producer.filter(|it| !it.is_loose()) {
+            Some(producer) => self.may_block(&resource.key.namespace, producer, subject),
+            None => !is_from_cluster(resource) || blocks_in_cluster(resource),
+        };
         let enforcement = if may_block { spec.enforcement } else { Enforcement::Warn };
         Some(Consumer { key: resource.key.clone(), contact: spec.contact.clone(), enforcement })
     }
 
     fn may_block(&self, namespace: &str, producer: &Resource, subject: &str) -> bool {
-        let is_placed = !producer.document.text("/metadata/namespace").is_empty() && !producer.is_loose();
+        let is_placed = !producer.document.text("/metadata/namespace").is_empty();
         let Some((own, id)) = self.registry(producer).zip(self.registry_id(producer)) else { return true };
         let labels = self.labels(namespace);
         let grants = |registry: &SchemaRegistry| {
@@ -171,21 +186,13 @@ impl Catalog {
     }
 }
 
-/// False for a consumer of the cluster that is being deleted, or that its registry does not admit.
-fn is_active(resource: &Resource) -> bool {
-    let Some(consumer) = resource.consumer().filter(|_| resource.source.role == Role::Cluster) else { return true };
-    let conditions = consumer.status.as_ref().map_or(&[][..], |it| &it.conditions);
-    consumer.metadata.deletion_timestamp.is_none()
-        && ![Reason::RegistryNotFound, Reason::AccessDenied].into_iter().any(|it| has_reason(conditions, it))
-}
-
 /// The version that a Schema's status records for this text.
 fn registered_version(snapshot: &Snapshot) -> Option<i64> {
     let status = snapshot.resource.schema()?.status.as_ref()?;
     let applied = status.last_applied.as_ref()?;
     let form = CanonicalForm::read(snapshot.stored.schema_type, &snapshot.stored.text).ok()?;
-    let is_from_cluster = super::cluster::is_from_cluster(&snapshot.resource) && status.candidate.is_none();
-    (is_from_cluster || form.has_fingerprint(&applied.fingerprint)).then_some(applied.version)
+    let is_applied = is_from_cluster(&snapshot.resource) && status.candidate.is_none();
+    (is_applied || form.has_fingerprint(&applied.fingerprint)).then_some(applied.version)
 }
 
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";

@@ -144,6 +144,18 @@ impl Base {
         Ok(wanted.into_iter().zip(found).map(|(placed, it)| self.past(placed, it)).collect())
     }
 
+    /// Gives the Schemas that another base lacks their past in this one.
+    pub fn fill_in(mut self, head: &Revision, disk: &Disk, pasts: &mut [Past]) -> Result<(), CliError> {
+        let mut own = self.pasts(head, disk)?;
+        self.add_doubts(head, &mut own, false);
+        for (past, own) in pasts.iter_mut().zip(own) {
+            if past.versions.is_empty() && !own.predecessors.is_empty() {
+                *past = own;
+            }
+        }
+        Ok(())
+    }
+
     fn past(&self, placed: &Placed, Relatives { mut predecessors, mut others }: Relatives) -> Past {
         // A rendered file stands for its source, which stays where it is.
         if predecessors.is_empty() && self.is_uncommitted(placed) {

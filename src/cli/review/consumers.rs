@@ -5,8 +5,10 @@ use super::revision::Placed;
 use crate::api::{Enforcement, Reason};
 use crate::cli::codes;
 use crate::cli::input::catalog::Snapshot;
+use crate::cli::input::cluster;
 use crate::cli::input::consumers::NoReader;
 use crate::cli::report::model::Action;
+use crate::compat::consumer::problems;
 use crate::reconcile::consumer::impact::{self, Affected, CONSUMER_NOT_CHECKED, Change, Consumer};
 use crate::reconcile::consumer::source::Source;
 use crate::reconcile::schema::report::advice::acknowledges;
@@ -50,6 +52,34 @@ pub fn judge(placed: &Placed, predecessor: Option<&Placed>, (old, new): (&Snapsh
     verdicts.unknown.sort_by_key(|(it, _)| it.enforcement != Enforcement::Block);
     verdicts.is_risky = !verdicts.unknown.is_empty() && (external.is_some() || change.is_risky());
     verdicts
+}
+
+/// The verdicts if the cluster shows that the base lacks the subject's latest version. Then no change is known to be safe for
+/// a consumer, unless it has no problem with the new text at all.
+pub fn judge_without_latest(placed: &Placed, has_base: bool, new: &Snapshot) -> Option<Verdicts> {
+    let Placed { catalog, resource, subject, .. } = placed;
+    let all: Vec<_> = catalog.consumers_of(resource, subject).collect();
+    let is_unknown = match resource.schema()?.status.as_ref().filter(|it| it.latest_version.is_some()) {
+        Some(status) => !has_base || !cluster::is_latest(status),
+        None => {
+            !has_base
+                && all.iter().filter_map(|it| it.consumer()?.status.as_ref()).any(|it| it.latest_version.is_some())
+        }
+    };
+    let writer = is_unknown.then(|| Source::stored(&new.stored, new.references.clone()).parse().ok())?;
+    let is_safe = |declared| match catalog.reader(declared, None, None) {
+        Err(NoReader::Invalid(_)) => true,
+        Err(NoReader::Elsewhere(_)) => false,
+        Ok(reader) => {
+            reader.parse().map_or(true, |it| writer.as_ref().is_some_and(|writer| problems(&it, writer).is_empty()))
+        }
+    };
+    let why = "it does not fully match this text, and the base lacks the subject's latest version; add --registry";
+    let doubtful =
+        all.into_iter().filter(|it| !is_safe(it)).filter_map(|it| catalog.seen_by(it, Some(resource), subject));
+    let mut unknown: Vec<_> = doubtful.map(|it| (it, why.to_owned())).collect();
+    unknown.sort_by_key(|(it, _)| it.enforcement != Enforcement::Block);
+    Some(Verdicts { affected: Vec::new(), unknown, is_risky: true })
 }
 
 impl Details<'_> {

@@ -20,7 +20,6 @@ use crate::cli::input::sets::Set;
 use crate::cli::input::validate::Validator;
 use crate::cli::output::progress;
 use crate::cli::report::model::{Action, Entry};
-use crate::reconcile::has_reason;
 
 pub struct Judge<'a> {
     head: &'a Revision,
@@ -47,16 +46,9 @@ impl<'a> Judge<'a> {
     pub fn offline(&mut self) -> (Checked, Vec<String>) {
         let mut all: Checked = self.head.sets.iter().flat_map(|set| self.offline_set(set)).collect();
         let unchecked = self.review_consumers(&mut all);
-        let note = match unchecked {
-            0 => None,
-            1 => Some(
-                "1 consumer was not compared with its subject; add --registry, or --cluster if it has a Schema there"
-                    .to_owned(),
-            ),
-            many => Some(format!(
-                "{many} consumers were not compared with their subjects; add --registry, or --cluster if they have Schemas there"
-            )),
-        };
+        let whom = if unchecked == 1 { "1 consumer".to_owned() } else { format!("{unchecked} consumers") };
+        let note = (unchecked > 0)
+            .then(|| format!("the versions that {whom} must read are not all known; add --registry to check them"));
         (self.finish(all), Vec::from_iter(note))
     }
 
@@ -72,12 +64,8 @@ impl<'a> Judge<'a> {
                 .last()
                 .map(|it| (it.snapshot.clone(), format!("the version in {}", it.label))),
             false => {
-                let is_held =
-                    schema.schema()?.status.iter().any(|it| has_reason(&it.conditions, Reason::BreaksConsumers));
-                let snapshot = catalog
-                    .snapshot(schema, schema.schema()?)
-                    .ok()
-                    .filter(|_| is_held || cluster::doubt(schema).is_none())?;
+                let snapshot =
+                    catalog.snapshot(schema, schema.schema()?).ok().filter(|_| cluster::doubt(schema).is_none())?;
                 Some((snapshot, schema.document.file().to_owned()))
             }
         };

@@ -33,7 +33,9 @@ pub fn of(placed: &Placed, predecessor: Option<&Placed>, flag: Option<Level>) ->
         return declared;
     }
     let global = || placed.catalog.registry(&placed.resource)?.spec.global.as_ref()?.compatibility;
-    vec![predecessor.and_then(retained).or_else(global).or(flag).or(placed.project_level).unwrap_or(Level::Backward)]
+    let reported = || placed.resource.schema()?.status.as_ref()?.compatibility.as_ref()?.level;
+    let level = predecessor.and_then(retained).or_else(global).or(flag).or(placed.project_level).or_else(reported);
+    vec![level.unwrap_or(Level::Backward)]
 }
 
 /// The weakest level that implies all of these.

@@ -94,6 +94,10 @@ pub async fn review(
     if base.is_none() && !has_status && predictions.values().any(|it| it.compared.is_some()) {
         notes.push("assumed that each Schema registered its subject's latest version; add --against-git to detect drift and unadopted subjects".into());
     }
+    let lacks_versions = |it: &SchemaConsumer| it.status.is_none() && !it.spec.references.is_empty();
+    if base.is_none() && catalog.of_kind("SchemaConsumer").filter_map(|it| it.consumer()).any(lacks_versions) {
+        notes.push("assumed that consumers were built with the planned versions of their references; add --against-git or --cluster to see what a change of those breaks".into());
+    }
     Ok(notes)
 }
 

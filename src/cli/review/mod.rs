@@ -27,7 +27,7 @@ use self::judge::Judge;
 use self::lineage::Loader;
 use self::offline::{Case, Terms};
 use self::preflight::Checked;
-use self::revision::Revision;
+use self::revision::{Revision, require_registry};
 use super::connect::{RegistryFlags, block_on};
 use super::error::CliError;
 use super::input::cluster::ClusterFlags;
@@ -89,7 +89,7 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
     let terms = Terms { level: arguments.level, profile: arguments.profile };
     let is_live = arguments.connection.registry.is_some() || (is_plan && !arguments.cluster.cluster);
     let disk = Disk::without(arguments.against.as_deref().map(paths::absolute));
-    let (head, mut base, mut notes) = arguments.read(&disk)?;
+    let Input { head, mut base, deployed, mut notes } = arguments.read(&disk)?;
 
     let mut pasts = Vec::new();
     if let Some(base) = &mut base {
@@ -100,6 +100,9 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
             notes.extend(base.add_history(&head, &mut pasts, is_transitive)?);
             base.add_doubts(&head, &mut pasts, arguments.allow_empty_base);
         }
+    }
+    if let Some(deployed) = deployed {
+        deployed.fill_in(&head, &disk, &mut pasts)?;
     }
     let mut judge = Judge::new(&head, base.as_ref().map(|it| (&it.tip, &pasts[..])), terms);
     let (mut checked, more) = match is_live {
@@ -125,9 +128,18 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
     Ok(report.exit_code(is_plan))
 }
 
+struct Input {
+    /// The working tree as it will be after the merge.
+    head: Revision,
+    base: Option<Base>,
+    /// The cluster, if the base is something else.
+    deployed: Option<Base>,
+    /// How the input was read.
+    notes: Vec<String>,
+}
+
 impl ReviewArguments {
-    /// The working tree as it will be after the merge, the base, and notes on how they were read.
-    fn read(&self, disk: &Disk) -> Result<(Revision, Option<Base>, Vec<String>), CliError> {
+    fn read(&self, disk: &Disk) -> Result<Input, CliError> {
         let (scope, mut reader) = (Scope::new(&self.paths, self.config.as_deref())?, Reader::default());
         let mut head = Inventory::load(disk, &mut reader, &scope)?.complete()?;
         let has_invalid = head.files.values().any(|it| matches!(it.state, State::Invalid { is_declared: true, .. }));
@@ -145,34 +157,37 @@ impl ReviewArguments {
             ));
         }
         let registry = self.registry_name.as_deref();
-        if let Some(name) =
-            registry.filter(|name| !head.resources.iter().any(|it| it.registry().is_some_and(|key| key.name == *name)))
-        {
-            return Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")));
-        }
+        require_registry(&head.resources, registry)?;
         let cluster =
             self.cluster.cluster.then(|| block_on(self.cluster.read(&head.resources, None))).transpose()?.map(Rc::new);
         if let Some(cluster) = &cluster {
             head.resources = cluster.place(&head.resources);
         }
-        let loader = Loader {
+        let scope = Scope { later: Some(head.projects.clone()), ..scope };
+        let is_whole = scope.paths.iter().any(|it| paths::current().starts_with(it));
+        let loader = |reader| Loader {
             reader,
-            scope: Scope { later: Some(head.projects.clone()), ..scope },
+            scope: scope.clone(),
             registry: self.registry_name.clone(),
             cluster: cluster.clone(),
         };
+        let mut deployed = cluster.as_ref().map(|it| Base::cluster(it, &head, loader(Reader::default())));
         let base = match (&self.against, &self.against_git) {
-            (Some(directory), _) => Some(Base::directory(directory, &head, loader, self.allow_empty_base)?),
-            (_, Some(revision)) => Some(Base::git(revision, &mut head, loader)?),
-            _ => cluster.as_ref().map(|it| Base::cluster(it, &head, loader)),
+            (Some(directory), _) => Some(Base::directory(directory, &head, loader(reader), self.allow_empty_base)?),
+            (_, Some(revision)) => Some(Base::git(revision, &mut head, loader(reader))?),
+            _ => deployed.take(),
         };
         if let Some(Base { fork: Some(fork), tip, .. }) = &base {
             head.resources = merge::merge(&head.resources, &fork.resources, &tip.inventory.resources);
         }
         if let Some(cluster) = &cluster {
-            cluster.complete(&mut head.resources, base.as_ref().map_or(&[], |it| &it.tip.inventory.resources));
+            // A consumer that left the named paths may only have moved.
+            let before = base.iter().flat_map(|it| &it.tip.inventory.resources);
+            let removed: Vec<_> = before.filter(|it| is_whole || it.consumer().is_none()).cloned().collect();
+            cluster.complete(&mut head.resources, &removed);
         }
-        Ok((Revision::new(head, registry), base, cluster.map(|it| it.notes.clone()).unwrap_or_default()))
+        let notes = cluster.map(|it| it.notes.clone()).unwrap_or_default();
+        Ok(Input { head: Revision::new(head, registry), base, deployed, notes })
     }
 
     /// Says which of two settings applies.

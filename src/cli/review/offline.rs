@@ -155,10 +155,14 @@ impl<'a> Case<'a> {
         if action == Action::Rejected {
             details.add_violations(evaluation.violations);
         }
-        if let Some(old) =
-            versions.last().filter(|it| action != Action::Unknown && self.placed.has_subject_of(&it.snapshot))
-        {
+        let old = versions.last().filter(|it| self.placed.has_subject_of(&it.snapshot));
+        if let Some(old) = old.filter(|_| action != Action::Unknown) {
             self.review_consumers(&old.snapshot, &work, &mut details);
+        }
+        if matches!(details.entry.action, Action::Create | Action::Update)
+            && let Some(verdicts) = consumers::judge_without_latest(self.placed, old.is_some(), &self.snapshot)
+        {
+            details.add_unknown_consumers(&verdicts, false);
         }
         let advice = evaluation.advice.iter().map(advice_status);
         details.add_advice(

@@ -20,7 +20,7 @@ use crate::schema::Version;
 /// The subject's latest version after the change, and its name in messages.
 pub type Latest = (Snapshot, String);
 
-/// Checks a consumer without a registry. Returns whether it was compared with its subject.
+/// Checks a consumer without a registry. Returns whether it was compared with all its versions.
 pub fn review(
     catalog: &Catalog,
     earlier: Option<&Catalog>,
@@ -50,7 +50,7 @@ pub fn review(
         }
         Err(fault) => not_ready(catalog, resource, (Fault::reason(&fault), &fault.to_string()), entry),
     }
-    true
+    resource.consumer().is_some_and(|it| it.spec.oldest_version.is_none())
 }
 
 /// Reports that the operator would not make the consumer Ready.

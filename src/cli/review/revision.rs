@@ -6,6 +6,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::api::{Follow, Level};
+use crate::cli::error::CliError;
 use crate::cli::input::catalog::{Catalog, Snapshot};
 use crate::cli::input::inventory::{Inventory, State};
 use crate::cli::input::plain::Plain;
@@ -129,6 +130,16 @@ impl Revision {
     /// The Schema with the same subject and registry in the same file.
     pub fn in_place(&self, wanted: &Placed) -> Option<&Placed> {
         self.of_subject(&wanted.subject).find(|it| it.path() == wanted.path() && it.has_same_registry(wanted))
+    }
+}
+
+/// Fails if `--registry-name` selects no resource.
+pub fn require_registry(resources: &[Rc<Resource>], name: Option<&str>) -> Result<(), CliError> {
+    match name.filter(|name| !resources.iter().any(|it| it.registry().is_some_and(|key| key.name == *name))) {
+        Some(name) => {
+            Err(CliError::Usage(format!("no resource has the registryRef {name:?}; correct --registry-name")))
+        }
+        None => Ok(()),
     }
 }
 

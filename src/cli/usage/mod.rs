@@ -17,7 +17,7 @@ use super::input::inventory::reader::Reader;
 use super::input::projects::Scope;
 use super::input::resource::{Resource, Role};
 use super::input::tree::disk::Disk;
-use super::review::revision::{Revision, select_registry};
+use super::review::revision::{Revision, require_registry, select_registry};
 use super::{files, output};
 use crate::reconcile::consumer::source::Source;
 use crate::schema::Subject;
@@ -76,7 +76,8 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
         (None, Some((_, schema)), Some(Err(why))) => return Err(CliError::file(schema.document.file(), why)),
         _ => {
             return Err(CliError::Usage(format!(
-                "found no Schema for subject {name:?}; name its path, or add --cluster or --registry"
+                "found no Schema for subject {name:?}; check the name, which includes its context, or add {}",
+                if arguments.cluster.cluster { "--registry" } else { "its path, --cluster or --registry" }
             )));
         }
     };
@@ -88,7 +89,13 @@ pub async fn run(arguments: &UsageArguments) -> Result<u8, CliError> {
             Some(catalog),
             snapshot.as_ref().and_then(|it| it.as_ref().ok()).filter(|_| remote.is_none()),
         );
+        let has_references = resource.consumer().is_some_and(|it| !it.spec.references.is_empty());
         let reader = match (known, &remote) {
+            // The input may have a newer text of a reference than the registry.
+            (Ok(_), Some(remote)) if has_references => {
+                registered::reader(catalog, resource, &subject, &remote.session).await?
+            }
+
             (Ok(reader), _) => Ok(reader),
             (Err(NoReader::Invalid(fault)), _) => Err(fault.to_string()),
             (Err(NoReader::Elsewhere(_)), Some(remote)) => {
@@ -140,6 +147,7 @@ impl UsageArguments {
                 format!("SchemaConsumer {:?} is invalid; schema-registrar check says why", invalid.key.name),
             ));
         }
+        require_registry(&inventory.resources, self.registry_name.as_deref())?;
         self.registry_name.iter().for_each(|name| select_registry(&mut inventory.resources, name));
         Ok((Revision::new(inventory, None), notes))
     }

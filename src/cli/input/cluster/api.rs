@@ -18,6 +18,8 @@ const PAGE: u32 = 200;
 /// A kind with its plural.
 pub type Kind = (&'static str, &'static str);
 
+pub struct Forbidden;
+
 pub struct Server {
     client: Client,
     pub url: String,
@@ -60,12 +62,14 @@ impl Server {
         }
     }
 
-    pub async fn config_map(&self, key: &ObjectKey) -> Result<Option<Value>, CliError> {
+    pub async fn config_map(&self, key: &ObjectKey) -> Result<Result<Option<Value>, Forbidden>, CliError> {
         const KIND: Kind = ("ConfigMap", "configmaps");
         let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &key.namespace, &resource(KIND));
-        let found = tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())?;
-        let action = || format!("get configmap {:?}, which holds the text of a schema", key.qualified());
-        Ok(found.map_err(|error| self.failed(&action(), &error))?.map(|it| to_value(it, KIND)))
+        match tokio::time::timeout(TIMEOUT, api.get_opt(&key.name)).await.map_err(|_| self.timed_out())? {
+            Ok(found) => Ok(Ok(found.map(|it| to_value(it, KIND)))),
+            Err(kube::Error::Api(status)) if status.code == 403 => Ok(Err(Forbidden)),
+            Err(error) => Err(self.failed(&format!("get configmap {:?}", key.qualified()), &error)),
+        }
     }
 
     fn timed_out(&self) -> CliError {

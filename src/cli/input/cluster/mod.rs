@@ -2,20 +2,21 @@
 
 mod api;
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::rc::Rc;
 
 use serde_json::Value;
 
-use self::api::{Kind, Server};
+use self::api::{Forbidden, Kind, Server};
 use super::catalog::Catalog;
 use super::document::Document;
 use super::resource::{Object, Resource, Role, Source};
 use super::validate::is_object_name;
+use crate::api::{Enforcement, Reason, SchemaStatus};
 use crate::cli::error::CliError;
 use crate::cli::values;
-use crate::reconcile::ObjectKey;
+use crate::reconcile::{ObjectKey, has_reason};
 
 /// The path of a resource that comes from the cluster. Files have absolute paths.
 const PATH: &str = "cluster";
@@ -100,14 +101,26 @@ impl ClusterFlags {
         let mut cluster = Cluster { namespace, resources: all, notes };
         let placed = cluster.place(input);
         cluster.resources = cluster.related(&placed, also);
-        let needed: BTreeSet<_> = placed.iter().chain(&cluster.resources).filter_map(|it| config_map_of(it)).collect();
-        let given: HashSet<_> = placed.iter().filter(|it| it.kind == "ConfigMap").map(|it| &it.key).collect();
-        let of_cluster: HashSet<_> = cluster.resources.iter().filter_map(|it| config_map_of(it)).collect();
-        for key in needed.iter().filter(|it| !given.contains(it) || of_cluster.contains(it)) {
-            cluster.resources.extend(server.config_map(key).await?.map(resource));
-        }
+        cluster.add_config_maps(&placed, &server).await?;
         Ok(cluster)
     }
+}
+
+/// Whether the operator lets a consumer of the cluster block, or has not decided yet.
+pub fn blocks_in_cluster(resource: &Resource) -> bool {
+    resource.consumer().is_some_and(|it| {
+        let reported = it.status.as_ref().filter(|status| status.observed_generation == it.metadata.generation);
+        is_active(resource)
+            && reported.and_then(|it| it.enforcement).unwrap_or(it.spec.enforcement) == Enforcement::Block
+    })
+}
+
+/// False for a consumer of the cluster that is being deleted, or that its registry does not admit.
+pub fn is_active(resource: &Resource) -> bool {
+    let Some(consumer) = resource.consumer().filter(|_| resource.source.role == Role::Cluster) else { return true };
+    let conditions = consumer.status.as_ref().map_or(&[][..], |it| &it.conditions);
+    consumer.metadata.deletion_timestamp.is_none()
+        && ![Reason::RegistryNotFound, Reason::AccessDenied].into_iter().any(|it| has_reason(conditions, it))
 }
 
 /// The ConfigMap that holds a resource's text. The names become part of a URL.
@@ -125,20 +138,58 @@ fn deployed_namespace(input: &[Rc<Resource>], all: &[Rc<Resource>], of_context: 
     let names = |it: &Resource| (it.kind.clone(), it.key.name.clone());
     let wanted: HashSet<_> =
         input.iter().filter(|it| it.registry().is_some() && lacks_namespace(it)).map(|it| names(it)).collect();
-    let found: BTreeSet<_> =
+    let mut found: BTreeSet<_> =
         all.iter().filter(|it| wanted.contains(&names(it))).map(|it| it.key.namespace.as_str()).collect();
+    // Another team may have a resource of the same name.
+    let named =
+        input.iter().filter(|it| it.registry().is_some() && !lacks_namespace(it)).map(|it| it.key.namespace.as_str());
+    if !found.is_empty() {
+        found.extend(named);
+    }
     match found.first() {
         Some(only) if found.len() == 1 => Ok((*only).to_owned()),
         Some(_) if !found.contains(of_context) => Err(CliError::Cluster(format!(
-            "the resources name no namespace, and the cluster has resources with their names in {}; select one with --namespace",
-            found.into_iter().take(5).collect::<Vec<_>>().join(", ")
+            "some resources name no namespace, and could belong to {}; select one with --namespace, or render the manifests first",
+            found.into_iter().take(5).collect::<Vec<_>>().join(" or ")
         ))),
         _ => Ok(of_context.to_owned()),
     }
 }
 
 impl Cluster {
-    /// Gives resources the namespace and the status that they have in the cluster.
+    /// Reads the ConfigMaps that hold texts. A consumer that blocks nothing must not fail another team's check.
+    async fn add_config_maps(&mut self, input: &[Rc<Resource>], server: &Server) -> Result<(), CliError> {
+        let given: HashSet<_> = input.iter().filter(|it| it.kind == "ConfigMap").map(|it| &it.key).collect();
+        let replaced: HashSet<_> = input.iter().map(|it| identity(it)).collect();
+        let mut needed = BTreeMap::<_, bool>::new();
+        for user in input.iter().chain(&self.resources) {
+            let Some(key) = config_map_of(user).filter(|it| is_from_cluster(user) || !given.contains(it)) else {
+                continue;
+            };
+            let is_optional = is_from_cluster(user)
+                && user.consumer().is_some()
+                && (replaced.contains(&identity(user)) || !blocks_in_cluster(user));
+            *needed.entry(key).or_default() |= !is_optional;
+        }
+        for (key, is_required) in needed {
+            let missing = || format!("this account may not get configmap {:?}", key.qualified());
+            match server.config_map(&key).await? {
+                Ok(found) => self.resources.extend(found.map(resource)),
+                Err(Forbidden) if is_required => {
+                    return Err(CliError::Cluster(format!(
+                        "{}, which holds a schema that the check needs; grant it that right",
+                        missing()
+                    )));
+                }
+                Err(Forbidden) => {
+                    self.notes.push(format!("{}, so the consumer that uses it counts as ConfigMapNotFound", missing()))
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives resources the namespace, the status and the namespace labels that they have in the cluster.
     pub fn place(&self, input: &[Rc<Resource>]) -> Vec<Rc<Resource>> {
         let live: HashMap<_, _> = self.resources.iter().map(|it| (identity(it), it)).collect();
         let place = |resource: &Rc<Resource>| {
@@ -147,9 +198,16 @@ impl Cluster {
                 (value["metadata"]["namespace"], key.namespace) =
                     (self.namespace.clone().into(), self.namespace.clone());
             }
-            if let Some(status) = live.get(&(resource.kind.clone(), key)).and_then(|it| it.document.value.get("status"))
-            {
+            let live = live.get(&(resource.kind.clone(), key)).map(|it| &it.document.value);
+            if let Some(status) = live.and_then(|it| it.get("status")) {
                 value["status"] = status.clone();
+            }
+            // An apply keeps the labels that others have set.
+            if let Some(labels) =
+                live.filter(|_| resource.kind == "Namespace").and_then(|it| it["metadata"]["labels"].as_object())
+            {
+                let own = value["metadata"]["labels"].as_object().cloned().unwrap_or_default();
+                value["metadata"]["labels"] = labels.clone().into_iter().chain(own).collect();
             }
             Resource::new(resource.document.with_value(value), resource.source.clone())
         };
@@ -210,7 +268,9 @@ impl Cluster {
         let is_continued = |old: &Resource| {
             let subject = catalog.subject(old).and_then(Result::ok).filter(|_| old.kind == "Schema");
             let is_new = |it: &Rc<Resource>| {
-                it.is_reported() && (it.is_loose() || catalog.reach_same_registry(it, old) != Some(false))
+                it.is_reported()
+                    && !catalog.is_readers_copy(it)
+                    && (it.is_loose() || catalog.reach_same_registry(it, old) != Some(false))
             };
             names.contains(&identity(old)) || subject.is_some_and(|it| catalog.of_subject("Schema", &it).any(is_new))
         };
@@ -222,20 +282,19 @@ impl Cluster {
     }
 }
 
+/// Whether a status says that its Schema's text is the subject's latest version.
+pub fn is_latest(status: &SchemaStatus) -> bool {
+    status.candidate.is_none()
+        && status.last_applied.as_ref().is_some_and(|it| Some(it.version) == status.latest_version)
+}
+
 /// Why the text of a Schema in the cluster may not be its subject's latest version.
 pub fn doubt(resource: &Resource) -> Option<String> {
     let schema = resource.schema().filter(|_| is_from_cluster(resource))?;
     let status = schema.status.as_ref();
-    let is_latest = status.is_some_and(|it| {
-        it.observed_generation == schema.metadata.generation
-            && it.candidate.is_none()
-            && it.last_applied.as_ref().is_some_and(|applied| Some(applied.version) == it.latest_version)
-    });
+    let is_latest = status.is_some_and(|it| it.observed_generation == schema.metadata.generation && is_latest(it));
     let reason = status.and_then(|it| it.conditions.first()).map_or("not reconciled", |ready| &ready.reason);
     (!is_latest).then(|| {
-        format!(
-            "{} is {reason}, so its text may not be the latest version; add --registry or --against-git",
-            resource.document.file()
-        )
+        format!("{} is {reason}, so its text may not be the latest version; add --registry", resource.document.file())
     })
 }
