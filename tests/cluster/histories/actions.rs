@@ -4,11 +4,11 @@ use fastrand::Rng;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::invariants::Fleet;
+use super::invariants::{Fleet, consumers};
 use super::registry::{LEVEL, MODE, Version};
 use super::steps::{Action, Step};
 use super::subjects::{Resource, Role, Scope, Subject};
-use super::texts::{FieldType, Text, reference_name, schema_type};
+use super::texts::{FieldType, Fields, OPTIONAL, Text, reference_name, schema_type};
 
 /// The common levels are more likely.
 const LEVELS: [&str; 10] = [
@@ -59,6 +59,26 @@ impl Builder<'_> {
         let delete = |scope: Scope| Change::Other(Method::DELETE, scope.path("config"), None);
         Some(vec![match action {
             Action::Edit | Action::Break => Change::Apply(schema, self.new_text(action == Action::Break)),
+            Action::DropField => Change::Apply(schema, self.without_field()?),
+            Action::DropFieldAndBlock => {
+                // The consumer arrives second, so only the operator's wait lets it hold the change.
+                let reader = self.consumer(self.latest()?.text.fields(), "Block");
+                let consumer = Change::Apply(self.free_consumer(), reader);
+                return Some(vec![Change::Apply(schema, self.without_field()?), consumer]);
+            }
+            Action::DeclareBlock => Change::Apply(self.free_consumer(), self.new_consumer("Block")),
+            Action::DeclareWarn => Change::Apply(self.free_consumer(), self.new_consumer("Warn")),
+            Action::UpdateConsumer => {
+                let (consumer, text) = (self.existing_consumer()?, self.fleet.model.current(schema)?.text()?);
+                let enforcement = self.spec(consumer)?["enforcement"].take();
+                Change::Apply(consumer, self.consumer(text.fields(), enforcement.as_str()?))
+            }
+            Action::SwitchEnforcement => {
+                let consumer = self.existing_consumer()?;
+                let other = if self.fleet.model.last(consumer).is_blocking() { "Warn" } else { "Block" };
+                Change::Apply(consumer, with(self.spec(consumer)?, "enforcement", other.into()))
+            }
+            Action::DeleteConsumer => Change::Delete(self.existing_consumer()?, "Retain"),
             Action::Override => Change::Apply(schema, with(self.spec(schema)?, "override", self.offered_override()?)),
             Action::RollBack => {
                 Change::Apply(schema, with(self.spec(schema)?, "schema", self.older_spec()?["schema"].take()))
@@ -132,17 +152,76 @@ impl Builder<'_> {
         spec
     }
 
-    /// An earlier override stays in the spec, where it must have no effect.
     fn new_text(&mut self, is_breaking: bool) -> Value {
         let old = self.latest().map_or(FieldType::Narrow, |it| it.text.field_type);
         // A change to or from a string breaks every level, so it is more likely.
         let others: Vec<_> = FieldType::ALL.into_iter().chain([FieldType::String]).filter(|it| *it != old).collect();
         let field_type = self.rng.choice(others).filter(|_| is_breaking).unwrap_or(old);
+        let optional = self.latest().map_or([true; 2], |it| it.text.optional).map(|it| it || self.rng.u8(..4) > 0);
+        self.with_text(Text { edit: self.edit, field_type, optional })
+    }
+
+    /// The latest version without one of its optional fields.
+    fn without_field(&mut self) -> Option<Value> {
+        let mut text = Text { edit: self.edit, ..self.latest()?.text };
+        let present: Vec<_> = (0..OPTIONAL.len()).filter(|it| text.optional[*it]).collect();
+        text.optional[self.rng.choice(present)?] = false;
+        Some(self.with_text(text))
+    }
+
+    /// An earlier override stays in the spec, where it must have no effect.
+    fn with_text(&mut self, text: Text) -> Value {
         let mut spec = self.spec(Resource::Schema(self.subject)).unwrap_or_else(|| self.new_schema());
-        spec["schema"] = Text { edit: self.edit, field_type }.render(self.subject).into();
+        spec["schema"] = text.render(self.subject).into();
         // A shared type that is not adopted would stall its users too.
         let is_cautious = self.rng.u8(..5) == 0 && self.subject.role != Role::Shared;
         with(spec, "adoption", if is_cautious { "IfLatest" } else { "Update" }.into())
+    }
+
+    /// A consumer that does not exist yet, or else one to replace.
+    fn free_consumer(&mut self) -> Resource {
+        let all = self.subject.consumers();
+        all.into_iter().find(|it| self.spec(*it).is_none()).unwrap_or_else(|| all[self.rng.usize(..all.len())])
+    }
+
+    /// Prefers one that holds a change, and then a blocking one.
+    fn existing_consumer(&mut self) -> Option<Resource> {
+        let (subject, fleet) = (self.subject, self.fleet);
+        let mut all = subject.consumers();
+        self.rng.shuffle(&mut all);
+        let existing = all.into_iter().filter_map(|it| Some((it, fleet.model.current(it)?)));
+        Some(existing.max_by_key(|(_, it)| (consumers::holds_change(subject, it, fleet), it.is_blocking()))?.0)
+    }
+
+    fn consumer(&self, fields: Fields, enforcement: &str) -> Value {
+        let mut spec = with(self.target(), "schemaType", schema_type(self.subject.format).into());
+        spec["schema"] = fields.render_reader(self.subject).into();
+        with(spec, "enforcement", enforcement.into())
+    }
+
+    /// Most consumers can read the latest version.
+    fn new_consumer(&mut self, enforcement: &str) -> Value {
+        let field_type = match self.rng.u8(..8) {
+            0 => self.rng.choice(FieldType::ALL),
+            1 | 2 => None,
+            _ => self.latest().map(|it| it.text.field_type),
+        };
+        let optional = OPTIONAL.map(|_| self.rng.u8(..5) > 0);
+        let mut spec = self.consumer(Fields { field_type, optional }, enforcement);
+        if self.rng.u8(..4) == 0 {
+            spec["version"] = self.version_number().into();
+            spec = with(with(spec, "schema", Value::Null), "schemaType", Value::Null);
+        }
+        if self.rng.u8(..6) == 0 {
+            spec["oldestVersion"] = self.version_number().into();
+        }
+        spec
+    }
+
+    /// The latest version, a recent one, or the next one.
+    fn version_number(&mut self) -> i64 {
+        let offset = self.rng.choice([-2, -1, 0, 0, 0, 1]).unwrap_or_default();
+        (self.latest().map_or(0, |it| it.number) + offset).max(1)
     }
 
     fn offered_override(&self) -> Option<Value> {
@@ -223,8 +302,9 @@ impl Builder<'_> {
 
     /// A compatible successor of the latest version: another text, or the same one with one more tag.
     fn foreign_version(&mut self, only_tags: bool) -> Option<Change> {
+        let optional = OPTIONAL.map(|_| self.rng.u8(..4) > 0);
         let (subject, latest) = (self.subject, self.latest()?);
-        let text = if only_tags { latest.text } else { Text { edit: self.edit, ..latest.text } };
+        let text = if only_tags { latest.text } else { Text { edit: self.edit, optional, ..latest.text } };
         let mut body = json!({"schemaType": schema_type(subject.format), "schema": text.render(subject)});
         if let Some(referent) = subject.referent() {
             let name = reference_name(subject.format);

@@ -1,4 +1,4 @@
-//! The steps and writes so far, which a failure prints, and the counts of actions and checks.
+//! The steps and writes so far, which a failure prints, and the counts of actions, checks and outcomes.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -7,8 +7,9 @@ use std::time::Instant;
 use serde_json::Value;
 
 use super::invariants::Invariant;
+use super::invariants::consumers::Outcome;
 use super::steps::Action;
-use super::texts::Text;
+use super::texts::{Fields, Text};
 
 pub struct Journal {
     seed: u64,
@@ -16,11 +17,13 @@ pub struct Journal {
     lines: Vec<String>,
     actions: BTreeMap<Action, usize>,
     checks: BTreeMap<Invariant, usize>,
+    outcomes: BTreeMap<Outcome, usize>,
 }
 
 impl Journal {
     pub fn new(seed: u64) -> Journal {
-        Journal { seed, start: Instant::now(), lines: Vec::new(), actions: BTreeMap::new(), checks: BTreeMap::new() }
+        let (lines, actions, checks, outcomes) = Default::default();
+        Journal { seed, start: Instant::now(), lines, actions, checks, outcomes }
     }
 
     pub fn note(&mut self, line: impl Display) {
@@ -29,6 +32,10 @@ impl Journal {
 
     pub fn count(&mut self, action: Action) {
         *self.actions.entry(action).or_default() += 1;
+    }
+
+    pub fn count_outcome(&mut self, outcome: Outcome) {
+        *self.outcomes.entry(outcome).or_default() += 1;
     }
 
     /// Counts a case that could have violated the invariant, and fails the test if it did.
@@ -40,11 +47,13 @@ impl Journal {
     pub fn unexercised(&self, actions: &[Action]) -> Vec<String> {
         let actions = actions.iter().filter(|it| !self.actions.contains_key(it)).map(|it| format!("{it:?}"));
         let invariants = Invariant::ALL.iter().filter(|it| !self.checks.contains_key(it)).map(|it| format!("{it:?}"));
-        actions.chain(invariants).collect()
+        let outcomes = Outcome::ALL.iter().filter(|it| !self.outcomes.contains_key(it)).map(|it| format!("{it:?}"));
+        actions.chain(invariants).chain(outcomes).collect()
     }
 
     pub fn counts(&self) -> String {
-        format!("after {:.0?}\nactions: {:#?}\nchecks: {:#?}", self.start.elapsed(), self.actions, self.checks)
+        let Journal { start, actions, checks, outcomes, .. } = self;
+        format!("after {:.0?}\nactions: {actions:#?}\nchecks: {checks:#?}\noutcomes: {outcomes:#?}", start.elapsed())
     }
 }
 
@@ -61,6 +70,8 @@ impl Drop for Journal {
 pub fn abridged(mut body: Value) -> String {
     if let Some(text) = body["schema"].as_str().and_then(Text::find) {
         body["schema"] = text.to_string().into();
+    } else if let Some(fields) = body["schema"].as_str().and_then(Fields::find) {
+        body["schema"] = format!("reads_{fields}").into();
     }
     if let Some(fields) = body.as_object_mut() {
         fields.retain(|name, _| !["registryRef", "subject", "schemaType", "urls", "limits"].contains(&name.as_str()));

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::registry::{Entries, LEVEL, SETTINGS, Settings, State, entries};
 use super::subjects::{Resource, Scope, Subject};
-use super::texts::Text;
+use super::texts::{Fields, Text};
 
 pub struct Model {
     /// Never empty; the current declaration is the last.
@@ -99,6 +99,15 @@ impl Model {
 impl Declaration {
     pub fn text(&self) -> Option<Text> {
         Text::find(self.spec["schema"].as_str()?)
+    }
+
+    /// The fields in a consumer's own text.
+    pub fn fields_read(&self) -> Option<Fields> {
+        Fields::find(self.spec["schema"].as_str()?)
+    }
+
+    pub fn is_blocking(&self) -> bool {
+        !self.is_deleted && self.spec["enforcement"] == "Block"
     }
 
     pub fn level(&self) -> Option<&str> {

@@ -15,6 +15,17 @@ pub enum Action {
     Edit,
     /// A new text with another field type.
     Break,
+    /// A new text without one of the latest version's optional fields.
+    DropField,
+    /// Drops a field, and declares a blocking consumer of it in the same apply.
+    DropFieldAndBlock,
+    /// Creates or replaces a consumer.
+    DeclareBlock,
+    DeclareWarn,
+    /// Lets a consumer read the fields of the Schema's text.
+    UpdateConsumer,
+    SwitchEnforcement,
+    DeleteConsumer,
     /// Pastes the block that a rejection offers.
     Override,
     /// Returns an existing Schema to an older text.
@@ -74,11 +85,18 @@ const BY_USERS: &[Action] = &[
     DeleteConfigWithRetain,
     Reset,
 ];
+const ON_CONSUMERS: &[Action] =
+    &[DeclareBlock, DeclareWarn, UpdateConsumer, SwitchEnforcement, DeleteConsumer, DeleteConsumer, DropField];
+/// The steps that a consumer may hold.
+const AGAINST_CONSUMERS: &[Action] = &[DropField, DropField, DropField, DropFieldAndBlock, SoftDelete, HardDelete];
+const RELEASES: &[Action] = &[UpdateConsumer, Override, SwitchEnforcement, DeleteConsumer];
 const BY_OTHERS: &[Action] = &[OtherRegisters, OtherTags, OtherConfigures, OtherDeletesConfig, ApplyStaleYaml];
 const ON_CONTEXTS: &[Action] = &[OtherConfiguresContext, OtherConfiguresRoot];
 const RECREATIONS: &[Action] = &[RecreateSchema, RecreateConfig];
 const FAULTS: &[Action] = &[LoseAnswer, LoseAnswer, BeginOutage, EndOutage, EndOutage, EndOutage, RestartOperator];
-const STORM_STEPS: usize = 120;
+const STORM_STEPS: usize = 135;
+/// The number of subjects that get a consumer in each cycle.
+const CONSUMED: usize = 12;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Step {
@@ -116,17 +134,20 @@ pub struct Generator {
     last: BTreeMap<Subject, Action>,
     /// The subjects with a SubjectConfig.
     configured: BTreeSet<Subject>,
+    /// The subjects that ever had a consumer.
+    consumed: BTreeSet<Subject>,
 }
 
 impl Generator {
     pub fn new(seed: u64, may_restart: bool) -> Generator {
-        let (decks, last, configured) = Default::default();
-        Generator { rng: Rng::with_seed(seed), may_restart, cycles: 0, decks, last, configured }
+        let (decks, last, configured, consumed) = Default::default();
+        Generator { rng: Rng::with_seed(seed), may_restart, cycles: 0, decks, last, configured, consumed }
     }
 
     /// The actions that a history must exercise.
     pub fn actions(&self) -> Vec<Action> {
         let all = [BY_USERS, BY_OTHERS, ON_CONTEXTS, RECREATIONS, FAULTS, &[SetGlobal, SetGlobalReadOnly]].concat();
+        let all = [&all, ON_CONSUMERS, AGAINST_CONSUMERS].concat();
         all.into_iter().filter(|it| self.may_restart || *it != RestartOperator).collect()
     }
 
@@ -136,7 +157,9 @@ impl Generator {
         if self.cycles == 1 {
             rounds.extend([self.first_versions(true), self.first_versions(false)]);
         }
-        rounds.extend([self.edits(), self.apply(), self.foreign(), self.global(true), self.apply()]);
+        rounds.extend([self.edits(), self.apply()]);
+        rounds.extend(self.holds());
+        rounds.extend([self.foreign(), self.global(true), self.apply()]);
         rounds.extend([self.quiet(), self.global(false), self.storm()]);
         rounds
     }
@@ -171,6 +194,29 @@ impl Generator {
         Round { kind: Kind::Planned, steps }
     }
 
+    /// Declares consumers, changes their subjects against them, and then releases most of what they hold.
+    fn holds(&mut self) -> [Round; 3] {
+        let mut subjects: Vec<_> = Subject::all().filter(|it| !self.is_broken(*it)).collect();
+        self.rng.shuffle(&mut subjects);
+        subjects.truncate(CONSUMED);
+        let mut free = subjects.clone();
+        let mut changes: Vec<_> = (0..CONSUMED).filter_map(|_| self.deal(AGAINST_CONSUMERS, &mut free)).collect();
+        changes.sort_by_key(|it| it.subject.role);
+        let (mut declarations, mut releases) = (Vec::new(), Vec::new());
+        for (index, Step { action, subject, .. }) in changes.iter().copied().enumerate() {
+            let is_warned = action == DropFieldAndBlock || index % 4 == 1;
+            declarations.push(self.step(if is_warned { DeclareWarn } else { DeclareBlock }, subject));
+            match action {
+                SoftDelete | HardDelete => releases.push(self.step(DeleteConsumer, subject)),
+                // The later rounds start with a held change.
+                _ if index == changes.len() - 1 => {}
+                DropField if is_warned => {}
+                _ => releases.extend(self.deal(RELEASES, &mut vec![subject])),
+            }
+        }
+        [declarations, changes, releases].map(|steps| Round { kind: Kind::Planned, steps })
+    }
+
     fn foreign(&mut self) -> Round {
         // A pending break is left for an override.
         let mut free = Subject::all().filter(|it| !self.is_broken(*it)).collect();
@@ -200,14 +246,15 @@ impl Generator {
 
     fn storm(&mut self) -> Round {
         let step = |_| {
-            let deck = match self.rng.u8(..100) {
+            let deck = match self.rng.u8(..112) {
                 0..25 => &[Edit],
                 25..65 => BY_USERS,
                 65..78 => BY_OTHERS,
                 78..80 => ON_CONTEXTS,
                 80..82 => &[SetGlobal],
                 82..86 => RECREATIONS,
-                _ => FAULTS,
+                86..100 => FAULTS,
+                _ => ON_CONSUMERS,
             };
             self.deal(deck, &mut Subject::all().collect())
         };
@@ -235,7 +282,10 @@ impl Generator {
     fn suits(&self, action: Action, subject: Subject) -> bool {
         match action {
             DeleteWithRetain => subject.deletion_policy() == "Retain",
-            Override => self.is_broken(subject),
+            Override => {
+                self.is_broken(subject) || matches!(self.last.get(&subject), Some(DropField | DropFieldAndBlock))
+            }
+            UpdateConsumer | SwitchEnforcement | DeleteConsumer => self.consumed.contains(&subject),
             SoftDelete => subject.role == Role::Soft,
             HardDelete => subject.role == Role::Hard,
             DeleteConfigWithRetain | Reset | RecreateConfig => self.configured.contains(&subject),
@@ -248,6 +298,8 @@ impl Generator {
             Configure | ConfigureWithoutLevel | SetMode => _ = self.configured.insert(subject),
             DeleteConfigWithRetain | Reset => _ = self.configured.remove(&subject),
             Edit | Break | Override | RollBack | ApplyStaleYaml => _ = self.last.insert(subject, action),
+            DropField | DropFieldAndBlock => _ = self.last.insert(subject, action),
+            DeclareBlock | DeclareWarn => _ = self.consumed.insert(subject),
             _ => {}
         }
         Step { action, subject, seed: self.rng.u64(..) }

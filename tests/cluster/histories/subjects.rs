@@ -50,6 +50,8 @@ pub enum Resource {
     Registry(Context),
     Config(Subject),
     Schema(Subject),
+    /// One of a subject's two consumers.
+    Consumer(Subject, u8),
 }
 
 impl Context {
@@ -81,6 +83,10 @@ impl Subject {
 
     pub fn referent(self) -> Option<Subject> {
         (self.role != Role::Shared).then_some(Subject { role: Role::Shared, ..self })
+    }
+
+    pub fn consumers(self) -> [Resource; 2] {
+        [0, 1].map(|index| Resource::Consumer(self, index))
     }
 
     pub fn deletion_policy(self) -> &'static str {
@@ -124,7 +130,11 @@ impl Scope {
 impl Resource {
     pub fn all() -> impl Iterator<Item = Resource> {
         let of_subjects = Subject::all().flat_map(|it| [Resource::Config(it), Resource::Schema(it)]);
-        Context::ALL.map(Resource::Registry).into_iter().chain(of_subjects)
+        Context::ALL
+            .map(Resource::Registry)
+            .into_iter()
+            .chain(of_subjects)
+            .chain(Subject::all().flat_map(Subject::consumers))
     }
 
     pub fn kind(self) -> &'static str {
@@ -132,6 +142,7 @@ impl Resource {
             Resource::Registry(_) => "SchemaRegistry",
             Resource::Config(_) => "SubjectConfig",
             Resource::Schema(_) => "Schema",
+            Resource::Consumer(..) => "SchemaConsumer",
         }
     }
 
@@ -139,13 +150,20 @@ impl Resource {
         match self {
             Resource::Registry(context) => context.name().to_owned(),
             Resource::Config(it) | Resource::Schema(it) => format!("{}-{}", it.context.name(), it.local_name()),
+            Resource::Consumer(it, index) => format!("{}-{index}", Resource::Schema(it).name()),
         }
+    }
+
+    pub fn is_consumer(self) -> bool {
+        matches!(self, Resource::Consumer(..))
     }
 
     pub fn scope(self) -> Scope {
         match self {
             Resource::Registry(context) => Scope::Context(context),
-            Resource::Config(subject) | Resource::Schema(subject) => Scope::Subject(subject),
+            Resource::Config(subject) | Resource::Schema(subject) | Resource::Consumer(subject, _) => {
+                Scope::Subject(subject)
+            }
         }
     }
 }

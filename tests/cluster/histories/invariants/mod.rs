@@ -1,5 +1,15 @@
 //! The oracle: it judges writes, statuses and plans from the declarations and the registry's answers alone.
 
+/// Fails with a message unless the condition holds.
+macro_rules! require {
+    ($condition:expr, $($message:tt)+) => {
+        if !$condition {
+            return Err(format!($($message)+));
+        }
+    };
+}
+
+pub mod consumers;
 pub mod levels;
 pub mod plan;
 pub mod rounds;
@@ -26,6 +36,10 @@ pub enum Invariant {
     VersionsAreDeclaredOnce,
     /// Only a deletion policy removes versions, and only as far as it says.
     VersionsAreKept,
+    /// A new version breaks no blocking consumer, unless an override names it.
+    BlockingConsumersAreNotBroken,
+    /// No subject is deleted while it has a blocking consumer.
+    ConsumedSubjectsAreKept,
     OnlyDeclaredSettingsChange,
     OnlyDeclaredTagsChange,
     /// The version in a Ready status is the spec.
@@ -40,12 +54,14 @@ pub enum Invariant {
 }
 
 impl Invariant {
-    pub const ALL: [Invariant; 13] = [
+    pub const ALL: [Invariant; 15] = [
         Invariant::VersionsPassTheLevel,
         Invariant::OverridesAreExact,
         Invariant::StaleYamlRegistersNothing,
         Invariant::VersionsAreDeclaredOnce,
         Invariant::VersionsAreKept,
+        Invariant::BlockingConsumersAreNotBroken,
+        Invariant::ConsumedSubjectsAreKept,
         Invariant::OnlyDeclaredSettingsChange,
         Invariant::OnlyDeclaredTagsChange,
         Invariant::ReadyNamesTheSpec,

@@ -35,7 +35,7 @@ impl Prediction {
                     _ => {}
                 }
             }
-            if is_deleted {
+            if is_deleted && !resource.is_consumer() {
                 unseen.insert(resource.scope());
             }
             let Some(spec) = spec else { continue };
@@ -62,11 +62,14 @@ impl Prediction {
             let mut all = report["resources"].as_array()?.iter();
             Some((resource, all.find(|it| it["kind"] == resource.kind() && it["name"] == resource.name())?.clone()))
         };
-        let changed =
-            changes.iter().filter_map(|it| if let Change::Apply(it, _) = it { Some(it.scope()) } else { None });
+        let entries = Resource::all().filter(|it| !it.is_consumer()).filter_map(entry).collect();
+        let changed = changes.iter().filter_map(|it| match it {
+            Change::Apply(it, _) | Change::Delete(it @ Resource::Consumer(..), _) => Some(it.scope()),
+            _ => None,
+        });
         let is_pending = |it: &Resource| fleet.object(*it).is_some() && !fleet.is_ready(*it);
         let pending = Subject::all().map(Resource::Schema).filter(is_pending).map(Resource::scope).collect();
-        Prediction { entries: Resource::all().filter_map(entry).collect(), unseen, changed: changed.collect(), pending }
+        Prediction { entries, unseen, changed: changed.collect(), pending }
     }
 
     /// `lagging` has the scopes whose copies of inherited settings were due for an update at some time in the round.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::{Fleet, Invariant, levels, settings};
+use super::{Fleet, Invariant, consumers, levels, settings};
 use crate::histories::gateway::Write;
 use crate::histories::journal::Journal;
 use crate::histories::model::Declaration;
@@ -11,15 +11,6 @@ use crate::histories::registry::{MODE, Version};
 use crate::histories::subjects::{Resource, Role, Scope, Subject};
 use crate::histories::texts::Text;
 use crate::snapshot::Snapshot;
-
-/// Fails with a message unless the condition holds.
-macro_rules! require {
-    ($condition:expr, $($message:tt)+) => {
-        if !$condition {
-            return Err(format!($($message)+));
-        }
-    };
-}
 
 #[derive(Default)]
 pub struct Oracle {
@@ -61,7 +52,9 @@ impl Oracle {
         settings.unrestored(resource.scope()).map_or(Ok(()), Err)?;
         let Some(declared) = fleet.model.current(resource) else {
             let is_blocked = |it: &Snapshot| ["DeletionBlocked", "RegistryReadOnly"].contains(&it.reason());
-            let is_done = fleet.object(resource).is_none_or(|it| content.is_read_only() && is_blocked(&it));
+            let is_consumed = matches!(resource, Resource::Schema(it) if consumers::holds_deletion(it, fleet));
+            let may_wait = content.is_read_only() || is_consumed;
+            let is_done = fleet.object(resource).is_none_or(|it| may_wait && is_blocked(&it));
             require!(is_done, "it is still terminating");
             return Ok(());
         };
@@ -79,6 +72,7 @@ impl Oracle {
                 if settings.has_copied_level(resource.scope()) { case.copied_level(subject) } else { Ok(()) }
             }
             Resource::Schema(subject) => case.schema(subject, self.foreign_versions(subject) > 0),
+            Resource::Consumer(subject, _) => consumers::agrees(subject, declared, &status, fleet),
         }
     }
 }
@@ -161,6 +155,10 @@ impl Case<'_> {
         let is_explained = match reason {
             "InSync" => return self.in_sync(subject, latest),
             "Incompatible" | "RefusedByEngine" => return self.rejected(subject, latest),
+            "BreaksConsumers" => {
+                self.schema_level(subject)?;
+                return consumers::explain_hold(subject, self.status, fleet);
+            }
             "Drifted" => is_foreign,
             "NotLatest" => content.live.iter().any(|it| it.text == text && it != latest),
             "NotAdopted" | "OverwritesForeign" => !may_overwrite,
@@ -179,6 +177,7 @@ impl Case<'_> {
             require!(latest.referent == newest, "it references version {:?}, not {newest:?}", latest.referent);
         }
         self.schema_level(subject)?;
+        consumers::reported_count(subject, self.status, self.fleet)?;
         self.reported_level("/status/compatibility/level")?;
         self.reported_copies()
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::consumers::{Impact, Outcome, Reader};
 use super::{Invariant, levels};
 use crate::histories::gateway::Write;
 use crate::histories::journal::Journal;
@@ -37,6 +38,7 @@ pub fn check(write: &Write, subject: Subject, circumstances: &Circumstances<'_>,
     let case = Registration { write, subject, old, new, declarations, circumstances, model };
     case.check_level(journal);
     case.check_entries(journal);
+    case.check_consumers(journal);
 }
 
 fn check_removals(write: &Write, subject: Subject, model: &Model, journal: &mut Journal) {
@@ -49,6 +51,16 @@ fn check_removals(write: &Write, subject: Subject, model: &Model, journal: &mut 
     if !hidden.is_empty() || !purged.is_empty() {
         let is_asked = has_policy("HardDelete") || purged.is_empty() && has_policy("SoftDelete");
         journal.check(Invariant::VersionsAreKept, is_asked, || format!("{write} hid {hidden:?} and purged {purged:?}"));
+    }
+    if !hidden.is_empty() {
+        let blocks = |it: &Declaration| it.is_blocking() && Reader::of(it, subject, &write.before).is_some();
+        for consumer in subject.consumers().map(|it| model.recent(it)) {
+            if consumer.iter().any(|it| !it.is_deleted) {
+                journal.check(Invariant::ConsumedSubjectsAreKept, !consumer.iter().all(blocks), || {
+                    format!("{write} deleted the subject of {consumer:?}")
+                });
+            }
+        }
     }
 }
 
@@ -70,6 +82,33 @@ impl Registration<'_> {
         self.write.before.of(self.subject).live.iter().rev().take(further + 1)
     }
 
+    fn is_overridden(&self) -> bool {
+        let bases = || self.newest(self.circumstances.raced);
+        self.declarations.iter().any(|it| bases().any(|base| it.may_replace() == Some(base.text)))
+    }
+
+    /// The operator may have seen any recent declaration of a consumer, so the version must break all of them.
+    fn check_consumers(&self, journal: &mut Journal) {
+        let Registration { write, subject, old, new, circumstances, model, .. } = *self;
+        let is_broken = |consumer: &Declaration| {
+            let reader = Reader::of(consumer, subject, &write.before);
+            reader.is_some_and(|it| self.newest(circumstances.raced).all(|base| it.impact(base, new) == Impact::Breaks))
+        };
+        for consumer in subject.consumers().map(|it| model.recent(it)) {
+            let breaks = consumer.iter().all(is_broken);
+            if consumer.iter().all(Declaration::is_blocking) {
+                journal.check(Invariant::BlockingConsumersAreNotBroken, !breaks || self.is_overridden(), || {
+                    format!("{write} added {new:?} after {old:?}, which breaks {consumer:?}")
+                });
+                if breaks {
+                    journal.count_outcome(Outcome::OverridePassedConsumer);
+                }
+            } else if breaks && !consumer.iter().any(Declaration::is_blocking) {
+                journal.count_outcome(Outcome::WarnConsumerBroken);
+            }
+        }
+    }
+
     fn check_level(&self, journal: &mut Journal) {
         let Registration { write, subject, old, new, circumstances, .. } = *self;
         let in_force = circumstances.suspended_level.unwrap_or(write.before.of(subject).level());
@@ -87,11 +126,7 @@ impl Registration<'_> {
             )
         };
         if !holds && self.declarations.iter().any(|it| it.may_replace().is_some()) {
-            let is_offered = self
-                .declarations
-                .iter()
-                .any(|it| self.newest(circumstances.raced).any(|base| it.may_replace() == Some(base.text)));
-            journal.check(Invariant::OverridesAreExact, is_offered, values);
+            journal.check(Invariant::OverridesAreExact, self.is_overridden(), values);
         } else {
             journal.check(Invariant::VersionsPassTheLevel, holds, values);
         }

@@ -11,7 +11,7 @@ use serde_json::json;
 use super::actions::{Change, with};
 use super::gateway::{Gateway, Write};
 use super::invariants::plan::Prediction;
-use super::invariants::{Fleet, Invariant, rounds, settings, status};
+use super::invariants::{Fleet, Invariant, consumers, rounds, settings, status};
 use super::journal::Journal;
 use super::model::Model;
 use super::registry::State;
@@ -77,6 +77,7 @@ impl<'world> Runner<'world> {
         self.journal.note(format_args!("{:?} round", round.kind));
         self.round = Observed { is_storm: round.kind == Kind::Storm, ..Observed::default() };
         self.note_lagging();
+        let held = consumers::Held::of(self.fleet());
         match round.kind {
             Kind::Planned => self.play_planned(&round.steps).await,
             Kind::Quiet => self.play_quiet(&round.steps).await,
@@ -84,6 +85,7 @@ impl<'world> Runner<'world> {
         }
         let fleet = Fleet { stage: &self.stage, model: &self.model, state: &self.state };
         rounds::check_stale(fleet, &mut self.journal);
+        held.count_outcomes(fleet, &mut self.journal);
         self.model.converge(|it| self.stage.record.newest(it.kind(), &it.name()).is_some());
         self.settings.converge(&self.state);
     }
@@ -107,7 +109,7 @@ impl<'world> Runner<'world> {
         let changes: Vec<_> = prepared.iter().flat_map(|(_, it)| it).collect();
         let prediction = Prediction::of(&changes, self.fleet(), &self.gateway.url()).await;
         let deleted = changes.iter().filter_map(|it| if let Change::Delete(it, _) = it { Some(*it) } else { None });
-        let deleted: Vec<_> = deleted.filter(|it| self.fleet().is_ready(*it)).collect();
+        let deleted: Vec<_> = deleted.filter(|it| !it.is_consumer() && self.fleet().is_ready(*it)).collect();
         let before = self.state.clone();
         for (step, changes) in prepared {
             self.perform(step, changes).await;

@@ -74,7 +74,7 @@ impl Runner<'_> {
 
     async fn delete(&mut self, resource: Resource, policy: &str) {
         let spec = self.model.last(resource).spec.clone();
-        if spec["deletionPolicy"] != policy {
+        if spec["deletionPolicy"] != policy && !resource.is_consumer() {
             self.apply(resource, with(spec, "deletionPolicy", policy.into())).await;
             if policy != "Retain" && !self.round.is_storm {
                 let has_finalizer = |it: &Snapshot| it.object["metadata"]["finalizers"][0].is_string();

@@ -1,0 +1,210 @@
+//! Judges consumers by the lists of fields that they read and that the versions write.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Fleet;
+use crate::histories::journal::Journal;
+use crate::histories::model::Declaration;
+use crate::histories::registry::{State, Version};
+use crate::histories::subjects::{Resource, Subject};
+use crate::histories::texts::{FieldType, Fields, Text};
+use crate::snapshot::Snapshot;
+
+/// A history must reach each of these, or the invariants on consumers would hold trivially.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outcome {
+    ChangeHeld,
+    /// A held change was registered without an override.
+    ChangeReleased,
+    DeletionHeld,
+    DeletionReleased,
+    OverridePassedConsumer,
+    WarnConsumerBroken,
+    ConsumerUnreadable,
+}
+
+impl Outcome {
+    pub const ALL: [Outcome; 7] = [
+        Outcome::ChangeHeld,
+        Outcome::ChangeReleased,
+        Outcome::DeletionHeld,
+        Outcome::DeletionReleased,
+        Outcome::OverridePassedConsumer,
+        Outcome::WarnConsumerBroken,
+        Outcome::ConsumerUnreadable,
+    ];
+}
+
+/// The effect of a change on a consumer, from harmless to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Impact {
+    Harmless,
+    /// One unreadable type replaces another. The design leaves open whether that is a new break.
+    Unspecified,
+    Breaks,
+}
+
+/// A valid consumer.
+pub struct Reader<'a> {
+    subject: Subject,
+    state: &'a State,
+    /// Its own fields and, if it reads with a registered version, those of the shared type.
+    records: Vec<Fields>,
+}
+
+impl<'a> Reader<'a> {
+    /// None if the consumer is deleted, or names a version that the subject does not have.
+    pub fn of(declared: &Declaration, subject: Subject, state: &'a State) -> Option<Reader<'a>> {
+        let content = Some(state.of(subject)).filter(|it| !declared.is_deleted && !it.live.is_empty())?;
+        if let Some(oldest) = declared.spec["oldestVersion"].as_i64() {
+            content.version(oldest)?;
+        }
+        let records = match declared.spec["version"].as_i64() {
+            Some(number) => records(content.version(number)?, subject, state),
+            None => vec![declared.fields_read().expect("a consumer has a text or a version")],
+        };
+        Some(Reader { subject, state, records })
+    }
+
+    pub fn impact(&self, old: &Version, new: &Version) -> Impact {
+        let of_record = |((read, old), (_, new)): ((Fields, Fields), (Fields, Fields))| {
+            let is_dropped = |index: usize| read.optional[index] && old.optional[index] && !new.optional[index];
+            match (decodes(read, old), decodes(read, new)) {
+                _ if (0..read.optional.len()).any(is_dropped) => Impact::Breaks,
+                (true, false) => Impact::Breaks,
+                (false, false) if old.field_type != new.field_type => Impact::Unspecified,
+                _ => Impact::Harmless,
+            }
+        };
+        self.pairs(old).zip(self.pairs(new)).map(of_record).max().unwrap_or(Impact::Harmless)
+    }
+
+    fn can_read(&self, version: &Version) -> bool {
+        self.pairs(version).all(|(read, written)| decodes(read, written))
+    }
+
+    fn misses_a_field(&self, version: &Version) -> bool {
+        let mut fields =
+            self.pairs(version).flat_map(|(read, written)| read.optional.into_iter().zip(written.optional));
+        fields.any(|(is_read, is_written)| is_read && !is_written)
+    }
+
+    /// The fields that are read and written, for each record.
+    fn pairs(&self, version: &Version) -> impl Iterator<Item = (Fields, Fields)> {
+        self.records.iter().copied().zip(records(version, self.subject, self.state))
+    }
+}
+
+fn records(version: &Version, subject: Subject, state: &State) -> Vec<Fields> {
+    let shared = subject.referent().zip(version.referent).and_then(|(it, number)| state.of(it).version(number));
+    [Some(version), shared].into_iter().flatten().map(|it| it.text.fields()).collect()
+}
+
+/// Unlike a level, this is the same in every format: Protobuf decodes a wide value as a narrow one, but truncates it.
+fn decodes(read: Fields, written: Fields) -> bool {
+    let types = read.field_type.zip(written.field_type);
+    types.is_none_or(|(read, written)| read == written || (read, written) == (FieldType::Wide, FieldType::Narrow))
+}
+
+fn current(subject: Subject, fleet: Fleet<'_>) -> impl Iterator<Item = &Declaration> {
+    subject.consumers().into_iter().filter_map(move |it| fleet.model.current(it))
+}
+
+/// The effect of the Schema's text on a blocking consumer.
+fn pending_impact(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> Option<Impact> {
+    let reader = Reader::of(consumer, subject, fleet.state).filter(|_| consumer.is_blocking())?;
+    let (latest, text) = (fleet.state.of(subject).latest()?, fleet.model.current(Resource::Schema(subject))?.text()?);
+    let referent = subject.referent().and_then(|it| fleet.state.of(it).latest()).map(|it| it.number);
+    Some(reader.impact(latest, &Version { text, referent, ..latest.clone() }))
+}
+
+pub fn holds_change(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> bool {
+    pending_impact(subject, consumer, fleet) == Some(Impact::Breaks)
+}
+
+fn may_hold_change(subject: Subject, consumer: &Declaration, fleet: Fleet<'_>) -> bool {
+    pending_impact(subject, consumer, fleet) > Some(Impact::Harmless)
+}
+
+pub fn holds_deletion(subject: Subject, fleet: Fleet<'_>) -> bool {
+    let schema = fleet.model.last(Resource::Schema(subject));
+    (schema.is_deleted_with("SoftDelete") || schema.is_deleted_with("HardDelete"))
+        && current(subject, fleet).any(|it| it.is_blocking() && Reader::of(it, subject, fleet.state).is_some())
+}
+
+/// A Schema is `BreaksConsumers` only for a blocking consumer that its text breaks.
+pub fn explain_hold(subject: Subject, schema: &Snapshot, fleet: Fleet<'_>) -> Result<(), String> {
+    require!(current(subject, fleet).any(|it| may_hold_change(subject, it, fleet)), "it breaks no blocking consumer");
+    reported_count(subject, schema, fleet)
+}
+
+pub fn reported_count(subject: Subject, schema: &Snapshot, fleet: Fleet<'_>) -> Result<(), String> {
+    let reported = schema.object["status"]["consumers"]["count"].as_u64().unwrap_or_default();
+    let count = current(subject, fleet).count();
+    require!(reported == count as u64, "it counts {reported} consumers, not {count}");
+    Ok(())
+}
+
+/// The way in which a consumer's status does not agree with the registry yet, if any.
+pub fn agrees(subject: Subject, declared: &Declaration, status: &Snapshot, fleet: Fleet<'_>) -> Result<(), String> {
+    let is_held = is_held(subject, fleet);
+    match status.object["status"]["waitingChange"].is_object() {
+        true => require!(is_held && may_hold_change(subject, declared, fleet), "it holds no change"),
+        false => require!(!is_held || !holds_change(subject, declared, fleet), "it does not show the held change"),
+    }
+    let content = fleet.state.of(subject);
+    let (Some(reader), Some(latest)) = (Reader::of(declared, subject, fleet.state), content.latest()) else {
+        let expected = if content.live.is_empty() { "SubjectMissing" } else { "VersionMissing" };
+        require!(status.reason() == expected && !status.is("Ready"), "it should be {expected}");
+        return Ok(());
+    };
+    require!(status.latest() == Some(latest.number), "the latest version is {latest:?}");
+    let by_level = if content.level().ends_with("_TRANSITIVE") { 0 } else { latest.number };
+    let oldest = declared.spec["oldestVersion"].as_i64().unwrap_or(by_level);
+    let unreadable = content.live.iter().find(|it| it.number >= oldest && !reader.can_read(it));
+    let expected = if unreadable.is_some() { ("False", "Unreadable") } else { ("True", "Readable") };
+    require!((status.state("Ready"), status.reason()) == expected, "its first unreadable version is {unreadable:?}");
+    let has_advice = status.advice("FieldNotWritten").is_some();
+    require!(has_advice == reader.misses_a_field(latest), "FieldNotWritten is {has_advice} for {latest:?}");
+    Ok(())
+}
+
+fn is_held(subject: Subject, fleet: Fleet<'_>) -> bool {
+    fleet.object(Resource::Schema(subject)).is_some_and(|it| it.reason() == "BreaksConsumers")
+}
+
+/// The changes and deletions that wait for a consumer in a converged fleet.
+pub struct Held {
+    changes: BTreeMap<Subject, Text>,
+    deletions: BTreeSet<Subject>,
+}
+
+impl Held {
+    pub fn of(fleet: Fleet<'_>) -> Held {
+        let change = |subject| Some((subject, fleet.model.current(Resource::Schema(subject))?.text()?));
+        let waits = |it: &Subject| fleet.is_terminating(Resource::Schema(*it)) && holds_deletion(*it, fleet);
+        Held {
+            changes: Subject::all().filter(|it| is_held(*it, fleet)).filter_map(change).collect(),
+            deletions: Subject::all().filter(waits).collect(),
+        }
+    }
+
+    /// Compares the start of a round with its end.
+    pub fn count_outcomes(&self, fleet: Fleet<'_>, journal: &mut Journal) {
+        let now = Held::of(fleet);
+        for subject in Subject::all() {
+            let (schema, latest) = (Resource::Schema(subject), fleet.state.of(subject).latest());
+            let (change, was_deleting) = (self.changes.get(&subject), self.deletions.contains(&subject));
+            let is_registered = change.is_some() && change == latest.map(|it| &it.text) && fleet.is_ready(schema);
+            let is_unreadable = |it| fleet.object(it).is_some_and(|it| it.reason() == "Unreadable");
+            let outcomes = [
+                (Outcome::ChangeHeld, now.changes.get(&subject).is_some_and(|it| Some(it) != change)),
+                (Outcome::ChangeReleased, is_registered && fleet.model.last(schema).may_replace().is_none()),
+                (Outcome::DeletionHeld, now.deletions.contains(&subject) && !was_deleting),
+                (Outcome::DeletionReleased, was_deleting && latest.is_none()),
+                (Outcome::ConsumerUnreadable, subject.consumers().into_iter().any(is_unreadable)),
+            ];
+            outcomes.into_iter().filter(|it| it.1).for_each(|it| journal.count_outcome(it.0));
+        }
+    }
+}
