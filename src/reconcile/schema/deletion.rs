@@ -252,6 +252,13 @@ mod tests {
     #[case::blocking_consumer(read_by_a_consumer(live()), Plan::Consumed)]
     #[case::consumers_cannot_be_listed(Observed { hides_consumers: true, ..live() }, Plan::ConsumersHidden)]
     #[case::consumer_of_a_foreign_version(read_by_a_consumer(Observed { is_applied: false, ..live() }), Plan::Foreign(2))]
+    #[case::blocking_consumer_of_a_hard_delete(read_by_a_consumer(Observed { is_hard: true, ..live() }), Plan::Consumed)]
+    #[case::referrer_is_reported_before_a_consumer(read_by_a_consumer(referenced_by(&["user"], &[])), Plan::Referenced)]
+    #[case::consumer_does_not_stop_a_started_hard_delete(
+        read_by_a_consumer(soft_deleted()),
+        Plan::Write(Delete::Permanent)
+    )]
+    #[case::hidden_consumers_of_a_deleted_subject(Observed { hides_consumers: true, ..absent(10, false, None) }, Plan::AlreadyDeleted)]
     fn the_first_matching_guard_decides(#[case] observed: Observed, #[case] expected: Plan) {
         assert_eq!(plan(&observed), expected);
     }

@@ -10,12 +10,17 @@ use k8s_openapi::jiff::Timestamp;
 use rstest::rstest;
 
 use super::*;
-use crate::api::{LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
+use crate::api::{Enforcement, LevelVerdict, Mode, Reason, SchemaStatus, SchemaType, condition, find_condition};
+use crate::compat::consumer::{Problem, breaks, parse};
+use crate::reconcile::ObjectKey;
+use crate::reconcile::consumer::impact::{Affected, Consumer, Harm};
 use crate::reconcile::schema::observed::{Applied, EngineAnswer, Evaluation, Spec};
 use crate::reconcile::schema::report::status::status;
 use crate::reconcile::timing::until_next_report;
 use crate::registry::{LevelInForce, LevelSource};
-use crate::schema::{CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, SchemaId, Subject, SubjectError, TextError};
+use crate::schema::{
+    CanonicalForm, Fingerprint, MAX_SUBJECT_BYTES, Reading, SchemaId, Subject, SubjectError, TextError,
+};
 use Text::{A, B, C};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -719,6 +724,118 @@ fn row(#[case] given: Scenario, #[case] expected: Plan) {
     let plan = plan(&observed);
     assert_eq!(plan, expected);
     if let Some(status) = status(&observed, &plan, &SchemaStatus::default()) {
+        assert_tools_that_wait_are_told_the_truth(&plan, &status);
+    }
+}
+
+/// The change would break a consumer that reads with the latest version.
+fn risky(observed: &mut Observed) {
+    observed.consumers.verdicts.get_or_insert_default().is_risky = true;
+}
+
+fn hidden(observed: &mut Observed) {
+    observed.consumers.are_hidden = true;
+}
+
+/// Starts both waits, as an edit does.
+fn just_edited(observed: &mut Observed) {
+    just_changed(observed);
+    observed.may_be_tightened = observed.grace_left;
+}
+
+fn removed_field() -> Problem {
+    let record = |fields: &str| {
+        let text = format!(r#"{{"type": "record", "name": "Order", "fields": [{fields}]}}"#);
+        parse(SchemaType::Avro, &text, &[], Reading::New).unwrap()
+    };
+    let latest = record(r#"{"name": "coupon", "type": "int", "default": 0}"#);
+    breaks(&latest, Some(&latest), &record("")).remove(0)
+}
+
+impl Scenario {
+    fn consumer(self, enforcement: Enforcement, harm: Harm) -> Self {
+        self.with(|observed| {
+            let affected = &mut observed.consumers.verdicts.get_or_insert_default().affected;
+            let key = ObjectKey { namespace: "billing".into(), name: format!("reader-{}", affected.len()) };
+            affected.push(Affected { consumer: Consumer { key, contact: None, enforcement }, harm });
+            observed.consumers.count = Some(affected.len());
+        })
+    }
+
+    fn breaking(self, enforcement: Enforcement) -> Self {
+        self.with(risky).consumer(enforcement, Harm::Breaks(removed_field(), Vec::new()))
+    }
+}
+
+/// B passes the level, but breaks a blocking consumer.
+fn held() -> Scenario {
+    changed().breaking(Enforcement::Block)
+}
+
+/// Like `held`, with an override that names `text`.
+fn held_with_override(text: Text) -> Scenario {
+    overriding(text).with(|it| it.answer = None).breaking(Enforcement::Block)
+}
+
+/// Stores the record that the current plan writes to status.
+fn consumers_recorded(scenario: Scenario) -> Scenario {
+    let observed = scenario.clone().observed();
+    let record = status(&observed, &plan(&observed), &SchemaStatus::default()).unwrap().last_override;
+    scenario.with(|it| it.settings.override_record = record)
+}
+
+const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
+
+#[rstest]
+#[case::block_holds(held(), HELD)]
+#[case::warn_registers(changed().breaking(Enforcement::Warn), register(Change::Next))]
+#[case::one_blocking_consumer_is_enough(changed().breaking(Enforcement::Warn).breaking(Enforcement::Block), HELD)]
+#[case::block_holds_under_none(held().level(Level::None), HELD)]
+#[case::block_holds_a_rollback(given().history([A, B]).applied(B, 2).breaking(Enforcement::Block), HELD)]
+#[case::block_holds_a_revert(given().history([A, B]).applied(A, 1).drift(DriftPolicy::Revert).breaking(Enforcement::Block), HELD)]
+#[case::block_holds_in_a_dry_run(held().observe_only(), HELD)]
+#[case::block_holds_a_change_that_the_registry_would_accept(held().answer(Answer::WouldTake), HELD)]
+#[case::registered_version_is_in_sync(in_sync().breaking(Enforcement::Block), Plan::InSync(InSync::Latest))]
+#[case::possible_break_registers(changed().consumer(Enforcement::Block, Harm::MayBreak(removed_field())), register(Change::Next))]
+#[case::invalid_consumer_holds_nothing(changed().consumer(Enforcement::Block, Harm::NotChecked(Reason::InvalidSchema)), register(Change::Next))]
+#[case::unsupported_text_registers(changed().consumer(Enforcement::Block, Harm::Unsupported), register(Change::Next))]
+#[case::override_records_the_consumers_first(held_with_override(B), Plan::RecordConsumers)]
+#[case::override_registers_without_lowering_the_level(
+    consumers_recorded(held_with_override(B)),
+    register(Change::Next)
+)]
+#[case::record_of_a_finished_override_is_replaced(
+    consumers_recorded(held_with_override(B)).with(|it| it.settings.override_record.as_mut().unwrap().version = Some(1)),
+    Plan::RecordConsumers
+)]
+#[case::override_of_another_text_holds(held_with_override(C), HELD)]
+#[case::override_in_a_dry_run_records_nothing(
+    held_with_override(B).observe_only().answer(Answer::WouldTake), Plan::Planned(Step::Register(Change::Next))
+)]
+#[case::override_of_the_level_is_recorded(overriding(B).breaking(Enforcement::Block), Plan::RecordOverride)]
+#[case::override_of_the_level_also_passes_consumers(
+    consumers_recorded(overriding(B).breaking(Enforcement::Block)), Plan::Override(Change::Next)
+)]
+#[case::hidden_consumers_hold_a_risky_change(changed().with(hidden).with(risky), Plan::Wait(Wait::Consumers))]
+#[case::hidden_consumers_pass_a_harmless_change(changed().with(hidden), register(Change::Next))]
+#[case::first_version_is_never_held(given().with(hidden).with(just_edited).with(|it| it.consumers.count = Some(1)), register(Change::First))]
+#[case::hold_is_reported_after_the_grace_period(held().with(just_edited), GRACE)]
+#[case::risky_change_waits_for_a_new_consumer(changed().with(risky).with(just_edited), GRACE)]
+#[case::risky_change_registers_after_the_grace_period(changed().with(risky), register(Change::Next))]
+#[case::harmless_change_does_not_wait(changed().with(just_edited), register(Change::Next))]
+#[case::registry_rejection_outranks_consumers(held().answer(incompatible()), refused())]
+#[case::engine_rejection_is_checked_first(held().engine(Some(EngineAnswer::Incompatible)), Plan::Act(Step::Check(Change::Next)))]
+#[case::engine_rejection_outranks_consumers(
+    held().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake), Plan::Refused(Refused::ByEngine)
+)]
+#[case::rejection_outranks_hidden_consumers(changed().with(hidden).with(risky).answer(incompatible()), refused())]
+#[case::read_only_outranks_consumers(held().mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
+fn consumers(#[case] given: Scenario, #[case] expected: Plan) {
+    let observed = given.observed();
+    let plan = plan(&observed);
+    assert_eq!(plan, expected);
+    let is_override = plan.is_record() || matches!(plan, Plan::Override(_));
+    if let Some(status) = status(&observed, &plan, &SchemaStatus::default()).filter(|_| !is_override) {
         assert_tools_that_wait_are_told_the_truth(&plan, &status);
     }
 }
