@@ -159,7 +159,12 @@ impl Case<'_> {
                 self.schema_level(subject)?;
                 return consumers::explain_hold(subject, self.status, fleet);
             }
-            "Drifted" => is_foreign,
+            "Drifted" => {
+                // A newer referent is a pending change, which may still replace the foreign version.
+                let applied = self.status.applied().and_then(|it| content.version(it));
+                applied.map_or(Ok(()), |it| self.follows_referent(subject, it))?;
+                is_foreign
+            }
             "NotLatest" => content.live.iter().any(|it| it.text == text && it != latest),
             "NotAdopted" | "OverwritesForeign" => !may_overwrite,
             _ => false,
@@ -171,15 +176,20 @@ impl Case<'_> {
     fn in_sync(&self, subject: Subject, latest: &Version) -> Result<(), String> {
         let has_entries = self.declared.entries().iter().all(|(name, value)| latest.entries.get(name) == Some(value));
         require!(Some(latest.text) == self.declared.text() && has_entries, "the latest version is {latest:?}");
-        let followed = subject.referent().filter(|it| self.fleet.is_ready(Resource::Schema(*it)));
-        if let Some(referent) = followed.filter(|_| subject.role == Role::Follower) {
-            let newest = self.fleet.state.of(referent).latest().map(|it| it.number);
-            require!(latest.referent == newest, "it references version {:?}, not {newest:?}", latest.referent);
-        }
+        self.follows_referent(subject, latest)?;
         self.schema_level(subject)?;
         consumers::reported_count(subject, self.status, self.fleet)?;
         self.reported_level("/status/compatibility/level")?;
         self.reported_copies()
+    }
+
+    fn follows_referent(&self, subject: Subject, applied: &Version) -> Result<(), String> {
+        let followed = subject.referent().filter(|it| self.fleet.is_ready(Resource::Schema(*it)));
+        if let Some(referent) = followed.filter(|_| subject.role == Role::Follower) {
+            let newest = self.fleet.state.of(referent).latest().map(|it| it.number);
+            require!(applied.referent == newest, "it references version {:?}, not {newest:?}", applied.referent);
+        }
+        Ok(())
     }
 
     fn schema_level(&self, subject: Subject) -> Result<(), String> {
