@@ -32,6 +32,8 @@ pub enum Change {
     Recreate(Resource, Value),
     /// A write by another client.
     Other(Method, String, Option<Value>),
+    /// Gives the operator time to act on the first part of an apply.
+    Pause,
     LoseAnswer,
     BeginOutage,
     EndOutage,
@@ -64,7 +66,7 @@ impl Builder<'_> {
                 // The consumer arrives second, so only the operator's wait lets it hold the change.
                 let reader = self.consumer(self.latest()?.text.fields(), "Block");
                 let consumer = Change::Apply(self.free_consumer(), reader);
-                return Some(vec![Change::Apply(schema, self.without_field()?), consumer]);
+                return Some(vec![Change::Apply(schema, self.without_field()?), Change::Pause, consumer]);
             }
             Action::DeclareBlock => Change::Apply(self.free_consumer(), self.new_consumer("Block")),
             Action::DeclareWarn => Change::Apply(self.free_consumer(), self.new_consumer("Warn")),

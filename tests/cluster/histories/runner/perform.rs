@@ -1,5 +1,7 @@
 //! Makes the changes of a step, and keeps the model equal to the cluster.
 
+use std::time::Duration;
+
 use serde_json::Value;
 
 use super::Runner;
@@ -11,6 +13,9 @@ use crate::histories::steps::Step;
 use crate::histories::subjects::Resource;
 use crate::snapshot::Snapshot;
 use crate::world::TIMEOUT;
+
+/// Far below the 5 seconds for which the operator waits for the rest of an apply.
+const PAUSE: Duration = Duration::from_millis(500);
 
 impl Runner<'_> {
     /// The changes of a step; none if it does not apply.
@@ -48,6 +53,7 @@ impl Runner<'_> {
                     self.apply(resource, spec).await;
                 }
                 Change::Other(method, path, body) => is_done &= self.gateway.write_as_other(method, &path, body).await,
+                Change::Pause => tokio::time::sleep(PAUSE).await,
                 Change::LoseAnswer => self.gateway.lose_next_answer(),
                 Change::BeginOutage => self.gateway.begin_outage(),
                 Change::EndOutage => self.gateway.end_outage().await,
