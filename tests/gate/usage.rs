@@ -68,6 +68,13 @@ async fn an_unknown_subject_or_an_invalid_consumer_is_an_error() {
     let it = two_consumers();
     it.expect("usage order-value", 2, r#"found no Schema for subject "order-value""#).await;
     it.expect("usage orders-value --registry-name typo", 2, "correct --registry-name").await;
-    it.write("audit.yaml", consumer("audit", "orders-value", "enforcement: 1", &avro("coupon:string")));
-    it.expect("usage orders-value", 2, r#"SchemaConsumer "audit" is invalid"#).await;
+    let valid = consumer("audit", "orders-value", "enforcement: Warn", &avro("coupon:string"));
+    for (right, wrong, message) in [
+        ("Warn", "1", "spec.enforcement"),
+        ("subject:", "subjcet:", "did you mean subject?"),
+        ("SchemaConsumer", "Schemaconsumer", "did you mean SchemaConsumer?"),
+    ] {
+        it.write("audit.yaml", valid.replace(right, wrong));
+        it.expect("usage orders-value", 2, message).await;
+    }
 }

@@ -17,7 +17,7 @@ const GROUP: &str = "schemaregistrar.dev";
 /// Files with our resources contain this, even if the group is misspelt behind it.
 pub const GROUP_STEM: &str = "schemaregistrar";
 
-const KINDS: [&str; 5] = ["Schema", "SubjectConfig", "SchemaConsumer", "SchemaRegistry", "ClusterSchemaRegistry"];
+pub const KINDS: [&str; 5] = ["Schema", "SubjectConfig", "SchemaConsumer", "SchemaRegistry", "ClusterSchemaRegistry"];
 
 /// The limit on objects and lists in one file. Each takes up to 1 KiB of memory.
 const MAX_CONTAINERS: usize = 400_000;

@@ -12,11 +12,13 @@ use super::error::CliError;
 use super::input::catalog::{Catalog, Snapshot};
 use super::input::cluster::{self, ClusterFlags};
 use super::input::consumers::NoReader;
+use super::input::document::KINDS;
 use super::input::inventory::Inventory;
 use super::input::inventory::reader::Reader;
 use super::input::projects::Scope;
 use super::input::resource::{Resource, Role};
 use super::input::tree::disk::Disk;
+use super::input::validate::Validator;
 use super::review::revision::{Revision, require_registry, select_registry};
 use super::{files, output};
 use crate::reconcile::consumer::source::Source;
@@ -133,24 +135,34 @@ impl UsageArguments {
                 Inventory::load(&Disk::default(), &mut Reader::default(), &Scope::new(paths, None)?)?.complete()?
             }
         };
+        validate_consumers(&inventory.resources)?;
         if self.cluster.cluster {
             let cluster = self.cluster.read(&inventory.resources, Some(subject)).await?;
             inventory.resources = cluster.place(&inventory.resources);
             cluster.complete(&mut inventory.resources, &[]);
             notes = cluster.notes;
         }
-        if let Some(invalid) =
-            inventory.resources.iter().find(|it| it.kind == "SchemaConsumer" && it.consumer().is_none())
-        {
-            return Err(CliError::file(
-                invalid.document.file(),
-                format!("SchemaConsumer {:?} is invalid; schema-registrar check says why", invalid.key.name),
-            ));
-        }
         require_registry(&inventory.resources, self.registry_name.as_deref())?;
         self.registry_name.iter().for_each(|name| select_registry(&mut inventory.resources, name));
         Ok((Revision::new(inventory, None), notes))
     }
+}
+
+/// A typo in a consumer, also in its kind, would make its fields look unread.
+fn validate_consumers(resources: &[Rc<Resource>]) -> Result<(), CliError> {
+    let mut validator = Validator::new();
+    let may_be_consumer = |it: &&Rc<Resource>| it.kind == "SchemaConsumer" || !KINDS.contains(&&*it.kind);
+    for Resource { document, .. } in
+        resources.iter().filter(|it| it.is_reported()).filter(may_be_consumer).map(|it| &**it)
+    {
+        if let Some((pointer, why)) = validator.validate(&document.value).into_iter().next() {
+            return Err(CliError::file(
+                document.locate(&pointer).to_string(),
+                format!("{}: {why}", pointer[1..].replace('/', ".")),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// The Schema of the subject. One in the input counts before one in the cluster.

@@ -82,6 +82,12 @@ impl ClusterFlags {
                 None => {}
             }
         }
+        if let Some(unknown) = all.iter().find(|it| it.kind == "SchemaConsumer" && it.consumer().is_none()) {
+            return Err(CliError::Cluster(format!(
+                "cannot decode {}; use the release of schema-registrar that the cluster runs",
+                unknown.document.file()
+            )));
+        }
         if all
             .iter()
             .chain(input)
