@@ -4,7 +4,7 @@ nameReference:
     fieldSpecs:
       - group: schemaregistrar.dev
         kind: Schema
-                path: spec/schemaFrom/configMapKeyRef/name
+        path: spec/schemaFrom/configMapKeyRef/name
       - group: schemaregistrar.dev
         kind: SchemaConsumer
         path: spec/schemaFrom/configMapKeyRef/name

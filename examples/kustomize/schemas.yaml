@@ -14,3 +14,12 @@ spec:
   schemaType: PROTOBUF
   schemaFrom:
     configMapKeyRef: {name: schemas, key: stock.proto}
+---
+apiVersion: schemaregistrar.dev/v1alpha1
+kind: SchemaConsumer
+metadata:
+  name: moderation
+spec:
+  subject: reviews-value
+  schemaFrom:
+    configMapKeyRef: {name: schemas, key: review.avsc}

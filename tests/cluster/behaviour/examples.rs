@@ -27,6 +27,7 @@ async fn become_ready(stage: &Stage<'_>, yaml: &str) {
         let ready = match resource["kind"].as_str() {
             Some("Schema") => stage.until_schema_is(name, "True", "InSync").await,
             Some("SubjectConfig") => stage.until_config_is(name, "True", "InSync").await,
+            Some("SchemaConsumer") => stage.until_consumer_is(name, "True", "Readable").await,
             Some("SchemaRegistry") => stage.until_registry_is(name, "True", "Connected").await,
             _ => continue,
         };
@@ -49,6 +50,7 @@ fn files(directory: &std::path::Path) -> String {
 #[case::staging("gitops/staging")]
 #[case::production("gitops/production")]
 #[case::generated("generate")]
+#[case::consumers("consumers")]
 #[tokio::test]
 #[ignore = "changes the whole registry"]
 async fn the_examples_become_ready(#[case] directory: &str) {
@@ -92,7 +94,11 @@ async fn the_manifests_in_the_docs_become_ready() {
     // The page on references assumes these two.
     stage.apply(&stage.resource("Schema", "money", json!({"schema": record("shop.Money", "cents:long")}))).await;
     stage.registry.register("address", "AVRO", &record("shop.Address", "city:string")).await.ok();
-    for manifest in docs::manifests() {
+    let mut manifests = docs::manifests();
+    // A shared registry's rules would deny the others, and a consumer needs its subject.
+    manifests.retain(|it| !it.contains("\nkind: ClusterSchemaRegistry\n"));
+    manifests.sort_by_key(|it| it.contains("\nkind: SchemaConsumer\n"));
+    for manifest in manifests {
         become_ready(&stage, &manifest).await;
     }
     stage.end_without_vetting().await;
