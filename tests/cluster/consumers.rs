@@ -41,7 +41,7 @@ async fn without_the_crd_and_the_right_the_operator_works_as_released() {
     world.kill_operator().await;
     world.server.kubectl(&["delete", "crd", "schemaconsumers.schemaregistrar.dev"], "").await.ok();
     let status = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties";
-    let removals = ["consumers", "override/properties/consumers"]
+    let removals = ["consumers", "override/properties/consumers", "observedUid"]
         .map(|it| json!({"op": "remove", "path": format!("{status}/{it}")}));
     let patch = format!("--patch={}", json!(removals));
     world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();

@@ -18,6 +18,9 @@ use crate::sync::lock;
 
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Between two lists while the CRD is missing, which may be for good.
+const NOT_INSTALLED_PAUSE: Duration = Duration::from_secs(3);
+
 type Object = Guarded<CachedConsumer>;
 
 /// The watched namespaces whose consumers may not be listed. The empty name stands for all namespaces.
@@ -58,6 +61,9 @@ impl Watch {
     async fn next(&mut self) -> Option<Vec<Result<Event<Object>, Error>>> {
         Some(match self.events.next().await? {
             Err(Error::InitialListFailed(kube::Error::Api(status))) if matches!(status.code, 403 | 404) => {
+                if self.state == State::NotInstalled {
+                    tokio::time::sleep(NOT_INSTALLED_PAUSE).await;
+                }
                 // Authorization comes first, so a missing CRD gives 403 under the released ClusterRole.
                 let is_installed =
                     if status.code == 403 { is_installed(self.api.clone().into_client()).await } else { Some(false) };

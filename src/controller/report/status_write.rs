@@ -20,15 +20,6 @@ use crate::reconcile::common::state::number;
 /// Our name as a field manager.
 pub const MANAGER: &str = "schema-registrar";
 
-/// The status fields that the CRDs of earlier releases lack, each with its parent. They are left out until those are
-/// upgraded.
-const NEW_FIELDS: [(&str, &str); 4] = [
-    ("status", "declaredEntries"),
-    ("status", "consumers"),
-    ("status.override", "consumers"),
-    ("status.override", "consumerCount"),
-];
-
 const METADATA_ONLY: &str = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -166,16 +157,22 @@ async fn apply<K: Object, S: Serialize>(
     loop {
         let result = send(api, name, &params, &Patch::Apply(object.clone())).await;
         let Err(kube::Error::Api(answer)) = &result else { return result };
-        let is_unknown = |(parent, field): &&(&str, &str)| {
-            answer.message.contains(&format!(".{parent}.{field}: field not declared"))
-        };
-        let removed = NEW_FIELDS.iter().filter(is_unknown).filter_map(|(parent, field)| {
-            object.pointer_mut(&format!("/{}", parent.replace('.', "/")))?.as_object_mut()?.remove(*field)
-        });
-        if removed.count() == 0 {
+        if !remove_undeclared(&mut object, &answer.message) {
             return result;
         }
     }
+}
+
+/// Removes the status fields that an error names, because the CRDs of earlier releases lack them. Returns whether there were any.
+fn remove_undeclared(object: &mut Value, error: &str) -> bool {
+    let mut parts: Vec<_> = error.split(": field not declared").collect();
+    parts.pop();
+    let paths = parts.into_iter().filter_map(|it| it.split_whitespace().last()).filter(|it| it.starts_with(".status."));
+    let removed = paths.filter_map(|path| {
+        let (parent, field) = path.rsplit_once('.')?;
+        object.pointer_mut(&parent.replace('.', "/"))?.as_object_mut()?.remove(field)
+    });
+    removed.count() > 0
 }
 
 /// Requests only metadata in the response, to avoid transferring the schema text.
@@ -202,6 +199,15 @@ mod tests {
     use kube::core::Status;
 
     use super::*;
+
+    #[test]
+    fn only_the_fields_that_an_older_crd_lacks_are_left_out() {
+        let mut object = json!({"status": {"id": 1, "observedUid": "a", "override": {"consumers": [], "version": 2}}});
+        let error = "failed to create typed patch object (/a; Kind=Schema): errors:\n  .status.observedUid: field not declared in schema\n  .status.override.consumers: field not declared in schema";
+        assert!(remove_undeclared(&mut object, error));
+        assert_eq!(object, json!({"status": {"id": 1, "override": {"version": 2}}}));
+        assert!(!remove_undeclared(&mut object, error) && !remove_undeclared(&mut object, "invalid value: .status.id"));
+    }
 
     #[test]
     fn what_the_api_server_refuses_is_reported_in_one_line_with_what_to_do() {
