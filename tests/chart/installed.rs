@@ -68,7 +68,7 @@ async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
     assert!(notes.contains("kubectl --namespace registrar rollout status deployment demo-schema-registrar"), "{notes}");
     assert_eq!(definitions().await, ALL);
     let installed = versions("demo", "registrar").await;
-    assert_eq!(installed.len(), 12, "{installed:?}");
+    assert_eq!(installed.len(), 13, "{installed:?}");
     assert!(installed.contains_key("Deployment/registrar/demo-schema-registrar"), "{installed:?}");
 
     follow_the_notes(&notes).await;
@@ -90,7 +90,7 @@ async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
     assert!(!left.contains("demo"), "{left}");
 
     helm(&install).await;
-    assert_eq!(versions("demo", "registrar").await.len(), 12, "the same release takes its definitions back");
+    assert_eq!(versions("demo", "registrar").await.len(), 13, "the same release takes its definitions back");
 }
 
 /// Applies the example from the chart's install notes.

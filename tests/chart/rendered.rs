@@ -27,7 +27,7 @@ async fn nothing_is_installed_that_nobody_needs() {
     let mut kinds: Vec<_> = rendered(&[]).await.iter().map(|it| it["kind"].as_str().unwrap().to_owned()).collect();
     kinds.sort();
     let definition = "CustomResourceDefinition";
-    let others = ["ClusterRole", "ClusterRoleBinding", definition, definition, definition, definition];
+    let others = ["ClusterRole", "ClusterRoleBinding", definition, definition, definition, definition, definition];
     assert_eq!(
         kinds,
         [&others[..], &["Deployment", "PodDisruptionBudget", "Role", "RoleBinding", "Service", "ServiceAccount"]]

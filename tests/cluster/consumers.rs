@@ -41,7 +41,7 @@ async fn without_the_crd_and_the_right_the_operator_works_as_released() {
     world.kill_operator().await;
     world.server.kubectl(&["delete", "crd", "schemaconsumers.schemaregistrar.dev"], "").await.ok();
     let status = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties";
-    let removals = ["consumers", "override/properties/consumers", "observedUid"]
+    let removals = ["consumers", "override/properties/consumers"]
         .map(|it| json!({"op": "remove", "path": format!("{status}/{it}")}));
     let patch = format!("--patch={}", json!(removals));
     world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
@@ -62,6 +62,9 @@ async fn without_the_crd_and_the_right_the_operator_works_as_released() {
     world.server.kubectl(&["apply", "--server-side", "-f", crd], "").await.ok();
     chart::definitions_are_served(&world.server).await;
     allow_listing(&world, true).await;
+    // The CRD of release 0.1.0 lacks this field too.
+    let patch = format!("--patch={}", json!([{"op": "remove", "path": format!("{status}/observedUid")}]));
+    world.server.kubectl(&["patch", "crd", "schemas.schemaregistrar.dev", "--type=json", &patch], "").await.ok();
     let later = connected(&world, "later", &fake).await;
     register_with_consumer(&later, "Block").await;
     assert!(hold_rename(&later).await.object["status"]["consumers"].is_null());

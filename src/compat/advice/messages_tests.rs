@@ -201,6 +201,13 @@ These codes appear only on resources:
 | `LevelPinned` | a SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not follow it | set `spec.compatibility`, or see [levels](levels.md#inherited-settings-on-confluent) |
 | `LevelNotReplicated` | a replica has another level than `spec.compatibility` | set the level on the primary, and replicate its config |
 | `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](operations.md#without-cluster-rights) |
+| `BreaksConsumer` | the change breaks a [consumer](consumers.md) that does not hold it | keep the field, or tell the named team |
+| `MayBreakConsumer` | the operator cannot tell whether the change breaks a consumer | ask the named team |
+| `ConsumerNotChecked` | a consumer is invalid or incomplete, so the change was not checked against it | ask the named team to correct it |
+| `FieldNotWritten` | on a consumer: it declares a field that the latest version does not write, so it receives a default or no value | correct the name, or remove the field |
+| `MayBeUnreadable` | on a consumer: the operator cannot tell whether it reads a version | test the application with that version |
+| `BlockNotAllowed` | on a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace | ask for an [access rule](consumers.md#blocking-from-another-namespace) |
+| `SubjectNotManaged` | on a consumer: no Schema manages the subject, so `enforcement: Block` can hold nothing | adopt the subject with a Schema |
 | `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
 ";
