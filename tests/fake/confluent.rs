@@ -62,7 +62,12 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["subjects", subject, "versions"]) => versions(store, request, subject),
         ("POST", ["subjects", subject, "versions"]) => register(store, judge, request, subject),
         ("GET", ["subjects", subject, "versions", version]) => {
-            find(store, subject, version, request.flag("deleted")).map(|entry| Answer::ok(stored(subject, entry, true)))
+            let read = |name: &str| {
+                find(store, name, version, request.flag("deleted")).map(|it| Answer::ok(stored(name, it, true)))
+            };
+            // A name without a context is also searched in the other contexts.
+            let others = || store.names(":.", |name| name[context(name).len()..] == **subject);
+            read(subject).or_else(|missing| others().iter().find_map(|name| read(name).ok()).ok_or(missing))
         }
         ("GET", ["subjects", subject, "versions", version, "schema"]) => {
             find(store, subject, version, request.flag("deleted")).map(schema)

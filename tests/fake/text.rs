@@ -280,9 +280,13 @@ fn qualified(text: &str, references: &[(String, String)]) -> String {
 }
 
 fn message(name: &str, body: &str) -> Option<String> {
-    let mut fields = String::new();
+    let (mut reserved, mut fields) = (String::new(), String::new());
     for field in body.split(';').map(str::trim).filter(|field| !field.is_empty()) {
         let words: Vec<&str> = field.split_whitespace().collect();
+        if matches!(words[..], ["reserved", number] if number.parse::<u32>().is_ok()) {
+            reserved.push_str(&format!("  {};\n", words.join(" ")));
+            continue;
+        }
         let fits = words.len() >= 4 && words[words.len() - 2] == "=" && words.iter().all(|word| !word.contains('{'));
         let other = matches!(words[0], "oneof" | "enum" | "message" | "reserved" | "option" | "map" | "extensions");
         if !fits || other {
@@ -290,6 +294,7 @@ fn message(name: &str, body: &str) -> Option<String> {
         }
         fields.push_str(&format!("  {};\n", words.join(" ")));
     }
+    let fields = [reserved, fields].into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join("\n");
     Some(if fields.is_empty() { format!("message {name} {{}}\n") } else { format!("message {name} {{\n{fields}}}\n") })
 }
 
