@@ -3,7 +3,7 @@
 use super::equivalence::key;
 use super::{drafts, vocabulary};
 use crate::compat::explain::json::types::{
-    ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types,
+    ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types, names_of,
 };
 use crate::schema::json::{Dialect, Object, Value};
 
@@ -72,21 +72,10 @@ fn type_of_number(text: &str) -> Types {
 
 /// Names a type for a message, such as `string`, `string or null`, `of any type`.
 pub(super) fn describe_types(types: Types) -> String {
-    const NAMES: [(Types, &str); 7] = [
-        (STRING, "string"),
-        (FRACTION, "number"),
-        (INTEGER, "integer"),
-        (BOOLEAN, "boolean"),
-        (ARRAY, "array"),
-        (OBJECT, "object"),
-        (NULL, "null"),
-    ];
-    let is_reported = |of: Types| types & of != 0 && !(of == INTEGER && types & FRACTION != 0);
-    let describe: Vec<&str> = NAMES.into_iter().filter(|(of, _)| is_reported(*of)).map(|(_, name)| name).collect();
     match types {
         ALL => "of any type".to_owned(),
         0 => "of no type".to_owned(),
-        _ => describe.join(" or "),
+        _ => names_of(types).join(" or "),
     }
 }
 

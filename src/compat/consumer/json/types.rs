@@ -1,27 +1,15 @@
 //! Names JSON types and values for messages.
 
 use crate::compat::consumer::text::{listed, plain, quoted};
-use crate::compat::explain::json::types::{ALL, ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, OBJECT, STRING, Types};
+use crate::compat::explain::json::types::{ALL, FRACTION, INTEGER, Types, names_of};
 use crate::schema::json::shown;
-
-const NAMES: [(Types, &str); 7] = [
-    (STRING, "string"),
-    (FRACTION, "number"),
-    (INTEGER, "integer"),
-    (BOOLEAN, "boolean"),
-    (ARRAY, "array"),
-    (OBJECT, "object"),
-    (NULL, "null"),
-];
 
 /// `string or null`, `any type`.
 pub(super) fn describe_types(types: Types) -> String {
-    let is_named = |of: Types| types & of != 0 && !(of == INTEGER && types & FRACTION != 0);
-    let names: Vec<&str> = NAMES.into_iter().filter(|(of, _)| is_named(*of)).map(|(_, name)| name).collect();
     match types {
         ALL => "any type".to_owned(),
         0 => "nothing".to_owned(),
-        _ => listed(names.into_iter(), "or"),
+        _ => listed(names_of(types).into_iter(), "or"),
     }
 }
 
