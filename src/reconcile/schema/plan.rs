@@ -386,7 +386,7 @@ fn passes_so_far(observed: &Observed) -> bool {
     !observed.engine_refuses() && observed.answer.as_ref().is_none_or(|it| matches!(it, Answer::WouldTake))
 }
 
-/// Missing rights do not mean that there are no consumers. A change that can break none goes ahead.
+/// Missing rights do not mean that there are no consumers. A change that a reader of the latest version survives goes ahead.
 fn consumers_hidden(observed: &Observed, _: Change) -> Option<Plan> {
     let must_wait = observed.consumers.are_hidden && observed.consumers.is_risky() && passes_so_far(observed);
     must_wait.then_some(Plan::Wait(Wait::Consumers))
