@@ -53,7 +53,8 @@ test-soak:
 
 ## test-random: the generated tests with a new, printed seed; REGISTRY_URL runs the histories on an empty Confluent
 test-random:
-	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness --test gate
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test properties --test soundness
+	PROPERTY_SEED=$(or $(SEED),$(shell date +%s)) cargo test --locked --test cli hidden_breaks
 	HISTORY_SEED=$(or $(SEED),$(shell date +%s)) HISTORY_SECONDS=$(or $(HISTORY_SECONDS),1200) HISTORY_REGISTRY="$$REGISTRY_URL" \
 		cargo test --locked --test cluster random_histories -- --nocapture
 
@@ -73,7 +74,7 @@ lint: fmt clippy deny
 
 fmt:
 	cargo fmt --check
-	! gofmt -l tests/harness/go | grep .
+	! gofmt -l tests/support/harness/go | grep .
 
 # fuzz/ is a separate workspace. Linting it needs neither libFuzzer nor a C++ compiler.
 clippy:
@@ -86,7 +87,8 @@ deny: $(DENY)
 	$(DENY) --locked check bans licenses sources
 
 unit:
-	cargo test --locked --lib --bins --test pure --test cli
+	cargo test --locked --lib --bins --test pure
+	cargo test --locked --test cli -- --skip live::
 
 ## servers: build or download every server that the tests and the demo start, and nothing else
 servers:

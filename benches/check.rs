@@ -1,6 +1,6 @@
 //! Times `check` offline. Prints the median of five runs.
 
-#[path = "../tests/harness/mod.rs"]
+#[path = "../tests/support/harness/mod.rs"]
 mod harness;
 
 use std::time::Instant;

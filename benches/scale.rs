@@ -1,8 +1,8 @@
 //! Measures the operator with up to 10,000 Schemas or consumers of 4 KiB, on a real API server and the emulated Confluent.
 
-#[path = "../tests/fake/mod.rs"]
+#[path = "../tests/support/fake/mod.rs"]
 mod fake;
-#[path = "../tests/harness/mod.rs"]
+#[path = "../tests/support/harness/mod.rs"]
 mod harness;
 
 use std::time::{Duration, Instant};

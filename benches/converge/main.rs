@@ -9,7 +9,7 @@
 
 mod calls;
 mod cost;
-#[path = "../../tests/harness/mod.rs"]
+#[path = "../../tests/support/harness/mod.rs"]
 mod harness;
 mod loops;
 

@@ -1,6 +1,6 @@
 //! Tests the chart with Helm and a real API server.
 
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod dependency;

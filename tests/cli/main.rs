@@ -1,15 +1,22 @@
-//! End-to-end tests of the binary's output and exit codes.
+//! The command line, run as a program. Only the tests in [`live`] need servers or tools other than git.
 
-mod bad_input;
-mod command;
-mod golden;
-mod hostile;
-mod inputs;
-mod readme;
-mod references;
-#[path = "../tables/mod.rs"]
-mod rows;
-mod streams;
+// Setup failures fail the test.
+#![allow(clippy::panic)]
+
+#[path = "../support/fake/mod.rs"]
+mod fake;
+#[path = "../support/harness/mod.rs"]
+mod harness;
+#[path = "../support/tables/mod.rs"]
 mod tables;
-mod types;
-mod verdicts;
+
+mod repository;
+
+mod check;
+mod compare;
+mod generate;
+mod init;
+mod live;
+mod usage;
+
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::stage::{Stage, with_spec};
-use super::world::{World, shared_registry};
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::{World, shared_registry};
 
 fn shared(fields: Value) -> Value {
     let reference = json!({"registryRef": {"kind": "ClusterSchemaRegistry", "name": "main"}});

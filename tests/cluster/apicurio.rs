@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::orders::V1;
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, shared_registry};
+use crate::fixture::orders::V1;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, shared_registry};
 use crate::harness::until;
 
 #[tokio::test]

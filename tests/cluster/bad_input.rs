@@ -4,10 +4,10 @@ use futures::future::join_all;
 use kube::api::{Patch, PatchParams};
 use serde_json::json;
 
-use super::hostile::{Habit, Hostile};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::broken_servers::{Habit, Hostile};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World, shared_registry};
 use crate::harness::until;
 
 const FINE: &str = r#"{"type": "record", "name": "Fine", "fields": [{"name": "id", "type": "string"}]}"#;

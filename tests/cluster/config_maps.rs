@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::behaviour::references::record;
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::stage::{Stage, with_spec};
+use crate::behaviour::references::record;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::{Stage, with_spec};
 
 /// A Schema whose text is under its own name in the ConfigMap `schemas`.
 pub fn schema(stage: &Stage<'_>, name: &str) -> Value {

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::fake::{Answer, Difference, Fake, Fault, Flavour};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, shared};
+use crate::fake::{Answer, Difference, Fake, Fault, Flavour};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, shared};
 use crate::harness::until;
 
 const A: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}"#;

@@ -7,11 +7,11 @@ use serde_json::json;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufStream};
 use tokio::net::{TcpListener, TcpStream};
 
-use super::fake::{Answer, Fake, Fault, Flavour, Logged};
-use super::orders::V1;
-use super::plain::Plain;
-use super::stage::Stage;
-use super::world::{World, shared};
+use crate::fake::{Answer, Fake, Fault, Flavour, Logged};
+use crate::fixture::orders::V1;
+use crate::fixture::plain::Plain;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{World, shared};
 use crate::harness::{Pki, Registry, Security, free_port};
 
 const REGISTER: &str = "POST /subjects/{}/versions";

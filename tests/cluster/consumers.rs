@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::behaviour::consumers::{
+use crate::behaviour::consumers::{
     ORIGINAL, READS_USER_ID, RENAMED, hold_rename, order, reading, register_with_consumer, until_consumer, until_held,
 };
-use super::fake::{Fake, Flavour, engine};
-use super::stage::{Stage, with_spec};
-use super::world::{TIMEOUT, World};
+use crate::fake::{Fake, Flavour, engine};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::{TIMEOUT, World};
 use crate::harness::{chart, until};
 
 async fn start(name: &str) -> (World, Fake) {

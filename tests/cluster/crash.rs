@@ -6,10 +6,10 @@ use std::time::Duration;
 use futures::future::{join, join_all};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use super::grown::{apply_all, held, version};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, World, shared_registry};
+use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World, shared_registry};
 use crate::harness::until;
 
 /// A shared cluster, locked so that these tests run serially.

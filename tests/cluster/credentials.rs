@@ -4,11 +4,11 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 
-use super::fake::{Answer, Fake, Fault, Flavour};
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::plain::Plain;
-use super::stage::{Stage, with_spec};
-use super::world::{TIMEOUT, World, shared};
+use crate::fake::{Answer, Fake, Fault, Flavour};
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::plain::Plain;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::{TIMEOUT, World, shared};
 use crate::harness::{Auth, Pki, Registry, Role, Security, TokenIssuer, User, until};
 
 async fn secured(name: &str, security: Security<'_>) -> (Stage<'static>, Registry) {

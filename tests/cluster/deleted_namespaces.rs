@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use super::behaviour::deletion::register_pair;
-use super::fake::{Fault, Flavour};
-use super::stage::{Stage, with_spec};
+use crate::behaviour::deletion::register_pair;
+use crate::fake::{Fault, Flavour};
+use crate::fixture::stage::{Stage, with_spec};
 
 async fn delete_namespace(policy: &str, outage: &str) {
     let (stage, fake) =

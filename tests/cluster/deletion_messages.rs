@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::behaviour::overrides::offered;
-use super::fake::{Answer, Fault, Flavour};
-use super::orders::{V1, WITH_CURRENCY};
-use super::referrers::DELETE;
-use super::stage::Stage;
-use super::world::TIMEOUT;
+use crate::behaviour::overrides::offered;
+use crate::fake::{Answer, Fault, Flavour};
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
+use crate::referrers::DELETE;
 
 #[tokio::test]
 async fn retain_is_not_advised_for_a_restore_that_it_does_not_skip() {

@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use super::behaviour::references::record;
-use super::orders::{V1, WITH_COUPON};
-use super::stage::Stage;
-use super::world::TIMEOUT;
+use crate::behaviour::references::record;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
 
 #[tokio::test]

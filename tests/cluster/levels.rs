@@ -7,11 +7,11 @@ use std::fmt;
 use futures::future::join_all;
 use serde_json::json;
 
-use super::plain::Plain;
-use super::stage::Stage;
-use super::tables::{Row, rows};
-use super::world::{TIMEOUT, shared};
+use crate::fixture::plain::Plain;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, shared};
 use crate::harness::{Registry, Release, Storage};
+use crate::tables::{Row, rows};
 
 const LEVELS: [&str; 3] = ["BACKWARD", "FORWARD", "FULL"];
 
@@ -124,7 +124,7 @@ const APICURIO_DIFFERS: &[(&str, [Verdict; 3])] = &[
     ("a-varint-to-a-wider-one", [Rejected, Rejected, Rejected]),
 ];
 
-/// The textbook cases of `tests/tables`.
+/// The textbook cases of `tests/support/tables`.
 fn field_tables() -> Vec<Case> {
     let verdict = |passes: bool| if passes { Accepted } else { Rejected };
     let expected = |name: &str, passes: [bool; 3]| {
@@ -220,7 +220,7 @@ impl<'a> Tried<'a> {
 
     /// The operator's verdict, checked against the registry's contents.
     async fn verdict_of_resource(&self, stage: &Stage<'_>) -> Verdict {
-        let is_judged = |it: &super::snapshot::Snapshot| it.is("Ready") || it.reason() == "Incompatible";
+        let is_judged = |it: &crate::fixture::snapshot::Snapshot| it.is("Ready") || it.reason() == "Incompatible";
         let judged = stage.until("Schema", &self.name(), "judged", TIMEOUT, is_judged).await;
         let verdict = if judged.is("Ready") { Accepted } else { Rejected };
         let versions = stage.registry.versions(&stage.subject(&self.name())).await;

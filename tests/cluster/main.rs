@@ -1,29 +1,21 @@
 //! End-to-end tests with kube-apiserver, Apicurio Registry, and the operator running as its ServiceAccount.
 //!
-//! Each file covers one behaviour; those in [`behaviour`] run on any registry. [`world`] starts the servers, and [`stage`] is the per-test fixture.
+//! Each file covers one behaviour; those in [`behaviour`] run on any registry. [`fixture`] starts the servers and sets up each test.
 
 // Setup failures fail the test.
 #![allow(clippy::panic)]
 
-#[path = "../fake/mod.rs"]
+#[path = "../support/fake/mod.rs"]
 mod fake;
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
-#[path = "../tables/mod.rs"]
+#[path = "../support/tables/mod.rs"]
 mod tables;
 
-mod features;
-mod grown;
-mod hostile;
-mod orders;
-mod plain;
-mod record;
-mod snapshot;
-mod stage;
-mod truth;
-mod world;
+mod fixture;
 
 mod access;
+mod advice;
 mod apicurio;
 mod bad_input;
 mod behaviour;
@@ -33,32 +25,31 @@ mod connections;
 mod consumers;
 mod crash;
 mod credentials;
+mod data_loss;
+mod deleted_connections;
 mod deleted_namespaces;
 mod deletion_messages;
 mod diagnostics;
-mod disconnected;
-mod explained;
-mod going;
-mod governed;
-mod held_back;
 mod histories;
-mod identity;
-mod interrupted;
+mod idle;
 mod interrupted_writes;
 mod levels;
+mod observe_and_pause;
 mod outage;
 mod predicted_access;
 mod qualify;
-mod quiet;
-mod recreated;
+mod rbac;
+mod recreated_objects;
 mod referrers;
 mod replicas;
 mod reported_levels;
-mod requests;
-mod rights;
+mod request_counts;
 mod scale;
 mod settings;
+mod shared_registry_rules;
 mod stale_deletion;
 mod tenants;
-mod trust;
+mod terminating_namespaces;
+mod unfinished_writes;
 mod upgrade;
+mod version_lookup;

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use futures::future::{join, join_all};
 use tokio::sync::{Mutex, MutexGuard, OnceCell};
 
-use super::fake::{Fake, Flavour};
-use super::grown::{apply_all, held, version};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::{TIMEOUT, World, shared, shared_registry};
+use crate::fake::{Fake, Flavour};
+use crate::fixture::growing_schema::{apply_all, held, version};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World, shared, shared_registry};
 use crate::harness::{BlackHole, Registry, Release, Storage, until};
 
 /// Maximum time from the end of an outage to convergence.

@@ -2,12 +2,12 @@
 
 use serde_json::{Value, json};
 
-use super::behaviour::overrides::offered;
-use super::behaviour::predictions::{Prediction, plan_command, prediction};
-use super::fake::{Fake, Flavour};
-use super::orders::{V1, WITH_CURRENCY};
-use super::stage::{Stage, with_spec};
-use super::world::World;
+use crate::behaviour::overrides::offered;
+use crate::behaviour::predictions::{Prediction, plan_command, prediction};
+use crate::fake::{Fake, Flavour};
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::World;
 use crate::harness::workspace::Workspace;
 
 fn assert_all_reject(predictions: &[(&str, Prediction)]) {

@@ -3,11 +3,11 @@
 use rstest::rstest;
 use serde_json::json;
 
-use super::fake::{Answer, Fake, Fault, Flavour};
-use super::orders::{LIST, V1, WITH_COUPON};
-use super::snapshot::Snapshot;
-use super::stage::Stage;
-use super::world::TIMEOUT;
+use crate::fake::{Answer, Fake, Fault, Flavour};
+use crate::fixture::orders::{LIST, V1, WITH_COUPON};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 
 pub const DELETE: &str = "DELETE /subjects/{}";
 

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use super::orders::{V1, WITH_COUPON};
-use super::stage::Stage;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn a_replica_is_awaited_and_never_written_to() {

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::fake::{Answer, Fake, Fault, Flavour};
-use super::orders::V1;
-use super::stage::{Stage, with_spec};
-use super::world::{TIMEOUT, World, shared};
+use crate::fake::{Answer, Fake, Fault, Flavour};
+use crate::fixture::orders::V1;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::{TIMEOUT, World, shared};
 use crate::harness::until;
 
 const LEVEL: &str = "/status/compatibility/level";

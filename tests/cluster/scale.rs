@@ -1,8 +1,8 @@
 //! Many resources at once.
 
-use super::behaviour::commands::export_and_adopt;
-use super::behaviour::references::node;
-use super::stage::Stage;
+use crate::behaviour::commands::export_and_adopt;
+use crate::behaviour::references::node;
+use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn a_graph_of_200_schemas_converges_in_random_order() {

@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use super::fake::Flavour;
-use super::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use super::stage::{Stage, with_spec};
-use super::world::shared;
+use crate::fake::Flavour;
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::shared;
 use crate::harness::Registry;
 
 #[tokio::test]

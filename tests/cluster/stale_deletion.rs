@@ -3,11 +3,11 @@
 use rstest::rstest;
 use serde_json::json;
 
-use super::fake::{Answer, Fake, Fault, Flavour};
-use super::orders::V1;
-use super::referrers::{DELETE, assert_blocks_without_a_delete, reference_an_older_version};
-use super::stage::Stage;
-use super::world::shared;
+use crate::fake::{Answer, Fake, Fault, Flavour};
+use crate::fixture::orders::V1;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::shared;
+use crate::referrers::{DELETE, assert_blocks_without_a_delete, reference_an_older_version};
 
 const LATEST: &str = "GET /subjects/{}/versions/latest";
 const VERSIONS: &str = "GET /subjects/{}/versions";

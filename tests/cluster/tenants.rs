@@ -5,10 +5,10 @@ use std::sync::Arc;
 use axum::http::{StatusCode, header};
 use serde_json::{Value, json};
 
-use super::fake::{Fake, Flavour};
-use super::orders::{V1, WITH_COUPON};
-use super::stage::Stage;
-use super::world::{TIMEOUT, World};
+use crate::fake::{Fake, Flavour};
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World};
 
 const HEADER: &str = "target-sr-cluster";
 

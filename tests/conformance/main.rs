@@ -13,6 +13,6 @@ mod protobuf;
 mod reports;
 mod rows;
 mod subject;
-#[path = "../tables/mod.rs"]
+#[path = "../support/tables/mod.rs"]
 mod tables;
 mod vectors;

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::readme;
 use super::shell::{Failure, Shell};
-use super::story::{apply, ready, reason, stalled};
+use super::steps::{apply, ready, reason, stalled};
 
 const PRODUCER: &str = "examples/consumers/signups-value.yaml";
 const CONSUMER: &str = "examples/consumers/invoicing.yaml";

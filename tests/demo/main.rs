@@ -3,7 +3,7 @@
 //! It also runs as a test without libtest, and fails if any check fails. With DEMO_KEEP set, the servers run until
 //! interrupted.
 
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod checkout;
@@ -12,7 +12,7 @@ mod readme;
 mod screen;
 mod shell;
 mod stage;
-mod story;
+mod steps;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -76,7 +76,7 @@ async fn tell(keep: bool) -> Result<ExitCode, Failure> {
     screen.title("Schema Registrar, on real servers");
     let mut stage = Stage::set(&screen).await;
     let shell = Shell::open(screen, &stage).await?;
-    let reported = story::tell(&shell, &mut stage).await;
+    let reported = steps::tell(&shell, &mut stage).await;
     match &reported {
         Ok(()) => shell.screen.title(&format!(
             "{} steps, {} checks passed in {:.0} s",

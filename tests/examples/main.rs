@@ -1,8 +1,8 @@
 //! Validates the files in `examples/` and the YAML in the docs.
 
-#[path = "../fake/mod.rs"]
+#[path = "../support/fake/mod.rs"]
 mod fake;
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod consumer_chart;

@@ -1,9 +1,9 @@
 //! Tests the harness: servers start, persist data and stop.
 
-#[path = "mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
-mod cluster;
+mod control_plane;
 mod processes;
 mod registries;
 mod secured;

@@ -1,6 +1,6 @@
 //! The container image, and the scripts and workflow that release it.
 
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod lint;

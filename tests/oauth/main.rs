@@ -1,6 +1,6 @@
 //! OAuth2 client credentials against real Keycloak and Apicurio Registry: `make test-oauth`.
 
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 use std::time::Duration;

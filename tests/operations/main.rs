@@ -3,9 +3,9 @@
 // Setup failures fail the test.
 #![allow(clippy::panic)]
 
-#[path = "../fake/mod.rs"]
+#[path = "../support/fake/mod.rs"]
 mod fake;
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod api_faults;

@@ -1,6 +1,6 @@
 //! Property tests: the algebra of levels, and equal verdicts for equivalent schemas.
 
-#[path = "../generate/mod.rs"]
+#[path = "../support/generate/mod.rs"]
 mod generate;
 
 mod avro;

@@ -2,9 +2,9 @@
 
 #![allow(clippy::panic)]
 
-#[path = "../fake/mod.rs"]
+#[path = "../support/fake/mod.rs"]
 mod fake;
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod apicurio;

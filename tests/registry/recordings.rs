@@ -1,6 +1,6 @@
 //! Replays recordings of real servers against the fake and compares full responses.
 //!
-//! tests/fake/recordings has a subset; `CONFORMANCE_VECTORS` can name a directory with the full set. [`scope`] selects
+//! tests/support/fake/recordings has a subset; `CONFORMANCE_VECTORS` can name a directory with the full set. [`scope`] selects
 //! the scenarios, and skipped ones are listed.
 
 pub mod format;
@@ -34,7 +34,8 @@ async fn the_fake_answers_as_karapace_did() {
 
 #[tokio::test]
 async fn the_fake_applies_settings_as_confluent_did() {
-    let file: format::File = serde_json::from_str(include_str!("../fake/recordings/confluent-settings.json")).unwrap();
+    let file: format::File =
+        serde_json::from_str(include_str!("../support/fake/recordings/confluent-settings.json")).unwrap();
     assert_eq!(file.scenarios.len(), 5);
     for scenario in &file.scenarios {
         assert_eq!(run(Flavour::Confluent, scenario, &Verdicts::default()).await, Ok(()), "{}", scenario.name);

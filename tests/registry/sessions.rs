@@ -5,8 +5,8 @@ use serde_json::Value;
 use crate::fake::session::{Exchange, essence};
 use crate::fake::{Fake, Flavour, engine};
 
-const CONFLUENT: &str = include_str!("../fake/recordings/suite-confluent-8.3.1.jsonl");
-const KARAPACE: &str = include_str!("../fake/recordings/suite-karapace-6.2.0.jsonl");
+const CONFLUENT: &str = include_str!("../support/fake/recordings/suite-confluent-8.3.1.jsonl");
+const KARAPACE: &str = include_str!("../support/fake/recordings/suite-karapace-6.2.0.jsonl");
 
 #[rstest::rstest]
 #[case::confluent(Flavour::Confluent, CONFLUENT)]

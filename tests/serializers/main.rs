@@ -1,7 +1,7 @@
 //! Real confluent-kafka serializers, with auto.register.schemas=false, find what the operator registered in real Apicurio.
 //! Protobuf needs the client workaround in docs/clients.md.
 
-#[path = "../harness/mod.rs"]
+#[path = "../support/harness/mod.rs"]
 mod harness;
 
 use harness::workspace::{consumer, manifest, record};

@@ -4,7 +4,7 @@
 //! The engine reproduces the registries' false accepts. Each format lists the known ones and prints their counts; any
 //! other fails the test.
 
-#[path = "../generate/mod.rs"]
+#[path = "../support/generate/mod.rs"]
 mod generate;
 #[path = "../conformance/vectors.rs"]
 mod vectors;

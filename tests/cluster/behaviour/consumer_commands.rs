@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::consumers::{ORIGINAL, RENAMED, hold_rename, order};
+use crate::fixture::stage::Stage;
 use crate::harness::workspace::Workspace;
-use crate::stage::Stage;
 
 #[tokio::test]
 async fn plan_and_usage_judge_a_consumer_of_a_registered_version() {

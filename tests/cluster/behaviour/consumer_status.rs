@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::consumers::{ORIGINAL, READS_USER_ID, RENAMED, order, reading, until_consumer};
-use crate::snapshot::Snapshot;
-use crate::stage::Stage;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn a_consumer_that_reads_its_versions_is_ready_and_is_advised_of_fields_that_never_arrive() {

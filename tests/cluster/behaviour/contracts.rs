@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::workspace::{Workspace, manifest};
-use crate::orders::{V1, WITH_COUPON};
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 #[tokio::test]
 async fn set_unset_and_empty_metadata_differ() {

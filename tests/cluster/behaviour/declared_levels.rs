@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::stage::{Stage, with_spec};
-use crate::world::TIMEOUT;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::TIMEOUT;
 
 #[tokio::test]
 async fn a_subject_config_that_is_new_in_the_same_apply_counts() {

@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
-use crate::orders::{LIST, V1, WITH_COUPON};
-use crate::stage::Stage;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{LIST, V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
 use std::time::Duration;
 
 /// Registers `orders`, and `list`, which references it.

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::orders::{V1, WITH_COUPON, WITH_CURRENCY};
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 /// The next drift check, which would put the level back, is ten minutes away.
 #[tokio::test]

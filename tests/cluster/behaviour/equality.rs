@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::workspace::record;
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 /// Registers `money`. Returns two versions of a schema that the registry may respell, and its other fields.
 async fn referring(stage: &Stage<'_>, format: &str) -> ([String; 2], Value) {

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::stage::Stage;
 use crate::harness::docs;
 use crate::harness::workspace::{Workspace, record};
-use crate::stage::Stage;
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples");
 

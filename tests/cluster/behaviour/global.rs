@@ -3,11 +3,11 @@
 use serde_json::json;
 
 use super::settings::configure;
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 #[tokio::test]
 #[ignore = "changes the whole registry"]

@@ -4,11 +4,11 @@ use reqwest::Method;
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 /// Confluent's scope above the global one and above every context.
 const GLOBAL_CONTEXT: &str = ":.__GLOBAL:";

@@ -2,9 +2,9 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
-use crate::orders::{V1, WITH_COUPON};
-use crate::stage::Stage;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn a_read_only_subject_matters_only_while_a_write_is_pending() {

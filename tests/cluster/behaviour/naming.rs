@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{LIST, V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{registry_url, shared};
 use crate::harness::workspace::record;
-use crate::orders::{LIST, V1, WITH_CURRENCY};
-use crate::stage::Stage;
-use crate::world::{registry_url, shared};
 
 #[tokio::test]
 async fn every_strategy_names_every_format_and_a_rename_is_rejected() {

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::stage::Stage;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::stage::Stage;
 
 /// Gets a change rejected, and returns the block that the rejection offers.
 pub async fn offered(stage: &Stage<'_>) -> Value {

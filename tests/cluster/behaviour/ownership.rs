@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use serde_json::json;
 
+use crate::fixture::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
 use crate::harness::until;
-use crate::orders::{V1, WITH_COUPON, WITH_CURRENCY_FIXED};
-use crate::snapshot::Snapshot;
-use crate::stage::Stage;
 
 #[tokio::test]
 async fn a_foreign_version_is_reported_and_accepted_on_request() {

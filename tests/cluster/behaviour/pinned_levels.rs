@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
-use crate::snapshot::Snapshot;
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
+use crate::fixture::features::Feature;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 
 /// Leaves the subject `orders` with a copy of its parent's level, and no resource that knows it to be a copy.
 async fn leave_a_copy(stage: &Stage<'_>) {

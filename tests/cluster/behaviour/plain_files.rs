@@ -3,9 +3,9 @@
 use rstest::rstest;
 use serde_json::json;
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::stage::Stage;
 use crate::harness::workspace::{Workspace, record};
-use crate::stage::Stage;
 
 /// A project whose subjects are those of the stage.
 fn project(stage: &Stage<'_>) -> Workspace {

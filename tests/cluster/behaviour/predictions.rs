@@ -3,9 +3,9 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::stage::{Stage, with_spec};
 use crate::harness::workspace::{Workspace, record};
-use crate::stage::{Stage, with_spec};
 
 /// Runs a command on these resources, and returns its report on the first one of this kind.
 pub async fn prediction(command: &str, input: &[Value], kind: &str) -> Prediction {

@@ -3,9 +3,9 @@
 use rstest::rstest;
 use serde_json::{Value, json};
 
-use crate::features::Feature;
-use crate::stage::{Stage, with_spec};
-use crate::world::TIMEOUT;
+use crate::fixture::features::Feature;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::TIMEOUT;
 
 /// An Avro record with one field of each of these types. `revision` adds optional fields.
 pub fn record(name: &str, uses: &[&str], revision: usize) -> String {

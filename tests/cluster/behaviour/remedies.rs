@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{LIST, V1};
+use crate::fixture::stage::Stage;
 use crate::harness::workspace::record;
-use crate::orders::{LIST, V1};
-use crate::stage::Stage;
 
 #[tokio::test]
 async fn a_blocked_deletion_names_the_referring_version() {

@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::snapshot::Snapshot;
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
 
 const LEVEL: &str = "/status/compatibility/level";
 

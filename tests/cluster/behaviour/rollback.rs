@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use crate::features::Feature;
-use crate::orders::{V1, WITH_COUPON};
-use crate::stage::Stage;
-use crate::world::TIMEOUT;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::{V1, WITH_COUPON};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::TIMEOUT;
 
 const CANNOT: &str = "cannot make an older version the latest";
 

@@ -3,12 +3,12 @@
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::features::Feature;
+use crate::fixture::features::Feature;
+use crate::fixture::orders::V1;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
-use crate::orders::V1;
-use crate::snapshot::Snapshot;
-use crate::stage::{Stage, with_spec};
-use crate::world::TIMEOUT;
 
 pub async fn configure(stage: &Stage<'_>, subject: &str, spec: Value) {
     stage.apply(&stage.resource("SubjectConfig", subject, spec)).await;

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
+use crate::fixture::stage::Stage;
 use crate::levels::{avro_cases, follow, record};
-use crate::stage::Stage;
 
 #[tokio::test]
 async fn avro_changes_get_the_registrys_verdict_under_every_level() {

@@ -20,9 +20,9 @@ use tokio::sync::{Mutex, oneshot};
 use super::registry::State;
 use super::subjects::Scope;
 use crate::fake::Request;
+use crate::fixture::plain::{Answer, Plain};
+use crate::fixture::world::TIMEOUT;
 use crate::harness::{self, until};
-use crate::plain::{Answer, Plain};
-use crate::world::TIMEOUT;
 
 pub struct Gateway {
     address: SocketAddr,

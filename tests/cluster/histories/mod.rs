@@ -21,8 +21,8 @@ mod texts;
 use std::time::Instant;
 
 use crate::fake::{Fake, Flavour, engine};
+use crate::fixture::world::World;
 use crate::harness::chart;
-use crate::world::World;
 use runner::Runner;
 use steps::Generator;
 

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::subjects::{Scope, Subject};
 use super::texts::Text;
-use crate::plain::Plain;
+use crate::fixture::plain::Plain;
 
 pub const LEVEL: &str = "compatibility";
 pub const MODE: &str = "mode";

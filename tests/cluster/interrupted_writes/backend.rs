@@ -5,7 +5,7 @@ use serde_json::json;
 use tokio::sync::RwLock;
 
 use crate::fake::{Fake, Flavour};
-use crate::plain::Plain;
+use crate::fixture::plain::Plain;
 
 /// Starts the name of every namespace, and so of every subject.
 pub const PREFIX: &str = "interrupt-";

@@ -14,9 +14,9 @@ use super::outcome::{self, Expected};
 use super::proxy::{Progress, Proxy};
 use super::scenarios::Scenario;
 use super::steps::{NAME, Step};
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World};
 use crate::harness::until;
-use crate::stage::Stage;
-use crate::world::{TIMEOUT, World};
 
 /// A client timeout, in seconds, that a loaded machine does not reach by accident.
 const LONG_TIMEOUT: u64 = 30;

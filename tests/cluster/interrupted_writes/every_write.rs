@@ -8,7 +8,7 @@ use super::case::{Case, SHORT_TIMEOUT};
 use super::outcome::Expected;
 use super::proxy::{Fault, Progress};
 use super::{assert_all_pass, running_world};
-use crate::world::{TIMEOUT, World};
+use crate::fixture::world::{TIMEOUT, World};
 
 /// One write of a baseline.
 struct Write {

@@ -22,7 +22,7 @@ mod steps;
 
 use tokio::sync::OnceCell;
 
-use crate::world::World;
+use crate::fixture::world::World;
 
 /// The cluster for cases that leave the operator running. They are too many for the one that other tests share.
 async fn running_world() -> &'static World {

@@ -3,8 +3,8 @@
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 
-use crate::plain::Plain;
-use crate::snapshot::Snapshot;
+use crate::fixture::plain::Plain;
+use crate::fixture::snapshot::Snapshot;
 
 /// The versions and settings of a subject, and the global settings. Null stands for 404.
 pub async fn of_registry(registry: &Plain, subject: &str) -> Value {

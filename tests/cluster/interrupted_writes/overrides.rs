@@ -13,8 +13,8 @@ use super::proxy::{Fault, Progress};
 use super::scenarios::{Scenario, overridden, override_inherited_level, override_own_level};
 use super::steps::Step;
 use super::{assert_all_pass, running_world};
+use crate::fixture::world::{TIMEOUT, World};
 use crate::harness::chart;
-use crate::world::{TIMEOUT, World};
 
 fn lowers_the_level(write: &str) -> bool {
     write.starts_with("PUT /config/") && write.contains("NONE")

@@ -4,10 +4,10 @@ use kube::api::DeleteParams;
 use serde_json::{Value, json};
 
 use crate::behaviour::overrides::offered;
-use crate::orders::{V1, WITH_CURRENCY};
-use crate::snapshot::Snapshot;
-use crate::stage::{Stage, with_spec};
-use crate::world::TIMEOUT;
+use crate::fixture::orders::{V1, WITH_CURRENCY};
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::{Stage, with_spec};
+use crate::fixture::world::TIMEOUT;
 
 /// The name of a case's Schema and SubjectConfig.
 pub const NAME: &str = "orders";

@@ -6,8 +6,8 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::fake::Request;
-use crate::orders::V1;
-use crate::plain::{Plain, encoded};
+use crate::fixture::orders::V1;
+use crate::fixture::plain::{Plain, encoded};
 
 const ADVICE: &str = "the tests change global settings, so run them on a registry that nobody uses";
 

@@ -12,8 +12,8 @@ use std::path::Path;
 use serde_json::json;
 
 use crate::fake::{Fake, Flavour, engine};
-use crate::orders::V1;
-use crate::plain::Plain;
+use crate::fixture::orders::V1;
+use crate::fixture::plain::Plain;
 use cleanup::Initial;
 use proxy::Proxy;
 use runner::Results;

@@ -7,9 +7,9 @@ use tokio::process::Command;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::say;
-use crate::features::SKIPPED;
+use crate::fixture::features::SKIPPED;
+use crate::fixture::world::REGISTRY_VARIABLE;
 use crate::harness::Scratch;
-use crate::world::REGISTRY_VARIABLE;
 
 #[derive(Debug, Default)]
 pub struct Results {

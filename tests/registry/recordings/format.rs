@@ -104,7 +104,7 @@ pub fn load(flavour: Flavour) -> (Vec<Scenario>, bool) {
         _ => "confluent-recordings.json",
     };
     let all = std::env::var_os("CONFORMANCE_VECTORS").map(PathBuf::from);
-    let slice = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fake/recordings");
+    let slice = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/support/fake/recordings");
     let path = all.clone().unwrap_or_else(slice).join(name);
     let text = std::fs::read_to_string(&path).expect("the recordings are there");
     let file: File = serde_json::from_str(&text).expect("recordings in their form");

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Fleet;
+use crate::fixture::snapshot::Snapshot;
 use crate::histories::journal::Journal;
 use crate::histories::model::Declaration;
 use crate::histories::registry::{State, Version};
 use crate::histories::subjects::{Resource, Subject};
 use crate::histories::texts::{FieldType, Fields, Text};
-use crate::snapshot::Snapshot;
 
 /// A history must reach each of these, or the invariants on consumers would hold trivially.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

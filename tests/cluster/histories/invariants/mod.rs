@@ -22,8 +22,8 @@ use std::sync::Arc;
 use super::model::Model;
 use super::registry::State;
 use super::subjects::Resource;
-use crate::snapshot::Snapshot;
-use crate::stage::Stage;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::stage::Stage;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Invariant {

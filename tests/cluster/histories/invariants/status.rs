@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{Fleet, Invariant, consumers, levels, settings};
+use crate::fixture::snapshot::Snapshot;
 use crate::histories::gateway::Write;
 use crate::histories::journal::Journal;
 use crate::histories::model::Declaration;
 use crate::histories::registry::{MODE, Version};
 use crate::histories::subjects::{Resource, Role, Scope, Subject};
 use crate::histories::texts::Text;
-use crate::snapshot::Snapshot;
 
 #[derive(Default)]
 pub struct Oracle {

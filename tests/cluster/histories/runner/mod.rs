@@ -17,10 +17,10 @@ use super::model::Model;
 use super::registry::State;
 use super::steps::{Kind, Round, Step};
 use super::subjects::{Context, Resource, Scope, Subject};
+use crate::fixture::plain::Plain;
+use crate::fixture::stage::Stage;
+use crate::fixture::world::{TIMEOUT, World};
 use crate::harness::until;
-use crate::plain::Plain;
-use crate::stage::Stage;
-use crate::world::{TIMEOUT, World};
 
 /// The shortest that a SchemaRegistry allows.
 const DRIFT_CHECK: Duration = Duration::from_secs(5);

@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 
 use super::Runner;
+use crate::fixture::world::TIMEOUT;
 use crate::histories::gateway::Write;
 use crate::histories::invariants::{Invariant, versions};
 use crate::histories::subjects::{Resource, Scope, Subject};
-use crate::world::TIMEOUT;
 
 const POLL: Duration = Duration::from_millis(50);
 

@@ -5,14 +5,14 @@ use std::time::Duration;
 use serde_json::Value;
 
 use super::Runner;
+use crate::fixture::snapshot::Snapshot;
+use crate::fixture::world::TIMEOUT;
 use crate::harness::until;
 use crate::histories::actions::{self, Change, with};
 use crate::histories::journal::abridged;
 use crate::histories::registry::LEVEL;
 use crate::histories::steps::Step;
 use crate::histories::subjects::Resource;
-use crate::snapshot::Snapshot;
-use crate::world::TIMEOUT;
 
 /// Far below the 5 seconds for which the operator waits for the rest of an apply.
 const PAUSE: Duration = Duration::from_millis(500);

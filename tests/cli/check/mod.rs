@@ -1,0 +1,11 @@
+//! `check` without a registry, on repositories as teams keep them.
+
+mod bases;
+mod basics;
+mod consumers;
+mod files;
+mod formats;
+mod hidden_breaks;
+mod json_references;
+mod output;
+mod projects;

@@ -1,0 +1,76 @@
+//! What the report says, and in which order.
+
+use rstest::rstest;
+
+use crate::harness::workspace::manifest;
+use crate::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
+
+#[tokio::test]
+async fn the_file_and_cause_come_first_and_the_override_last() {
+    let it = committed(&[("a.yaml", &resource("a", GOOD))]);
+    it.write("a.yaml", resource("a", BROKEN));
+    let output = it.expect(CHECK, 1, "").await;
+    let starts = [
+        "a.yaml: Schema a: not BACKWARD compatible",
+        "  a.yaml:8:20: error[TYPE_MISMATCH]",
+        "    help: ",
+        "  example: ",
+        "  ~ field \"id\": type \"string\" -> \"long\"",
+        "  to register it anyway, add to spec:",
+        "    override: {fingerprint: ",
+    ];
+    assert!(output.lines().zip(starts).all(|(line, start)| line.starts_with(start)), "{output}");
+}
+
+#[rstest]
+#[case::retained("", "0 warnings")]
+#[case::deleted("deletionPolicy: HardDelete", "b.yaml:5:3: warning[SubjectDeleted]")]
+#[tokio::test]
+async fn a_removal_counts_in_the_totals(#[case] policy: &str, #[case] part: &str) {
+    let it = committed(&[("a.yaml", &resource("a", GOOD)), ("b.yaml", &manifest("b", policy, &avro(GOOD)))]);
+    it.remove("b.yaml");
+    assert!(it.expect(CHECK, 0, part).await.contains("2 resources: 1 removed, 1 unchanged"));
+    let report = it.report(CHECK).await;
+    assert!(report["totals"]["removed"] == 1 && report["removed"][0]["subject"] == "b", "{report}");
+}
+
+#[rstest]
+#[case::unchanged(GOOD, "from FULL to NONE; the schema itself is unchanged")]
+#[case::compatible("id:string n:int=0", "this change is also FULL compatible")]
+#[case::breaking(BROKEN, "FULL would reject this change: field \"id\" changed from string to long")]
+#[tokio::test]
+async fn a_loosened_level_is_a_warning_with_the_old_verdict(#[case] fields: &str, #[case] part: &str) {
+    let it = committed(&[("a.yaml", &manifest("a", "compatibility: FULL", &avro(GOOD)))]);
+    it.write("a.yaml", manifest("a", "compatibility: NONE", &avro(fields)));
+    it.expect(CHECK, 0, part).await;
+    it.expect(&format!("{CHECK} --fail-on LevelLoosened"), 1, "a.yaml:5:3: warning[LevelLoosened]").await;
+}
+
+#[rstest]
+#[case::loosened("NONE", 1)]
+#[case::other_direction("FORWARD", 1)]
+#[case::tightened("FULL", 0)]
+#[tokio::test]
+async fn a_subject_config_that_loosens_its_level_is_a_warning(#[case] level: &str, #[case] code: i32) {
+    let config = |level| {
+        format!(
+            "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SubjectConfig, metadata: {{name: a}}, spec: {{compatibility: {level}}}}}"
+        )
+    };
+    let it = committed(&[("a.yaml", &config("BACKWARD"))]);
+    it.write("a.yaml", config(level));
+    it.expect(&format!("{CHECK} --fail-on advice"), code, "").await;
+}
+
+#[rstest]
+#[case::selected("NumberChanged", 1, "selected by --fail-on")]
+#[case::in_a_list("EnumGrew,numberchanged", 1, "selected by --fail-on")]
+#[case::another_code("EnumGrew", 0, "warning[NumberChanged]")]
+#[case::misspelt("NumberChange", 2, "did you mean NumberChanged?")]
+#[tokio::test]
+async fn fail_on_selects_advice_codes(#[case] value: &str, #[case] code: i32, #[case] part: &str) {
+    let text = |number| format!("syntax = \"proto3\"; message A {{ string id = {number}; }}");
+    let it = committed(&[("a.proto", &text(1))]);
+    it.write("a.proto", text(2));
+    it.expect(&format!("{CHECK} --fail-on {value}"), code, part).await;
+}

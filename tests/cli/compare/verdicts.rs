@@ -1,0 +1,52 @@
+//! Edge cases of verdicts and advice.
+
+use super::command::{Scratch, compare_with};
+
+/// Under FULL, registries check both directions first, so an error in either prevents a verdict.
+#[test]
+fn a_comparison_that_the_registry_fails_over_one_way_is_no_verdict_under_full() {
+    let scratch = Scratch::new();
+    let object = |a: &str, more: &str| {
+        format!(
+            r#"{{"$schema":"http://json-schema.org/draft-07/schema#","type":"object","properties":{{"a":{a}{more}}}}}"#
+        )
+    };
+    let old =
+        scratch.file("old.json", object(r#"{"type":"number","exclusiveMaximum":10}"#, r#","b":{"type":"string"}"#));
+    let new = scratch.file("new.json", object(r#"{"exclusiveMaximum":5,"type":"number"}"#, ""));
+    let code = |level: &str| compare_with(&["--level", level, &old, &new], b"").code;
+    assert_eq!(["BACKWARD", "FORWARD", "FULL"].map(code), [2, 1, 2]);
+}
+
+#[test]
+fn the_same_keys_keep_their_id_and_others_do_not() {
+    let scratch = Scratch::new();
+    let warns = |old: &str, new: &str| {
+        let (old, new) = (scratch.file("old.avsc", old), scratch.file("new.avsc", new));
+        let ran = compare_with(&["--key", &old, &new], b"");
+        assert_eq!(ran.code, 0, "{}{}", ran.stdout, ran.stderr);
+        ran.stdout.contains("KeySchemaChanged")
+    };
+    assert!(!warns(r#"{"type":"int"}"#, r#"{ "type" : "int" }"#), "formatting makes no version");
+    assert!(warns(r#"{"type":"int"}"#, r#"{"type":"long"}"#));
+}
+
+#[test]
+fn no_references_may_be_written_as_null() {
+    let line = br#"{"schemaType":"AVRO","old":"\"int\"","new":"\"int\"","oldReferences":null,"newReferences":null}"#;
+    let ran = compare_with(&["--batch"], line);
+    assert_eq!(ran.stdout.trim(), r#"{"backward":"compatible","forward":"compatible","differences":[]}"#);
+}
+
+#[test]
+fn another_registry_that_answers_otherwise_is_named() {
+    let scratch = Scratch::new();
+    let file = |name: &str, body: &str| scratch.file(name, format!("syntax = \"proto3\"; message Pay {{ {body} }}"));
+    let old = file("old.proto", "oneof card { int32 visa = 1; } oneof cash { int32 coins = 2; }");
+    let new = file("new.proto", "oneof by { int32 visa = 1; int32 coins = 2; }");
+    let ran = compare_with(&["--also", "confluent-7.9,confluent-next,redpanda-25", &old, &new], b"");
+    let reported: Vec<&str> = ran.stdout.lines().filter(|line| line.contains("RegistriesDiffer")).collect();
+    let next = "warning[RegistriesDiffer]: confluent-8.3 accepts this change under BACKWARD, and confluent-next would reject it (FIELD_MOVED_TO_EXISTING_ONEOF)";
+    let redpanda = "warning[RegistriesDiffer]: redpanda-25 may give a different verdict: the PROTOBUF rules of redpanda-25 are not known; they are known for confluent-8.3, confluent-7.9, confluent-next";
+    assert_eq!((ran.code, reported), (0, vec![next, redpanda]));
+}

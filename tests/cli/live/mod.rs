@@ -1,0 +1,5 @@
+//! The tests that need more than git: a registry, an API server, Python or a browser.
+
+mod cluster;
+mod output_formats;
+mod registry;
