@@ -1,4 +1,4 @@
-//! The codes of the warnings that only the command line reports. docs/check.md explains each.
+//! The codes of the warnings that only the command line reports. docs/reference/check.md explains each.
 
 pub const LEVEL_LOOSENED: &str = "LevelLoosened";
 pub const SUBJECT_CHANGED: &str = "SubjectChanged";

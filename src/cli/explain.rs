@@ -7,9 +7,10 @@ use super::input::validate::suggestion;
 use super::output::bounded;
 use crate::api::Level;
 
-const RULES: &str = include_str!("../../docs/compatibility-rules.md");
-const WARNINGS: [&str; 2] = [include_str!("../../docs/advice.md"), include_str!("../../docs/check.md")];
-const PAGES: [&str; 4] = [WARNINGS[0], WARNINGS[1], include_str!("../../docs/reasons.md"), RULES];
+const RULES: &str = include_str!("../../docs/reference/compatibility-rules.md");
+const WARNINGS: [&str; 2] =
+    [include_str!("../../docs/reference/advice.md"), include_str!("../../docs/reference/check.md")];
+const PAGES: [&str; 4] = [WARNINGS[0], WARNINGS[1], include_str!("../../docs/reference/reasons.md"), RULES];
 
 /// A table row whose first cell names codes, with the table's header.
 struct Row {

@@ -25,7 +25,7 @@ fn two_consumers() -> Workspace {
 #[tokio::test]
 async fn the_table_is_the_one_in_the_guide() {
     let guide =
-        include_str!("../../docs/consumers.md").split_once("$ schema-registrar usage orders-value\n").unwrap().1;
+        include_str!("../../docs/guides/consumers.md").split_once("$ schema-registrar usage orders-value\n").unwrap().1;
     assert_eq!(two_consumers().expect("usage orders-value", 0, "").await, guide.split_once("```").unwrap().0);
 }
 

@@ -68,12 +68,15 @@ fn every_row_of_the_tables_is_answered_as_it_says() {
 /// The docs page matches the tables. UPDATE_README=1 regenerates it.
 #[test]
 fn the_page_of_changes_has_every_row() {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/what-passes.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/what-passes.md");
     if std::env::var_os("UPDATE_README").is_some() {
         std::fs::write(&page, as_page()).expect("the page can be written");
     }
     let written = std::fs::read_to_string(&page).expect("the page is there");
-    assert!(written == as_page(), "docs/what-passes.md is not what the tables say; UPDATE_README=1 writes it anew");
+    assert!(
+        written == as_page(),
+        "docs/reference/what-passes.md is not what the tables say; UPDATE_README=1 writes it anew"
+    );
 }
 
 const OPENING: &str = "\

@@ -1,4 +1,4 @@
-//! docs/reference.md matches the code: fields, reasons, annotations, flags and metrics.
+//! docs/reference/operator.md matches the code: fields, reasons, annotations, flags and metrics.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,16 +13,16 @@ use schema_registrar::telemetry::{Metrics, RefusedBy, RegistryFigures};
 use serde_json::Value;
 
 fn path() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference.md")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/operator.md")
 }
 
 fn page() -> String {
-    fs::read_to_string(path()).expect("docs/reference.md is readable")
+    fs::read_to_string(path()).expect("docs/reference/operator.md is readable")
 }
 
 /// The first column, without backticks, of the table whose header starts with `head`. Empty if there is no such table.
 fn first_cells(head: &str) -> BTreeSet<String> {
-    let page = page() + include_str!("../../docs/reasons.md");
+    let page = page() + include_str!("../../docs/reference/reasons.md");
     let table = page.split_once(&format!("| {head} |")).map(|(_, table)| table).unwrap_or_default();
     let rows = table.lines().skip(2).take_while(|line| line.starts_with('|'));
     let cells = rows.map(|row| row.split('|').nth(1).expect("a row has cells").trim().trim_matches('`').to_owned());
@@ -48,7 +48,7 @@ fn the_fields_are_those_of_the_definitions() {
         wanted = format!("{head}{mark}{table}\n#{tail}");
     }
     if std::env::var_os("UPDATE_README").is_some() {
-        fs::write(path(), &wanted).expect("docs/reference.md is writable");
+        fs::write(path(), &wanted).expect("docs/reference/operator.md is writable");
     }
     let page = page();
     let other = page.lines().zip(wanted.lines()).find(|(found, wanted)| found != wanted);
@@ -79,7 +79,7 @@ fn every_reason_is_explained_and_no_other_word() {
 
 #[test]
 fn every_profile_is_named() {
-    let page = include_str!("../../docs/compare.md");
+    let page = include_str!("../../docs/guides/compare.md");
     let missing: Vec<_> = PROFILES.iter().filter(|it| !page.contains(&format!("`{}`", it.name))).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
@@ -107,7 +107,7 @@ fn the_flags_are_those_of_the_command() {
         let unset = if flag.get_action().takes_values() { "unset" } else { "false" };
         let default = flag.get_default_values().first().map_or(unset.into(), |value| value.to_string_lossy());
         let row = format!("| `--{}` | `{variable}` | `{default}`", flag.get_long().unwrap_or_default());
-        assert!(page.contains(&row), "docs/reference.md has no row that begins with {row}");
+        assert!(page.contains(&row), "docs/reference/operator.md has no row that begins with {row}");
     }
 }
 

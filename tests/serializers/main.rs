@@ -1,5 +1,5 @@
 //! Real confluent-kafka serializers, with auto.register.schemas=false, find what the operator registered in real Apicurio.
-//! Protobuf needs the client workaround in docs/clients.md.
+//! Protobuf needs the client workaround in docs/guides/clients.md.
 
 #[path = "../support/harness/mod.rs"]
 mod harness;

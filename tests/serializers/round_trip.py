@@ -50,7 +50,7 @@ else:
     record = importlib.import_module("payment_pb2").Payment(id="1", amount=250, currency="EUR")
     try:
         protobuf.ProtobufSerializer(type(record), client, config)(record, context)
-        sys.exit("the unmodified client works now; remove TextLookupClient here and in docs/clients.md")
+        sys.exit("the unmodified client works now; remove TextLookupClient here and in docs/guides/clients.md")
     except SchemaRegistryError as error:
         assert error.error_code == 40403
     serialize = protobuf.ProtobufSerializer(type(record), TextLookupClient({"url": sys.argv[1]}), config)

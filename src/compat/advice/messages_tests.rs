@@ -170,7 +170,7 @@ fn every_code_is_said_like_this() {
 /// Regenerate with `UPDATE_README=1 cargo test --lib advice`.
 #[test]
 fn the_page_of_advice_lists_every_code() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/advice.md");
+    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/advice.md");
     let mut page = PAGE_HEAD.to_owned();
     for (code, _, message, remedy) in SAID {
         let whose = if code.is_standing() { " (`compare` alone)" } else { "" };
@@ -182,7 +182,7 @@ fn the_page_of_advice_lists_every_code() {
         std::fs::write(&path, &page).unwrap();
     }
     let written = std::fs::read_to_string(&path).unwrap();
-    assert!(written == page, "docs/advice.md is outdated; regenerate it with UPDATE_README=1");
+    assert!(written == page, "docs/reference/advice.md is outdated; regenerate it with UPDATE_README=1");
 }
 
 const PAGE_END: &str = "
@@ -193,20 +193,20 @@ These codes appear only on resources:
 | `RegistryIgnoredChange` | the registry treats this schema as identical to the latest version although the text differs, for example in doc, aliases or an enum default; or it dropped the metadata or rules | combine the edit with another change, such as a new field |
 | `VerdictsDiffer` | the registry and the operator disagree, and the registry's verdict was used | review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass |
 | `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
-| `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](clients.md) |
+| `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](../guides/clients.md) |
 | `NormalizeIgnored` | the registry's config overrides `normalize: false` | remove one of the two |
 | `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
 | `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
-| `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](levels.md#inherited-settings-on-confluent) |
-| `LevelPinned` | a SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not follow it | set `spec.compatibility`, or see [levels](levels.md#inherited-settings-on-confluent) |
+| `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](../guides/levels.md#inherited-settings-on-confluent) |
+| `LevelPinned` | a SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not follow it | set `spec.compatibility`, or see [levels](../guides/levels.md#inherited-settings-on-confluent) |
 | `LevelNotReplicated` | a replica has another level than `spec.compatibility` | set the level on the primary, and replicate its config |
-| `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](operations.md#without-cluster-rights) |
-| `BreaksConsumer` | the change breaks a [consumer](consumers.md) that does not hold it | keep the field, or tell the named team |
+| `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](../guides/production.md#without-cluster-rights) |
+| `BreaksConsumer` | the change breaks a [consumer](../guides/consumers.md) that does not hold it | keep the field, or tell the named team |
 | `MayBreakConsumer` | the operator cannot tell whether the change breaks a consumer | ask the named team |
 | `ConsumerNotChecked` | a consumer is invalid or incomplete, so the change was not checked against it | ask the named team to correct it |
 | `FieldNotWritten` | on a consumer: it declares a field that the latest version does not write, so it receives a default or no value | correct the name, or remove the field |
 | `MayBeUnreadable` | on a consumer: the operator cannot tell whether it reads a version | test the application with that version |
-| `BlockNotAllowed` | on a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace | ask for an [access rule](consumers.md#blocking-from-another-namespace) |
+| `BlockNotAllowed` | on a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace | ask for an [access rule](../guides/consumers.md#blocking-from-another-namespace) |
 | `SubjectNotManaged` | on a consumer: no Schema manages the subject, so `enforcement: Block` can hold nothing | adopt the subject with a Schema |
 | `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
 | `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |

@@ -1,7 +1,7 @@
 //! Combines pairwise comparisons into the verdict for a level.
 //!
 //! The registry compares with live versions, newest first: the latest, or all under a transitive level. FULL checks
-//! forward first. See docs/compatibility-rules.md.
+//! forward first. See docs/reference/compatibility-rules.md.
 
 use super::direction::Direction;
 use super::finding::{Failure, Finding};

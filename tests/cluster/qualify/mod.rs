@@ -45,7 +45,7 @@ async fn the_fake(#[case] flavour: Flavour, #[case] recording: &str) {
     let results = run(&fake.url(), "", None).await.unwrap();
 
     results.assert_success();
-    let docs = include_str!("../../../docs/connecting.md").to_lowercase();
+    let docs = include_str!("../../../docs/reference/registries.md").to_lowercase();
     let row = docs.lines().find(|line| line.starts_with(&format!("| {} |", recording.replace('-', " ")))).unwrap();
     let counts = format!("| {} | {} |", results.passed, results.skipped);
     assert!(row.contains(&counts), "the real server had other counts than {counts}; run and record it again: {row}");

@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn the_page_of_advice_has_them_too() {
-        let page = include_str!("../../../../docs/advice.md");
+        let page = include_str!("../../../../docs/reference/advice.md");
         for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE] {
             assert!(page.contains(&format!("| `{code}` |")), "{code}");
         }
