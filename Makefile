@@ -6,11 +6,15 @@ DENY_VERSION := 0.20.2
 DENY := $(CACHE)/cargo-deny-$(DENY_VERSION)/bin/cargo-deny
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 
-.PHONY: test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
+.PHONY: test-registry test-fakes test-extra test-operations bench-scale test-soak test-long demo sandbox test test-debug test-oauth test-release test-random image release-binary check lint fmt clippy deny unit servers bench fuzz
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
 	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
+
+## sandbox: a shell with an empty cluster, a registry and the operator, for docs/tutorial
+sandbox:
+	@cargo test --locked --test demo -- --sandbox
 
 ## test: lints and the main suites; installs the servers and tools that it needs
 test: lint test-debug test-fakes

@@ -8,7 +8,7 @@ use super::shell::Failure;
 /// The URL in the examples.
 const PLACEHOLDER: &str = "http://localhost:8081";
 
-/// A folder with a folder `examples` in it.
+/// The working directory of the demo, which contains the copy of `examples`.
 #[derive(Debug)]
 pub struct Checkout(PathBuf);
 
@@ -21,7 +21,7 @@ pub struct Edit {
 
 impl Checkout {
     /// Copies the examples to `folder`, which must not exist.
-    pub fn make(folder: PathBuf, registry: &str) -> Result<Self, Failure> {
+    pub fn create(folder: PathBuf, registry: &str) -> Result<Self, Failure> {
         copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples"), &folder.join("examples"), registry)?;
         Ok(Self(folder))
     }
@@ -35,9 +35,9 @@ impl Checkout {
     pub fn edit(&self, file: &str, old: &str, new: &str) -> Result<Edit, Failure> {
         let path = self.0.join(file);
         let before = fs::read_to_string(&path)?;
-        let places = before.matches(old).count();
-        if places != 1 {
-            return Err(Failure::new(format!("expected one match in {file}, found {places}: {old}")));
+        let matches = before.matches(old).count();
+        if matches != 1 {
+            return Err(Failure::new(format!("expected one match in {file}, found {matches}: {old}")));
         }
         let after = before.replacen(old, new, 1);
         fs::write(&path, &after)?;

@@ -1,18 +1,21 @@
-//! `make demo`: a walkthrough of the operator on real servers, with real kubectl output.
+//! The demo, the tutorial's test and the tutorial's sandbox, which all use the same real servers.
 //!
-//! It also runs as a test without libtest, and fails if any check fails. With DEMO_KEEP set, the servers run until
-//! interrupted.
+//! This is a test binary without libtest. It has two tests, `tutorial` and `demo`, and fails if either does.
+//! With DEMO_KEEP set, the servers keep running after the demo. With `--sandbox`, it opens a shell and runs no test.
 
 #[path = "../support/harness/mod.rs"]
 mod harness;
 
 mod checkout;
 mod consumers;
-mod readme;
+mod documented;
+mod picture;
+mod sandbox;
 mod screen;
+mod servers;
 mod shell;
-mod stage;
 mod steps;
+mod tutorial;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -20,84 +23,94 @@ use std::time::Instant;
 
 use tokio::signal::unix::{SignalKind, signal};
 
+use sandbox::Sandbox;
 use screen::Screen;
+use servers::Servers;
 use shell::{Failure, Shell};
-use stage::Stage;
+
+const TESTS: [&str; 2] = ["tutorial", "demo"];
 
 fn main() -> ExitCode {
-    if !is_asked_for() {
+    let tests = selected_tests();
+    if has_flag("--list") {
+        tests.iter().for_each(|name| println!("{name}: test"));
+        return ExitCode::SUCCESS;
+    }
+    if tests.is_empty() {
+        println!("demo: filtered out");
         return ExitCode::SUCCESS;
     }
     harness::install_crypto();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let reported = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(demo()));
-    match reported {
-        Ok(ended) => ended,
-        Err(failure) => {
-            eprintln!("\ndemo: {failure}");
-            ExitCode::FAILURE
-        }
-    }
+    let result = runtime.map_err(Failure::from).and_then(|runtime| runtime.block_on(run_until_interrupted(&tests)));
+    result.unwrap_or_else(|failure| {
+        eprintln!("\nerror: {failure}");
+        ExitCode::FAILURE
+    })
 }
 
-/// Applies the filters and flags that `cargo test` passes even to binaries without libtest.
-fn is_asked_for() -> bool {
-    let (flags, filters): (Vec<_>, Vec<_>) = std::env::args().skip(1).partition(|it| it.starts_with('-'));
-    if flags.iter().any(|flag| flag == "--list") {
-        println!("demo: test");
-        return false;
-    }
-    let asked = filters.is_empty() || filters.iter().any(|filter| "demo".contains(filter.as_str()));
-    if !asked {
-        println!("demo: filtered out");
-    }
-    asked
+/// Applies the name filters that `cargo test` passes even to binaries without libtest.
+fn selected_tests() -> Vec<&'static str> {
+    let filters: Vec<_> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
+    TESTS.into_iter().filter(|name| filters.is_empty() || filters.iter().any(|filter| name.contains(filter))).collect()
 }
 
-async fn demo() -> Result<ExitCode, Failure> {
-    let mut stop = signal(SignalKind::interrupt())?;
+fn has_flag(flag: &str) -> bool {
+    std::env::args().any(|argument| argument == flag)
+}
+
+async fn run_until_interrupted(tests: &[&str]) -> Result<ExitCode, Failure> {
+    let mut interrupt = signal(SignalKind::interrupt())?;
     tokio::select! {
-        reported = tell(keep()) => reported,
-        _ = stop.recv() => {
+        result = run(tests) => result,
+        _ = interrupt.recv() => {
             println!();
             Err(Failure::new("interrupted; all servers are stopped"))
         }
     }
 }
 
-fn keep() -> bool {
-    std::env::var_os("DEMO_KEEP").is_some_and(|keep| !keep.is_empty() && keep != "0")
+async fn run(tests: &[&str]) -> Result<ExitCode, Failure> {
+    let screen = Screen::new();
+    screen.title("Schema Registrar, on real servers");
+    let mut servers = Servers::start(&screen).await;
+    if has_flag("--sandbox") {
+        Sandbox::create(&servers)?.open_shell(&screen).await?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    // The tutorial goes first, because its reader starts with an empty cluster and registry.
+    if tests.contains(&"tutorial") {
+        tutorial::check(&Sandbox::create(&servers)?, &screen).await?;
+    }
+    if tests.contains(&"demo") { demo(screen, &mut servers).await } else { Ok(ExitCode::SUCCESS) }
 }
 
 /// Runs the demo. A failed step is printed in place and sets the exit code.
-async fn tell(keep: bool) -> Result<ExitCode, Failure> {
-    let begun = Instant::now();
-    let screen = Screen::new();
-    screen.title("Schema Registrar, on real servers");
-    let mut stage = Stage::set(&screen).await;
-    let shell = Shell::open(screen, &stage).await?;
-    let reported = steps::tell(&shell, &mut stage).await;
-    match &reported {
+async fn demo(screen: Screen, servers: &mut Servers) -> Result<ExitCode, Failure> {
+    let start = Instant::now();
+    let shell = Shell::open(screen, servers).await?;
+    let result = steps::run(&shell, servers).await.and_then(|()| picture::check(&shell.screen.recording()));
+    match &result {
         Ok(()) => shell.screen.title(&format!(
             "{} steps, {} checks passed in {:.0} s",
             shell.screen.steps(),
             shell.screen.checks(),
-            begun.elapsed().as_secs_f64()
+            start.elapsed().as_secs_f64()
         )),
         Err(failure) => {
             shell.screen.failed(failure);
-            shell.screen.note(&format!("logs: {}", stage.folder().display()));
+            shell.screen.note(&format!("logs: {}", servers.folder().display()));
         }
     }
-    if keep {
-        leave_running(&shell, &stage).await?;
-    } else if reported.is_ok() {
+    if std::env::var_os("DEMO_KEEP").is_some_and(|keep| !keep.is_empty() && keep != "0") {
+        leave_running(&shell, servers).await?;
+    } else if result.is_ok() {
         shell.screen.note("make demo KEEP=1 leaves the servers running");
     }
-    Ok(if reported.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if result.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
+async fn leave_running(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     shell.screen.title("Everything keeps running. In another terminal:");
@@ -105,15 +118,15 @@ async fn leave_running(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     let folder = |tool: &Path| tool.parent().map(|folder| folder.display().to_string()).unwrap_or_default();
     let path = format!("{}:{}", folder(&tools), folder(&harness::programs::helm()));
     for line in [
-        format!("export KUBECONFIG={}", stage.server.admin().display()),
-        format!("export REGISTRY={}", stage.registry.url()),
+        format!("export KUBECONFIG={}", servers.kubernetes.admin().display()),
+        format!("export REGISTRY={}", servers.registry.url()),
         format!("export PATH={path}:$PATH   # kubectl, helm"),
         format!("cd {}", shell.checkout.folder().display()),
         String::new(),
         "kubectl get registrar".to_owned(),
         "curl -K curlrc $REGISTRY/subjects".to_owned(),
-        format!("curl {}/metrics", stage.operator_url()),
-        format!("tail -f {}", stage.folder().join("operator.log").display()),
+        format!("curl {}/metrics", servers.operator_url()),
+        format!("tail -f {}", servers.folder().join("operator.log").display()),
         String::new(),
         "# Namespace shop already has a SchemaRegistry, so you can apply your own Schema.".to_owned(),
         "# The cluster has no nodes; the operator runs as a local process with the chart's ServiceAccount.".to_owned(),

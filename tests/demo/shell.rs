@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::checkout::Checkout;
 use super::harness::{Output, operator, programs, tools};
 use super::screen::Screen;
-use super::stage::Stage;
+use super::servers::Servers;
 
 /// The demo's namespace.
 pub const NAMESPACE: &str = "shop";
@@ -19,9 +19,9 @@ pub const NAMESPACE: &str = "shop";
 pub enum Failure {
     /// A check failed.
     #[error("{0}")]
-    NotSo(String),
+    Check(String),
     #[error("I/O error: {0}")]
-    System(#[from] std::io::Error),
+    Io(#[from] std::io::Error),
     #[error("registry request failed: {0}")]
     Registry(#[from] reqwest::Error),
     #[error("the response is not valid JSON: {0}")]
@@ -29,13 +29,13 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// A check failed.
-    pub fn new(what: impl Into<String>) -> Self {
-        Self::NotSo(what.into())
+    /// A failed check with this message.
+    pub fn new(message: impl Into<String>) -> Self {
+        Self::Check(message.into())
     }
 }
 
-/// A terminal with kubectl, schema-registrar and curl.
+/// Runs kubectl and schema-registrar, and sends the requests that the demo shows as curl commands.
 #[derive(Debug)]
 pub struct Shell {
     pub screen: Screen,
@@ -47,33 +47,33 @@ pub struct Shell {
 
 impl Shell {
     /// Opens a shell in a new namespace as the cluster admin.
-    pub async fn open(screen: Screen, stage: &Stage) -> Result<Self, Failure> {
-        let folder = stage.folder().join(NAMESPACE);
-        let registry = stage.registry.url();
-        let checkout = Checkout::make(folder, &registry)?;
+    pub async fn open(screen: Screen, servers: &Servers) -> Result<Self, Failure> {
+        let folder = servers.folder().join(NAMESPACE);
+        let registry = servers.registry.url();
+        let checkout = Checkout::create(folder, &registry)?;
         let shell = Self {
             screen,
             checkout,
-            kubeconfig: stage.server.admin().to_owned(),
+            kubeconfig: servers.kubernetes.admin().to_owned(),
             registry,
-            http: stage.registry.http(),
+            http: servers.registry.http(),
         };
-        shell.quietly(&format!("kubectl create namespace {NAMESPACE}")).await?;
-        shell.quietly(&format!("kubectl config set-context --current --namespace={NAMESPACE}")).await?;
+        shell.run_silently(&format!("kubectl create namespace {NAMESPACE}")).await?;
+        shell.run_silently(&format!("kubectl config set-context --current --namespace={NAMESPACE}")).await?;
         Ok(shell)
     }
 
     /// Runs a command and echoes it with its output.
     pub async fn run(&self, line: &str) -> Result<String, Failure> {
         self.screen.command(line);
-        let printed = self.quietly(line).await?;
+        let printed = self.run_silently(line).await?;
         self.screen.output(&printed);
         Ok(printed)
     }
 
-    /// Runs a command. Its words are split at spaces.
-    pub async fn quietly(&self, line: &str) -> Result<String, Failure> {
-        let Output { stdout, stderr, code, .. } = self.start(line).await;
+    /// Runs a command without echoing it. Arguments are split at spaces, and cannot be quoted.
+    pub async fn run_silently(&self, line: &str) -> Result<String, Failure> {
+        let Output { stdout, stderr, code, .. } = self.execute(line).await;
         if code == 0 {
             Ok(stdout)
         } else {
@@ -81,9 +81,9 @@ impl Shell {
         }
     }
 
-    /// An object as JSON.
+    /// Reads a Kubernetes object as JSON.
     pub async fn object(&self, kind: &str, name: &str) -> Result<Value, Failure> {
-        let text = self.quietly(&format!("kubectl get {kind} {name} --output=json")).await?;
+        let text = self.run_silently(&format!("kubectl get {kind} {name} --output=json")).await?;
         Ok(serde_json::from_str(&text)?)
     }
 
@@ -100,8 +100,8 @@ impl Shell {
         self.screen.command(&format!("curl -K curlrc --json @{file} $REGISTRY/subjects/{subject}/versions"));
         let body = self.checkout.read(file)?;
         let url = format!("{}/subjects/{subject}/versions", self.registry);
-        let answer = self.http.post(url).header("content-type", "application/json").body(body).send().await?;
-        let text = answer.error_for_status()?.text().await?;
+        let response = self.http.post(url).header("content-type", "application/json").body(body).send().await?;
+        let text = response.error_for_status()?.text().await?;
         self.screen.output(&text);
         Ok(serde_json::from_str(&text)?)
     }
@@ -114,22 +114,20 @@ impl Shell {
     /// Edits a file and shows what changed.
     pub fn edit(&self, file: &str, old: &str, new: &str) -> Result<(), Failure> {
         let edit = self.checkout.edit(file, old, new)?;
-        let lines = |lines: &[String]| lines.iter().map(String::as_str).collect::<Vec<_>>().join("\n");
-        let (removed, added) = (lines(&edit.removed), lines(&edit.added));
-        self.screen.change(file, &removed.lines().collect::<Vec<_>>(), &added.lines().collect::<Vec<_>>());
+        self.screen.diff(file, &edit.removed, &edit.added);
         Ok(())
     }
 
     /// Checks a claim and prints it.
-    pub fn check<T: PartialEq + Debug>(&self, claim: &str, found: T, wanted: T) -> Result<(), Failure> {
-        if found == wanted {
+    pub fn check<T: PartialEq + Debug>(&self, claim: &str, found: T, expected: T) -> Result<(), Failure> {
+        if found == expected {
             self.screen.checked(claim);
             return Ok(());
         }
-        Err(Failure::new(format!("check failed: {claim} (found {found:?}, expected {wanted:?})")))
+        Err(Failure::new(format!("check failed: {claim} (found {found:?}, expected {expected:?})")))
     }
 
-    async fn start(&self, line: &str) -> Output {
+    async fn execute(&self, line: &str) -> Output {
         let mut words = line.split_whitespace();
         let program = words.next().unwrap_or_default();
         let mut command = if program == "schema-registrar" {
@@ -145,7 +143,7 @@ impl Shell {
     }
 
     async fn get(&self, path: &str) -> Result<String, Failure> {
-        let answer = self.http.get(format!("{}{path}", self.registry)).send().await?;
-        Ok(answer.error_for_status()?.text().await?)
+        let response = self.http.get(format!("{}{path}", self.registry)).send().await?;
+        Ok(response.error_for_status()?.text().await?)
     }
 }

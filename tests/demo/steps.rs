@@ -2,40 +2,40 @@
 
 use serde_json::{Value, json};
 
+use super::consumers;
 use super::harness::{Request, User, chart};
+use super::servers::{ACCOUNT, Servers};
 use super::shell::{Failure, Shell};
-use super::stage::{ACCOUNT, Stage};
-use super::{consumers, readme};
 
 const ORDERS: &str = "examples/orders-value.yaml";
 
-pub async fn tell(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
-    credentials(shell, stage).await?;
+pub async fn run(shell: &Shell, servers: &mut Servers) -> Result<(), Failure> {
+    credentials(shell, servers).await?;
     first_version(shell).await?;
     compatible_change(shell).await?;
     incompatible_change(shell).await?;
-    the_fix(shell).await?;
+    fix(shell).await?;
     imports(shell).await?;
-    formatting(shell, stage).await?;
-    tightened(shell).await?;
-    one_commit(shell).await?;
-    set_back(shell).await?;
-    behind_the_back(shell, stage).await?;
-    taken_over(shell, stage).await?;
-    advised(shell).await?;
-    consumers::tell(shell).await?;
+    formatting(shell, servers).await?;
+    stricter_level(shell).await?;
+    intended_break(shell).await?;
+    restored_level(shell).await?;
+    external_change(shell, servers).await?;
+    adoption(shell, servers).await?;
+    lossy_rename(shell).await?;
+    consumers::run(shell).await?;
 
-    all_along(shell, stage)
+    check_whole_run(shell, servers)
 }
 
-async fn credentials(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
+async fn credentials(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
     let file = "examples/registry.yaml";
     shell.screen.step(
         "Credentials",
         "The registry has a private CA and needs a password. The password goes into a labelled Secret.",
     );
     let User { name, password, .. } = ACCOUNT;
-    shell.checkout.write("ca.crt", &stage.ca)?;
+    shell.checkout.write("ca.crt", &servers.ca)?;
     shell.checkout.write("login.env", &format!("username={name}\npassword={password}\n"))?;
     shell.checkout.write("curlrc", &format!("cacert = ca.crt\nuser = {name}:{password}\n"))?;
     shell.run("kubectl create configmap registry-ca --from-file=ca.crt").await?;
@@ -47,7 +47,7 @@ async fn credentials(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
     shell.checkout.edit("examples/registry-observe.yaml", "spec:", secured)?;
     apply(shell, file).await?;
     shell.run(&ready("rregistry/default")).await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("the operator is connected", reason(&shell.object("rregistry", "default").await?), "Connected")
 }
 
@@ -55,13 +55,13 @@ async fn imports(shell: &Shell) -> Result<(), Failure> {
     let (refunds, money) = ("examples/references/refunds-value.yaml", "examples/references/money.yaml");
     shell.screen.step("Protobuf imports, in the wrong order", "A schema is applied before the file that it imports.");
     apply(shell, refunds).await?;
-    shell.quietly("kubectl wait --for=condition=Reconciling --timeout=2m rschema/refunds-value").await?;
+    shell.run_silently("kubectl wait --for=condition=Reconciling --timeout=2m rschema/refunds-value").await?;
     shell.run("kubectl get rschema refunds-value --output=jsonpath={.status.conditions[0].message}").await?;
     apply(shell, money).await?;
     shell.run(&ready("rschema/refunds-value")).await?;
     shell.run("kubectl get rschema money refunds-value").await?;
     let stored = shell.curl("/subjects/refunds-value/versions/1").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     let expected = json!([{"name": "shop/money.proto", "subject": "money", "version": 1}]);
     shell.check("refunds-value references version 1 of money", &stored["references"], &expected)?;
 
@@ -73,7 +73,7 @@ async fn imports(shell: &Shell) -> Result<(), Failure> {
     shell.run(&stalled("rschema/money")).await?;
     shell.run("kubectl get rschema money refunds-value").await?;
     let broken = shell.run("kubectl get rschema money --output=jsonpath={.status.brokenDependents}").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("money still has one version", shell.versions("money").await?, json!([1]))?;
     shell.check("refunds-value is listed", broken.contains("refunds-value"), true)
 }
@@ -83,18 +83,18 @@ async fn first_version(shell: &Shell) -> Result<(), Failure> {
     // The default of ten minutes is long for a demo.
     shell.edit("examples/registry.yaml", "driftCheckSeconds: 600", "driftCheckSeconds: 5")?;
     shell.run("kubectl apply -f examples/").await?;
-    shell.quietly("kubectl wait --for=condition=Ready --timeout=2m --all rregistry,rschema,rsubject").await?;
+    shell.run_silently("kubectl wait --for=condition=Ready --timeout=2m --all rregistry,rschema,rsubject").await?;
     shell.run("kubectl get registrar").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("orders-value has version 1", shell.versions("orders-value").await?, json!([1]))?;
-    for (kind, plural, wanted) in [
+    for (kind, claim, expected) in [
         ("rregistry", "registries are connected", "Connected"),
         ("rschema", "Schemas are in sync", "InSync"),
         ("rsubject", "SubjectConfigs are in sync", "InSync"),
     ] {
-        let all = items(&shell.quietly(&format!("kubectl get {kind} --output=json")).await?)?;
-        let others: Vec<_> = all.iter().map(reason).filter(|reason| *reason != wanted).collect();
-        shell.check(&format!("all {} {plural}", all.len()), (all.is_empty(), others), (false, Vec::new()))?;
+        let all = items(&shell.run_silently(&format!("kubectl get {kind} --output=json")).await?)?;
+        let others: Vec<_> = all.iter().map(reason).filter(|reason| *reason != expected).collect();
+        shell.check(&format!("all {} {claim}", all.len()), (all.is_empty(), others), (false, Vec::new()))?;
     }
     Ok(())
 }
@@ -105,20 +105,23 @@ async fn compatible_change(shell: &Shell) -> Result<(), Failure> {
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("orders-value has versions 1 and 2", shell.versions("orders-value").await?, json!([1, 2]))
 }
 
 async fn incompatible_change(shell: &Shell) -> Result<(), Failure> {
-    let narration = "A new field without a default: consumers could not read existing orders.";
-    shell.screen.step("An incompatible change", narration);
+    let description = "A new field without a default: consumers could not read existing orders.";
+    shell.screen.start_recording();
+    shell.screen.step("An incompatible change", description);
     shell.edit(ORDERS, PLACED_AT, &format!("{CURRENCY}\n        {PLACED_AT}"))?;
     apply(shell, ORDERS).await?;
     shell.run(&stalled("rschema/orders-value")).await?;
-    let listed = shell.run("kubectl get rschema").await?;
+    shell.run("kubectl get rschema orders-value").await?;
+    shell.run("kubectl get rschema orders-value --output=jsonpath={.status.conditions[0].message}").await?;
+    shell.screen.stop_recording();
     let described = shell.run("kubectl describe rschema orders-value").await?;
     let versions = shell.curl("/subjects/orders-value/versions").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("the registry still has versions 1 and 2", versions, json!([1, 2]))?;
     let schema = shell.object("rschema", "orders-value").await?;
     shell.check("Ready is False, Incompatible", reason(&schema), "Incompatible")?;
@@ -126,143 +129,139 @@ async fn incompatible_change(shell: &Shell) -> Result<(), Failure> {
     let (rule, message) = (violation["rule"].as_str(), violation["message"].as_str().unwrap_or_default());
     shell.check("the status names the rule", rule, Some("READER_FIELD_MISSING_DEFAULT_VALUE"))?;
     shell.check("and the field", message.contains("currency"), true)?;
-    shell.check("kubectl describe shows it", described.contains(message), true)?;
-    shell.check(
-        "README.md shows the same",
-        readme::differs_from("A rejected change", &[&listed, &described])?,
-        Vec::<String>::new(),
-    )
+    shell.check("kubectl describe shows it", described.contains(message), true)
 }
 
-async fn the_fix(shell: &Shell) -> Result<(), Failure> {
+async fn fix(shell: &Shell) -> Result<(), Failure> {
     shell.screen.step("The fix", "The field gets a default.");
     shell.edit(ORDERS, CURRENCY, CURRENCY_WITH_DEFAULT)?;
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("orders-value has versions 1, 2 and 3", shell.versions("orders-value").await?, json!([1, 2, 3]))?;
     let schema = shell.object("rschema", "orders-value").await?;
     shell.check("it is compatible again", condition(&schema, "Compatible")["status"].as_str(), Some("True"))?;
     shell.check("and no longer stalled", condition(&schema, "Stalled"), &Value::Null)
 }
 
-async fn formatting(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
+async fn formatting(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
     shell.screen.step("Only formatting changes", "Reformatting a schema does not create a version.");
-    let before = writes(stage).await;
-    shell.edit(ORDERS, CURRENCY_WITH_DEFAULT, CURRENCY_LAID_OUT)?;
+    let before = writes(servers).await;
+    shell.edit(ORDERS, CURRENCY_WITH_DEFAULT, CURRENCY_REFORMATTED)?;
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     let versions = shell.versions("orders-value").await?;
     shell.check("orders-value still has versions 1, 2 and 3", versions, json!([1, 2, 3]))?;
-    shell.check("the registry was not written to", writes(stage).await, before)
+    shell.check("the registry was not written to", writes(servers).await, before)
 }
 
-async fn tightened(shell: &Shell) -> Result<(), Failure> {
+async fn stricter_level(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/orders-value-level.yaml";
     shell.screen.step("A stricter level", "From now on old readers must be able to read new orders, too.");
     shell.edit(file, "compatibility: BACKWARD", "compatibility: FULL")?;
     apply(shell, file).await?;
     shell.run(&ready("rsubject/orders-value")).await?;
     let level = "kubectl wait --for=jsonpath={.status.compatibility.level}=FULL --timeout=2m rschema/orders-value";
-    shell.quietly(level).await?;
+    shell.run_silently(level).await?;
     shell.run("kubectl get rsubject,rschema orders-value").await?;
     let config = shell.curl("/config/orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("the registry's level of orders-value is FULL", &config["compatibilityLevel"], &json!("FULL"))
 }
 
-async fn one_commit(shell: &Shell) -> Result<(), Failure> {
+async fn intended_break(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/shipments.yaml";
-    let narration = "Schema and level change in one apply; the level is set before the schema is checked.";
-    shell.screen.step("A breaking change, on purpose", narration);
+    let description = "Schema and level change in one apply; the level is set before the schema is checked.";
+    shell.screen.step("A breaking change, on purpose", description);
     shell.edit(file, "compatibility: FULL_TRANSITIVE", "compatibility: NONE")?;
     shell.edit(file, WEIGHT_AS_TEXT, WEIGHT_AS_NUMBER)?;
     apply(shell, file).await?;
     shell.run(&ready("rschema/shipments-value")).await?;
     shell.run("kubectl get rsubject,rschema shipments-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     shell.check("shipments-value has versions 1 and 2", shell.versions("shipments-value").await?, json!([1, 2]))?;
     let warnings = "kubectl get events --output=json --field-selector=type=Warning,involvedObject.name=shipments-value";
-    shell.check("the change was never rejected", items(&shell.quietly(warnings).await?)?.len(), 0)
+    shell.check("the change was never rejected", items(&shell.run_silently(warnings).await?)?.len(), 0)
 }
 
-async fn set_back(shell: &Shell) -> Result<(), Failure> {
+async fn restored_level(shell: &Shell) -> Result<(), Failure> {
     let file = "examples/shipments.yaml";
-    let narration = "The next commit restores the level. Status reports the versions that violate it.";
-    shell.screen.step("Restoring the level", narration);
+    let description = "The next commit restores the level. Status reports the versions that violate it.";
+    shell.screen.step("Restoring the level", description);
     shell.edit(file, "compatibility: NONE", "compatibility: FULL_TRANSITIVE")?;
     apply(shell, file).await?;
     shell.run(&ready("rsubject/shipments-value")).await?;
     shell.run("kubectl get rsubject shipments-value --output=jsonpath={.status.history.summary}").await?;
     let config = shell.object("rsubject", "shipments-value").await?;
-    let (history, in_force) = (&config["status"]["history"], &config["status"]["compatibility"]["level"]);
-    shell.screen.gap();
-    shell.check("FULL_TRANSITIVE is in force", in_force, &json!("FULL_TRANSITIVE"))?;
+    let (history, effective) = (&config["status"]["history"], &config["status"]["compatibility"]["level"]);
+    shell.screen.blank_line();
+    shell.check("FULL_TRANSITIVE is in force", effective, &json!("FULL_TRANSITIVE"))?;
     let broken = &history["violations"][0];
     shell.check("version 2 is reported as a violation", &broken["version"], &json!(2))?;
     let is_frozen = history["advice"].to_string().contains("SubjectFrozen");
     shell.check("status explains that no new schema can pass, and how to fix that", is_frozen, true)
 }
 
-async fn advised(shell: &Shell) -> Result<(), Failure> {
-    let narration = "A field is renamed. Every level accepts the change, but the old values are lost.";
-    shell.screen.step("Compatible, but data is lost", narration);
+async fn lossy_rename(shell: &Shell) -> Result<(), Failure> {
+    let description = "A field is renamed. Every level accepts the change, but the old values are lost.";
+    shell.screen.step("Compatible, but data is lost", description);
     shell.edit(ORDERS, NOTE, REMARK)?;
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value --output=jsonpath={.status.advice}").await?;
     let schema = shell.object("rschema", "orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     let versions = shell.versions("orders-value").await?;
     shell.check("orders-value has versions 1 to 5", versions, json!([1, 2, 3, 4, 5]))?;
     let codes = schema["status"]["advice"].as_array().cloned().unwrap_or_default();
-    let is_told = codes.iter().any(|advice| advice["code"] == "RenameWithoutAlias");
-    shell.check("the advice names the lost values", is_told, true)
+    let has_advice = codes.iter().any(|advice| advice["code"] == "RenameWithoutAlias");
+    shell.check("the advice names the lost values", has_advice, true)
 }
 
-async fn behind_the_back(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
-    let narration = "Someone registers a version by hand. (Drift is checked every 5 s here, every 10 min by default.)";
-    shell.screen.step("An external change", narration);
+async fn external_change(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
+    let description =
+        "Someone registers a version by hand. (Drift is checked every 5 s here, every 10 min by default.)";
+    shell.screen.step("An external change", description);
     let text = schema_text(&shell.checkout.read(ORDERS)?).replace(PLACED_AT, &format!("{CHANNEL}\n{PLACED_AT}"));
     shell.checkout.write("by-hand.json", &json!({"schema": text}).to_string())?;
     shell.curl_register("orders-value", "by-hand.json").await?;
-    let before = writes(stage).await;
+    let before = writes(servers).await;
     shell.run(&stalled("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
     shell.run("kubectl events --for=schema/orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     let schema = shell.object("rschema", "orders-value").await?;
     shell.check("Ready is False, Drifted", reason(&schema), "Drifted")?;
     let message = condition(&schema, "Ready")["message"].as_str().unwrap_or_default();
     shell.check("the message names version 4", message.contains("version 4"), true)?;
     shell.check("version 4 is unchanged", shell.versions("orders-value").await?, json!([1, 2, 3, 4]))?;
-    shell.check("the registry was not written to", writes(stage).await, before)
+    shell.check("the registry was not written to", writes(servers).await, before)
 }
 
-async fn taken_over(shell: &Shell, stage: &Stage) -> Result<(), Failure> {
+async fn adoption(shell: &Shell, servers: &Servers) -> Result<(), Failure> {
     shell.screen.step("Adopting the change", "The team keeps that version by copying its change into the manifest.");
-    let before = writes(stage).await;
+    let before = writes(servers).await;
     shell.edit(ORDERS, PLACED_AT, &format!("{CHANNEL}\n        {PLACED_AT}"))?;
     apply(shell, ORDERS).await?;
     shell.run(&ready("rschema/orders-value")).await?;
     shell.run("kubectl get rschema orders-value").await?;
-    shell.screen.gap();
+    shell.screen.blank_line();
     let schema = shell.object("rschema", "orders-value").await?;
-    let (latest, wanted) = (&schema["status"]["latestVersion"], json!(4));
-    shell.check("orders-value is in sync at version 4", (reason(&schema), latest), ("InSync", &wanted))?;
-    shell.check("the registry was not written to", writes(stage).await, before)
+    let (latest, expected) = (&schema["status"]["latestVersion"], json!(4));
+    shell.check("orders-value is in sync at version 4", (reason(&schema), latest), ("InSync", &expected))?;
+    shell.check("the registry was not written to", writes(servers).await, before)
 }
 
 /// Checks invariants of the whole run.
-fn all_along(shell: &Shell, stage: &mut Stage) -> Result<(), Failure> {
+fn check_whole_run(shell: &Shell, servers: &mut Servers) -> Result<(), Failure> {
     shell.screen.title("Throughout the demo");
-    stage.operator_runs()?;
+    servers.check_operator_is_running()?;
     shell.screen.checked("the operator kept running");
-    let asked = stage.server.audit().into_iter().filter(|entry| entry.user == chart::USER);
-    let (forbidden, allowed): (Vec<_>, Vec<_>) = asked.partition(|entry| entry.code == 403);
+    let requests = servers.kubernetes.audit().into_iter().filter(|entry| entry.user == chart::USER);
+    let (forbidden, allowed): (Vec<_>, Vec<_>) = requests.partition(|entry| entry.code == 403);
     let claim = format!("none of its {} requests to the API server was forbidden", allowed.len());
     shell.check(&claim, forbidden, Vec::new())
 }
@@ -271,12 +270,12 @@ pub async fn apply(shell: &Shell, file: &str) -> Result<String, Failure> {
     shell.run(&format!("kubectl apply -f {file}")).await
 }
 
-pub fn ready(what: &str) -> String {
-    format!("kubectl wait --for=condition=Ready --timeout=2m {what}")
+pub fn ready(resources: &str) -> String {
+    format!("kubectl wait --for=condition=Ready --timeout=2m {resources}")
 }
 
-pub fn stalled(what: &str) -> String {
-    format!("kubectl wait --for=condition=Stalled --timeout=2m {what}")
+pub fn stalled(resources: &str) -> String {
+    format!("kubectl wait --for=condition=Stalled --timeout=2m {resources}")
 }
 
 const PLACED_AT: &str = r#"{"name": "placedAt", "type": {"type": "long", "logicalType": "timestamp-millis"}}"#;
@@ -286,7 +285,7 @@ const CURRENCY: &str = r#"{"name": "currency", "type": "string"},"#;
 const CURRENCY_WITH_DEFAULT: &str = r#"{"name": "currency", "type": "string", "default": "EUR"},"#;
 const CHANNEL: &str = r#"{"name": "channel", "type": "string", "default": "web"},"#;
 
-const CURRENCY_LAID_OUT: &str = "{
+const CURRENCY_REFORMATTED: &str = "{
           \"name\": \"currency\",
           \"default\": \"EUR\",
           \"type\": \"string\"
@@ -295,9 +294,9 @@ const WEIGHT_AS_TEXT: &str = r#"{"name": "weight", "type": "string"}"#;
 const WEIGHT_AS_NUMBER: &str = r#"{"name": "weight", "type": "double"}"#;
 
 /// Counts register requests for orders-value.
-async fn writes(stage: &Stage) -> usize {
-    let of_orders = |request: &Request| request.is_write() && request.path.contains("/subjects/orders-value/");
-    stage.registry.requests_so_far().await.iter().filter(|request| of_orders(request)).count()
+async fn writes(servers: &Servers) -> usize {
+    let registers_orders = |request: &Request| request.is_write() && request.path.contains("/subjects/orders-value/");
+    servers.registry.requests_so_far().await.iter().filter(|request| registers_orders(request)).count()
 }
 
 /// Extracts the schema text, which must be the manifest's last field.

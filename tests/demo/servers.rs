@@ -1,4 +1,4 @@
-//! The servers of the demo: a control plane with the chart installed, a registry, and the operator as the chart's ServiceAccount.
+//! The servers of the demo and the sandbox: a control plane with the chart installed, a registry, and the operator as the chart's ServiceAccount.
 
 use std::path::Path;
 use std::time::Instant;
@@ -12,37 +12,37 @@ pub const ACCOUNT: User = User { name: "registrar", password: "demo-password", r
 
 /// The servers, declared in shutdown order.
 #[derive(Debug)]
-pub struct Stage {
+pub struct Servers {
     operator: Operator,
     /// The CA of the registry's certificate, as PEM.
     pub ca: String,
     /// The registry; its registry-wide level is BACKWARD.
     pub registry: Registry,
-    pub server: ApiServer,
+    pub kubernetes: ApiServer,
 }
 
-impl Stage {
+impl Servers {
     /// Starts everything and waits until it is ready.
-    pub async fn set(screen: &Screen) -> Self {
-        let started = |what: &str, begun: Instant| {
-            screen.line(&format!("{what:<70}{:>5.1} s", begun.elapsed().as_secs_f64()));
+    pub async fn start(screen: &Screen) -> Self {
+        let report = |name: &str, start: Instant| {
+            screen.line(&format!("{name:<70}{:>5.1} s", start.elapsed().as_secs_f64()));
         };
-        let begun = Instant::now();
-        let server = ApiServer::start("demo").await;
-        started("etcd, kube-apiserver, kube-controller-manager", begun);
-        let begun = Instant::now();
+        let start = Instant::now();
+        let kubernetes = ApiServer::start("demo").await;
+        report("etcd, kube-apiserver, kube-controller-manager", start);
+        let start = Instant::now();
         let pki = Pki::new();
         let security = Security { tls: Some(&pki), auth: Auth::Basic(&[ACCOUNT]), ..Security::default() };
         let registry = Registry::start_secured("demo-registry", security).await;
         registry.set_global_level("BACKWARD").await;
-        started("Apicurio Registry 3.3.3 with TLS and basic auth, level BACKWARD", begun);
-        let begun = Instant::now();
-        chart::install(&server).await;
-        started("the Helm chart: CRDs, ServiceAccount, RBAC", begun);
-        let begun = Instant::now();
-        let operator = chart::start_operator(&server).await;
-        started("the operator, as that ServiceAccount", begun);
-        Self { operator, ca: pki.ca().to_owned(), registry, server }
+        report("Apicurio Registry 3.3.3 with TLS and basic auth, level BACKWARD", start);
+        let start = Instant::now();
+        chart::install(&kubernetes).await;
+        report("the Helm chart: CRDs, ServiceAccount, RBAC", start);
+        let start = Instant::now();
+        let operator = chart::start_operator(&kubernetes).await;
+        report("the operator, as that ServiceAccount", start);
+        Self { operator, ca: pki.ca().to_owned(), registry, kubernetes }
     }
 
     /// The base URL of the health and metrics endpoints.
@@ -52,11 +52,11 @@ impl Stage {
 
     /// The log directory.
     pub fn folder(&self) -> &Path {
-        self.server.folder()
+        self.kubernetes.folder()
     }
 
     /// Fails if the operator has exited.
-    pub fn operator_runs(&mut self) -> Result<(), Failure> {
+    pub fn check_operator_is_running(&mut self) -> Result<(), Failure> {
         match self.operator.ended() {
             None => Ok(()),
             Some(status) => Err(Failure::new(format!("the operator exited, {status}:\n{}", self.operator.log_tail()))),
