@@ -243,6 +243,22 @@ spec:
                   oauth2:
                     description: The OAuth2 client credentials grant. Tokens are renewed before they expire.
                     properties:
+                      audience:
+                        description: >-
+                          The API that the token is for, sent as the parameter audience. Auth0 requires
+                          it.
+                        maxLength: 2048
+                        minLength: 1
+                        type: string
+                      clientAuthentication:
+                        description: >-
+                          Where the token request carries the client id and secret. Header (default) uses
+                          basic authentication (client_secret_basic). Body uses form parameters
+                          (client_secret_post).
+                        enum:
+                        - Header
+                        - Body
+                        type: string
                       clientIdRef:
                         description: The Secret key with the client id.
                         properties:
@@ -295,6 +311,15 @@ spec:
                         maxLength: 256
                         minLength: 1
                         type: string
+                      parameters:
+                        additionalProperties:
+                          maxLength: 2048
+                          type: string
+                        description: >-
+                          Further parameters of the token request, such as resource. Everyone who can
+                          read this resource can see them.
+                        maxProperties: 16
+                        type: object
                       scopes:
                         description: The scopes to request.
                         items:

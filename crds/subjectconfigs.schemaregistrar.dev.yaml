@@ -341,9 +341,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               deletionPolicy:
-                description: >-
-                  The effect of deleting this resource. Retain (default) keeps the settings.
-                  Reset restores the inherited value of each setting that still has the declared one.
+                description: "The effect of deleting this resource. Retain (default) keeps the settings. Reset restores the inherited value of each setting that still has the declared one. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
                 enum:
                 - Retain
                 - Reset

@@ -1,5 +1,7 @@
 //! Authentication, TLS and extra headers of a `SchemaRegistry`.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -76,6 +78,18 @@ pub struct OAuth2 {
         "description": "One OAuth2 scope.", "type": "string", "minLength": 1, "maxLength": 512,
     }))]
     pub scopes: Vec<String>,
+    /// The API that the token is for, sent as the parameter audience. Auth0 requires it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 2048))]
+    pub audience: Option<String>,
+    /// Further parameters of the token request, such as resource. Everyone who can read this resource can see them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(extend("maxProperties" = 16, "additionalProperties" = {"type": "string", "maxLength": 2048}))]
+    pub parameters: BTreeMap<String, String>,
+    /// Where the token request carries the client id and secret. Header (default) uses basic authentication
+    /// (client_secret_basic). Body uses form parameters (client_secret_post).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_authentication: Option<ClientAuthentication>,
     /// The registry's cluster id on Confluent Cloud, such as lsrc-abc123. Sent as the header target-sr-cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256))]
@@ -84,6 +98,18 @@ pub struct OAuth2 {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 256))]
     pub identity_pool_id: Option<String>,
+}
+
+/// Where a token request carries the client id and secret.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+#[schemars(transform = crate::api::vocabulary::leave_the_description_to_the_field)]
+pub enum ClientAuthentication {
+    /// In the Authorization header.
+    #[default]
+    Header,
+    /// In the form.
+    Body,
 }
 
 /// TLS settings for https:// URLs.

@@ -30,7 +30,7 @@ pub use common::{
 pub use consumer::{ReadProblemStatus, SchemaConsumer, SchemaConsumerSpec, SchemaConsumerStatus, WaitingChange};
 pub use contract::{ContractRule, Metadata, RuleSet};
 pub use crds::{crds, to_yaml};
-pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, DataKind, Header, OAuth2, Tls};
+pub use credentials::{Auth, BasicAuth, BearerAuth, CaRef, ClientAuthentication, DataKind, Header, OAuth2, Tls};
 pub use enforcement::{BrokenConsumer, ConsumersStatus, Enforcement};
 pub use lifecycle::{
     ConfigDeletionPolicy, DeletionPolicy, NamingStrategy, Override, OverrideStatus, RecordRole, SubjectNaming,

@@ -122,7 +122,8 @@ pub struct SchemaSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet>,
     /// The effect of deleting this resource. Retain (default) keeps the subject. SoftDelete deletes it, but existing
-    /// records can still be decoded. HardDelete deletes it permanently.
+    /// records can still be decoded. HardDelete deletes it permanently. Warning: with force enabled, Flux deletes this
+    /// resource whenever an edit of it is invalid, so a typo runs this policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<DeletionPolicy>,
     #[serde(rename = "override")]

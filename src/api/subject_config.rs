@@ -98,7 +98,8 @@ pub struct SubjectConfigSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub override_rule_set: Option<RuleSet>,
     /// The effect of deleting this resource. Retain (default) keeps the settings. Reset restores the inherited value of
-    /// each setting that still has the declared one.
+    /// each setting that still has the declared one. Warning: with force enabled, Flux deletes this resource whenever an
+    /// edit of it is invalid, so a typo runs this policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deletion_policy: Option<ConfigDeletionPolicy>,
 }

@@ -1,5 +1,6 @@
 //! The flags that describe a registry connection.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use serde_json::json;
 
 use super::error::CliError;
 use super::input::source::read_text;
-use crate::api::{DataKind, SchemaRegistry, SchemaRegistrySpec};
+use crate::api::{DataKind, Reason, SchemaRegistry, SchemaRegistrySpec};
 use crate::reconcile::connection::session::Session;
 use crate::reconcile::dry_run::manifests::{MemoryStore, store};
 use crate::reconcile::dry_run::one_shot;
@@ -36,6 +37,21 @@ pub struct RegistryFlags {
     /// An OAuth2 scope to request.
     #[arg(long, value_name = "SCOPE", requires = "oauth2_token_url")]
     oauth2_scope: Vec<String>,
+    /// The API that the OAuth2 token is for. Auth0 requires it.
+    #[arg(long, value_name = "AUDIENCE", env = "SCHEMA_REGISTRAR_OAUTH2_AUDIENCE", requires = "oauth2_token_url")]
+    oauth2_audience: Option<String>,
+    /// An extra parameter of the token request.
+    #[arg(long, value_name = "NAME=VALUE", requires = "oauth2_token_url")]
+    oauth2_parameter: Vec<String>,
+    /// Where the token request carries the client id and secret. Default: Header.
+    #[arg(
+        long,
+        value_name = "WHERE",
+        env = "SCHEMA_REGISTRAR_OAUTH2_CLIENT_AUTHENTICATION",
+        value_parser = ["Header", "Body"],
+        requires = "oauth2_token_url"
+    )]
+    oauth2_client_authentication: Option<String>,
     /// An extra request header.
     #[arg(long, value_name = "NAME=VALUE")]
     header: Vec<String>,
@@ -79,25 +95,35 @@ impl RegistryFlags {
         let env = Arc::new(one_shot::environment(objects, secrets.clone()));
         let open = Session::open(&env, env.connect(&resource)?, Priority::Change);
         let opened = tokio::time::timeout(std::time::Duration::from_secs(self.timeout.into()), open).await;
+        let uses_oauth2 = self.oauth2_token_url.is_some();
         let late = |_| {
+            let (server, flags) = match uses_oauth2 {
+                true => ("the token endpoint or the registry", "--oauth2-token-url and --registry"),
+                false => ("the registry", "--registry"),
+            };
             CliError::Usage(format!(
-                "the registry did not respond within {} s; check --registry, or raise --timeout",
+                "{server} did not respond within {} s; check {flags}, or raise --timeout",
                 self.timeout
             ))
         };
-        Ok(Remote { session: opened.map_err(late)??.0, secrets })
+        match opened.map_err(late)? {
+            Ok((session, _)) => Ok(Remote { session, secrets }),
+            Err(failure) if uses_oauth2 && failure.reason == Reason::RegistryUnauthorized => {
+                Err(CliError::OAuth2(failure))
+            }
+            Err(failure) => Err(failure.into()),
+        }
     }
 
     /// The flags as a spec and its Secrets, so that the operator's code validates and uses them.
     fn spec(&self) -> Result<(SchemaRegistrySpec, Objects), CliError> {
         let url = self.registry.as_ref().ok_or_else(|| CliError::Usage("this command needs --registry URL".into()))?;
         crate::registry::BaseUrl::parse(url).map_err(|error| CliError::Usage(format!("--registry: {error}")))?;
-        let headers =
-            self.header.iter().map(|it| it.split_once('=').map(|(name, value)| json!({"name": name, "value": value})));
+        let headers = pairs("--header", &self.header)?;
         let mut spec = json!({
             "urls": [url],
             "management": "Observe",
-            "headers": headers.collect::<Option<Vec<_>>>().ok_or_else(|| CliError::Usage("write --header as NAME=VALUE".into()))?,
+            "headers": headers.iter().map(|(name, value)| json!({"name": name, "value": value})).collect::<Vec<_>>(),
             "tls": {"insecureSkipVerify": self.insecure_skip_verify},
             "limits": {"timeoutSeconds": self.timeout, "requestsPerSecond": self.requests_per_second},
         });
@@ -117,9 +143,15 @@ impl RegistryFlags {
             let both = secret("--username or --password-file", &[("username", user), ("password", &password)]);
             let key = |key| json!({"name": both["name"], "key": key});
             spec["auth"] = match &self.oauth2_token_url {
-                Some(url) => {
-                    json!({"oauth2": {"tokenUrl": url, "clientIdRef": key("username"), "clientSecretRef": key("password"), "scopes": self.oauth2_scope}})
-                }
+                Some(url) => json!({"oauth2": {
+                    "tokenUrl": url,
+                    "clientIdRef": key("username"),
+                    "clientSecretRef": key("password"),
+                    "scopes": self.oauth2_scope,
+                    "audience": self.oauth2_audience.as_ref().filter(|it| !it.is_empty()),
+                    "parameters": BTreeMap::from_iter(pairs("--oauth2-parameter", &self.oauth2_parameter)?),
+                    "clientAuthentication": self.oauth2_client_authentication,
+                }}),
                 None => json!({"basic": {"secretRef": both}}),
             };
         } else if let Some(token) = read(&self.token_file)?.or(variable("SCHEMA_REGISTRAR_TOKEN")) {
@@ -134,4 +166,10 @@ impl RegistryFlags {
         }
         Ok((serde_json::from_value(spec).map_err(|error| CliError::Usage(error.to_string()))?, secrets))
     }
+}
+
+/// Splits the values of a repeated NAME=VALUE flag.
+fn pairs<'a>(flag: &str, values: &'a [String]) -> Result<Vec<(&'a str, &'a str)>, CliError> {
+    let all: Option<_> = values.iter().map(|it| it.split_once('=')).collect();
+    all.ok_or_else(|| CliError::Usage(format!("write {flag} as NAME=VALUE")))
 }

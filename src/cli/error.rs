@@ -14,6 +14,9 @@ pub enum CliError {
     File { file: String, why: String },
     #[error("{}", describe(.0))]
     Registry(RegistryFailure),
+    /// Its message says whether the token endpoint rejected the client, or the registry rejected the token.
+    #[error("{}", .0.message)]
+    OAuth2(RegistryFailure),
     #[error("git: {0}")]
     Git(String),
     #[error("--cluster: {0}")]

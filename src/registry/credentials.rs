@@ -16,6 +16,9 @@ use crate::api::{BasicAuth, CREDENTIALS_LABEL, DataKind, Header, OAuth2, SchemaR
 const RESERVED_HEADERS: [&str; 6] =
     ["connection", "content-length", "content-type", "host", "transfer-encoding", "upgrade"];
 
+/// Parameters of a token request that come from other settings.
+const RESERVED_PARAMETERS: [&str; 5] = ["audience", "client_id", "client_secret", "grant_type", "scope"];
+
 /// The content of a Secret or ConfigMap. Not `Debug`: it holds secrets.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Object {
@@ -55,6 +58,10 @@ pub enum CredentialsError {
     HeaderConflict(String),
     #[error("spec.auth.oauth2.tokenUrl is not a valid URL")]
     TokenUrl,
+    #[error(
+        "the OAuth2 parameter {0:?} is derived from the other OAuth2 settings; remove it from the extra parameters"
+    )]
+    ReservedParameter(String),
     #[error("spec.tls.serverName is not a host name; write it without a scheme or port")]
     ServerName,
 }
@@ -140,11 +147,17 @@ impl<'a> Builder<'a> {
     }
 
     fn oauth2(&mut self, spec: &OAuth2) -> Result<(), CredentialsError> {
+        if let Some(name) = spec.parameters.keys().find(|name| RESERVED_PARAMETERS.contains(&name.as_str())) {
+            return Err(CredentialsError::ReservedParameter(name.clone()));
+        }
+        let audience = spec.audience.clone().map(|audience| ("audience".to_owned(), audience));
         self.credentials.oauth = Some(ClientCredentials {
             token_url: Url::parse(&spec.token_url).map_err(|_| CredentialsError::TokenUrl)?,
             id: self.secret_line(&spec.client_id_ref.name, &spec.client_id_ref.key)?,
             secret: self.secret_line(&spec.client_secret_ref.name, &spec.client_secret_ref.key)?,
             scopes: spec.scopes.clone(),
+            parameters: audience.into_iter().chain(spec.parameters.clone()).collect(),
+            authentication: spec.client_authentication.unwrap_or_default(),
         });
         if let Some(cluster) = &spec.logical_cluster {
             self.header("target-sr-cluster", cluster)?;
@@ -238,6 +251,11 @@ mod tests {
         json!({"auth": {"basic": {"secretRef": {"name": name}}}})
     }
 
+    fn oauth2(parameters: Value) -> Value {
+        let key = json!({"name": "sr", "key": "password"});
+        json!({"auth": {"oauth2": {"tokenUrl": "http://idp", "clientIdRef": key, "clientSecretRef": key, "parameters": parameters}}})
+    }
+
     #[rstest]
     fn line_ends_and_a_byte_order_mark_are_ignored(#[values("ab", "ab\n", "\u{feff}ab\r\n")] value: &str) {
         assert_eq!(built(basic("sr"), value.as_bytes()).unwrap().headers[AUTHORIZATION], "Basic YWI6YWI=");
@@ -257,6 +275,7 @@ mod tests {
     #[case(json!({"headers": [{"name": "a", "value": "canary\n"}]}), b"", "contains a newline")]
     #[case(json!({"headers": [{"name": "Host", "value": ""}]}), b"", "set by the operator")]
     #[case(json!({"headers": [{"name": "a", "value": ""}, {"name": "A", "value": ""}]}), b"", "listed twice")]
+    #[case(oauth2(json!({"client_secret": "canary"})), b"canary", "parameter \"client_secret\" is derived")]
     fn errors_name_the_cause_but_not_the_value(#[case] spec: Value, #[case] value: &[u8], #[case] expected: &str) {
         let message = built(spec, value).err().unwrap().to_string();
         assert!(message.contains(expected) && !message.contains("canary"), "{message}");

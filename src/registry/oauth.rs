@@ -1,9 +1,12 @@
 //! Fetches and caches OAuth2 access tokens with the client credentials grant.
 
+use std::fmt;
 use std::time::Duration;
 
-use oauth2::basic::{BasicClient, BasicErrorResponseType};
-use oauth2::{ClientId, ClientSecret, HttpRequest, HttpResponse, RequestTokenError, Scope, TokenResponse, TokenUrl};
+use oauth2::basic::BasicClient;
+use oauth2::{
+    AuthType, ClientId, ClientSecret, HttpRequest, HttpResponse, RequestTokenError, Scope, TokenResponse, TokenUrl,
+};
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -12,6 +15,7 @@ use url::Url;
 use super::diagnosis::{Diagnosis, diagnose};
 use super::error::Cause;
 use super::network::host_and_port;
+use crate::api::ClientAuthentication;
 
 /// Assumed if the response has no `expires_in`.
 const DEFAULT_LIFETIME: Duration = Duration::from_secs(300);
@@ -20,6 +24,7 @@ const MAX_LIFETIME: Duration = Duration::from_secs(24 * 3600);
 /// A failure is cached this long, so that queued requests do not each repeat it.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 const MAX_RESPONSE_BYTES: usize = 256 << 10;
+const MAX_CODE_BYTES: usize = 40;
 
 /// The settings of the grant. Not `Debug`: it holds the secret.
 #[derive(Clone)]
@@ -28,19 +33,51 @@ pub struct ClientCredentials {
     pub id: String,
     pub secret: String,
     pub scopes: Vec<String>,
+    /// Further form parameters, including the audience.
+    pub parameters: Vec<(String, String)>,
+    pub authentication: ClientAuthentication,
 }
 
 /// Why no token was issued. Never holds free text from the response, which may echo the secret.
 #[derive(Clone, Debug, thiserror::Error)]
 pub(super) enum TokenError {
-    #[error("rejected the OAuth2 client ({0}); check the client id, secret and scopes in spec.auth.oauth2")]
-    Rejected(String),
-    #[error("did not return an OAuth2 token; check spec.auth.oauth2.tokenUrl")]
+    #[error("{0}")]
+    Rejected(Refusal),
+    #[error("did not return an OAuth2 token; check the token URL")]
     NoToken,
     #[error("returned HTTP {0}")]
     Unavailable(u16),
     #[error("is unreachable: {}", .1.map_or_else(|| .0.to_string(), |diagnosis| diagnosis.to_string()))]
     Unreachable(Cause, Option<Diagnosis>),
+}
+
+/// A token endpoint's error response. Its message serves both the operator and the command line.
+#[derive(Clone, Debug)]
+pub(super) struct Refusal {
+    status: u16,
+    code: Option<String>,
+}
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let remedy = match self.code.as_deref().unwrap_or_default() {
+            "invalid_dpop_proof" | "use_dpop_nonce" => {
+                "DPoP is not supported, so turn it off for this client (in Okta, clear \"Require Demonstrating Proof of \
+                 Possession\" in the application's General Settings)"
+            }
+            "invalid_scope" => "check the scopes",
+            "invalid_target" => "check the audience and the resource parameter",
+            // Auth0 uses this code for a wrong secret, and for a missing or unknown audience.
+            "access_denied" => "check the client id and secret, and set an audience that the client may use",
+            "invalid_client" | "unauthorized_client" => {
+                "check the client id and secret, the client authentication (Header or Body), and that the client may use \
+                 the client credentials grant"
+            }
+            _ => "check the client id, secret, scopes and audience",
+        };
+        let code = self.code.as_ref().map(|code| format!(", {code}")).unwrap_or_default();
+        write!(f, "rejected the OAuth2 client (HTTP {}{code}); {remedy}", self.status)
+    }
 }
 
 pub(super) struct TokenSource {
@@ -93,21 +130,24 @@ impl TokenSource {
     }
 
     async fn fetch(&self) -> Result<(String, Duration), TokenError> {
-        let ClientCredentials { token_url, id, secret, scopes } = self.grant.clone();
+        let ClientCredentials { token_url, id, secret, scopes, parameters, authentication } = self.grant.clone();
         let client = BasicClient::new(ClientId::new(id))
-            .set_client_secret(ClientSecret::new(secret))
+            .set_client_secret(ClientSecret::new(secret.clone()))
+            .set_auth_type(match authentication {
+                ClientAuthentication::Header => AuthType::BasicAuth,
+                ClientAuthentication::Body => AuthType::RequestBody,
+            })
             .set_token_uri(TokenUrl::from_url(token_url));
-        let request = client.exchange_client_credentials().add_scopes(scopes.into_iter().map(Scope::new));
+        let mut request = client.exchange_client_credentials().add_scopes(scopes.into_iter().map(Scope::new));
+        for (name, value) in parameters {
+            request = request.add_extra_param(name, value);
+        }
         let http = self.http.clone();
-        let response =
-            request.request_async(&move |request| send(http.clone(), request)).await.map_err(|error| match error {
-                RequestTokenError::Request(error) => error,
-                RequestTokenError::ServerResponse(response) => TokenError::Rejected(match response.error() {
-                    BasicErrorResponseType::Extension(_) => "HTTP 400".to_owned(),
-                    standard => standard.to_string(),
-                }),
-                RequestTokenError::Parse(..) | RequestTokenError::Other(_) => TokenError::NoToken,
-            })?;
+        let sender = move |request| send(http.clone(), request, secret.clone());
+        let response = request.request_async(&sender).await.map_err(|error| match error {
+            RequestTokenError::Request(error) => error,
+            _ => TokenError::NoToken,
+        })?;
         let token = response.access_token().secret().clone();
         if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(TokenError::NoToken);
@@ -116,7 +156,7 @@ impl TokenSource {
     }
 }
 
-async fn send(http: reqwest::Client, request: HttpRequest) -> Result<HttpResponse, TokenError> {
+async fn send(http: reqwest::Client, request: HttpRequest, secret: String) -> Result<HttpResponse, TokenError> {
     let request = reqwest::Request::try_from(request).map_err(|_| TokenError::NoToken)?;
     let url = request.url().clone();
     let unreachable = |error| {
@@ -124,24 +164,40 @@ async fn send(http: reqwest::Client, request: HttpRequest) -> Result<HttpRespons
         TokenError::Unreachable(cause, diagnosis)
     };
     let mut response = http.execute(request).await.map_err(unreachable)?;
-    match response.status().as_u16() {
-        200 | 400 => {}
-        status @ (401 | 403) => return Err(TokenError::Rejected(format!("HTTP {status}"))),
-        status @ (408 | 429 | 500..) => return Err(TokenError::Unavailable(status)),
+    let status = response.status().as_u16();
+    match status {
+        200 | 400 | 401 | 403 => {}
+        408 | 429 | 500.. => return Err(TokenError::Unavailable(status)),
         _ => return Err(TokenError::NoToken),
     }
-    let mut buffered = HttpResponse::default();
-    *buffered.status_mut() = response.status();
+    let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
-        if buffered.body().len() + chunk.len() > MAX_RESPONSE_BYTES {
+        if body.len() + chunk.len() > MAX_RESPONSE_BYTES {
             return Err(TokenError::NoToken);
         }
-        buffered.body_mut().extend_from_slice(&chunk);
+        body.extend_from_slice(&chunk);
     }
-    if let Some(body) = standardized(buffered.body()) {
-        *buffered.body_mut() = body;
+    if status != 200 {
+        return Err(error_of(status, &body, &secret));
     }
-    Ok(buffered)
+    standardized(&body).map(HttpResponse::new).ok_or(TokenError::NoToken)
+}
+
+/// Reads an error response. Its code is kept only if it is shaped like a registered one and cannot reveal the secret.
+fn error_of(status: u16, body: &[u8], secret: &str) -> TokenError {
+    let response: Value = serde_json::from_slice(body).unwrap_or_default();
+    // Okta reports an unknown client id in `errorCode`.
+    let code = response["error"].as_str().or(response["errorCode"].as_str());
+    if status == 400 && code.is_none() {
+        return TokenError::NoToken;
+    }
+    let is_safe = |code: &&str| {
+        code.len() <= MAX_CODE_BYTES
+            && code.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
+            && !code.contains(secret)
+            && !secret.contains(code)
+    };
+    TokenError::Rejected(Refusal { status, code: code.filter(is_safe).map(str::to_owned) })
 }
 
 /// A token response as RFC 6749 requires it. Some providers omit `token_type`, or send `expires_in` as a string.
@@ -163,5 +219,27 @@ mod tests {
         let token: oauth2::basic::BasicTokenResponse =
             serde_json::from_slice(&standardized(body.as_bytes()).unwrap()).unwrap();
         assert_eq!(token.expires_in(), seconds.map(Duration::from_secs));
+    }
+
+    #[rstest::rstest]
+    #[case::standard(400, r#"{"error": "invalid_scope"}"#, "(HTTP 400, invalid_scope); check the scopes")]
+    #[case::wrong_secret(401, r#"{"error": "invalid_client"}"#, "(HTTP 401, invalid_client); check the client id")]
+    #[case::auth0_without_audience(403, r#"{"error": "access_denied"}"#, "set an audience")]
+    #[case::okta_requires_dpop(400, r#"{"error": "invalid_dpop_proof"}"#, "DPoP is not supported, so turn it off")]
+    #[case::okta_unknown_client(400, r#"{"errorCode": "invalid_client"}"#, "(HTTP 400, invalid_client)")]
+    #[case::unknown_code(400, r#"{"error": "too_many_tokens"}"#, "(HTTP 400, too_many_tokens)")]
+    #[case::secret_in_the_description(
+        401,
+        r#"{"error": "other", "error_description": "canary_key"}"#,
+        "(HTTP 401, other)"
+    )]
+    #[case::secret_in_the_code(400, r#"{"error": "bad_canary_key"}"#, "(HTTP 400);")]
+    #[case::part_of_the_secret(400, r#"{"error": "canary"}"#, "(HTTP 400);")]
+    #[case::free_text(400, r#"{"error": "Basic Y2FuYXJ5"}"#, "(HTTP 400);")]
+    #[case::no_body(401, "", "(HTTP 401);")]
+    #[case::not_a_token_endpoint(400, "<html>", "check the token URL")]
+    fn an_error_shows_its_code_and_a_remedy_but_no_secret(#[case] status: u16, #[case] body: &str, #[case] part: &str) {
+        let message = error_of(status, body.as_bytes(), "canary_key").to_string();
+        assert!(message.contains(part) && !message.contains("canary"), "{message}");
     }
 }

@@ -185,7 +185,7 @@ async fn oauth2_sends_cloud_headers_replaces_a_revoked_token_and_leaks_nothing_a
     });
     let headers = json!([{"name": "X-Tenant", "value": "shop"}, {"name": "X-Key", "secretKeyRef": key("key")}]);
     stage.connect(json!({"auth": {"oauth2": oauth2}, "headers": headers})).await;
-    until_registry_says(&stage, "RegistryUnauthorized", "rejected the OAuth2 client (invalid_scope)").await;
+    until_registry_says(&stage, "RegistryUnauthorized", "rejected the OAuth2 client (HTTP 400, invalid_scope)").await;
     stage.kubectl("annotate rregistry default schemaregistrar.dev/reconcile-requested-at=1").await;
     stage.until_registry_is("default", "True", "Connected").await;
 

@@ -24,8 +24,10 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
     chart::install(&server).await;
     let _operator = chart::start_operator(&server).await;
     let apply = async |object: Value| server.kubectl(&["apply", "-f", "-"], &object.to_string()).await.ok();
-    let wait =
-        async |condition, object| server.kubectl(&["wait", "--timeout=90s", "--for", condition, object], "").await.ok();
+    let wait = async |condition, object| {
+        let message = "--output=jsonpath={.status.conditions[0].message}";
+        server.kubectl(&["wait", "--timeout=90s", "--for", condition, object, message], "").await.ok()
+    };
     let secret = |value| {
         let metadata = json!({"name": "sr", "labels": {"schemaregistrar.dev/credentials": "true"}});
         let data = json!({"id": client.id, "secret": value});
@@ -36,11 +38,18 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
         json!({"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec})
     };
     let key = |key| json!({"name": "sr", "key": key});
-    let oauth2 = json!({"tokenUrl": keycloak.token_url(), "clientIdRef": key("id"), "clientSecretRef": key("secret")});
+    let connection = |authentication: Option<&str>| {
+        let oauth2 = json!({
+            "tokenUrl": keycloak.token_url(), "clientIdRef": key("id"), "clientSecretRef": key("secret"),
+            "clientAuthentication": authentication,
+        });
+        resource("SchemaRegistry", "default", json!({"urls": [registry.url()], "auth": {"oauth2": oauth2}}))
+    };
 
     apply(secret("canary-wrong")).await;
-    apply(resource("SchemaRegistry", "default", json!({"urls": [registry.url()], "auth": {"oauth2": oauth2}}))).await;
-    wait("jsonpath={.status.conditions[0].reason}=RegistryUnauthorized", "rregistry/default").await;
+    apply(connection(None)).await;
+    let rejected = wait("jsonpath={.status.conditions[0].reason}=RegistryUnauthorized", "rregistry/default").await;
+    assert!(rejected.contains("token endpoint") && rejected.contains("(HTTP 401, unauthorized_client)"), "{rejected}");
     apply(secret(client.secret)).await;
     apply(resource("Schema", "before", json!({"schema": r#""int""#}))).await;
     wait("condition=Ready", "rschema/before").await;
@@ -58,5 +67,14 @@ async fn the_operator_renews_expired_tokens_and_follows_a_corrected_secret() {
     apply(resource("Schema", "after", json!({"schema": r#""long""#}))).await;
     wait("condition=Ready", "rschema/after").await;
     assert!(keycloak.tokens_issued(client.id) > issued);
+
+    // The secret has characters that a form must escape.
+    let issued = keycloak.tokens_issued(client.id);
+    apply(connection(Some("Body"))).await;
+    wait("jsonpath={.status.observedGeneration}=2", "rregistry/default").await;
+    apply(resource("Schema", "body", json!({"schema": r#""string""#}))).await;
+    wait("condition=Ready", "rschema/body").await;
+    assert!(keycloak.tokens_issued(client.id) > issued);
+    assert_eq!(keycloak.logins_rejected(client.id), 1);
     assert!(!std::fs::read_to_string(server.folder().join("operator.log")).unwrap().contains("canary"));
 }

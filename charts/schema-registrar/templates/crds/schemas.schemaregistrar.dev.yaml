@@ -110,10 +110,7 @@ spec:
                 - FULL_TRANSITIVE
                 type: string
               deletionPolicy:
-                description: >-
-                  The effect of deleting this resource. Retain (default) keeps the subject.
-                  SoftDelete deletes it, but existing records can still be decoded. HardDelete deletes
-                  it permanently.
+                description: "The effect of deleting this resource. Retain (default) keeps the subject. SoftDelete deletes it, but existing records can still be decoded. HardDelete deletes it permanently. Warning: with force enabled, Flux deletes this resource whenever an edit of it is invalid, so a typo runs this policy."
                 enum:
                 - Retain
                 - SoftDelete
