@@ -5,4 +5,6 @@ mod crd_rules;
 mod crds;
 mod docs;
 mod layers;
+mod links;
 mod public_paths;
+mod repository;

@@ -158,77 +158,38 @@ fn example(code: Code) -> Vec<Advice> {
 }
 
 #[test]
-fn every_code_is_said_like_this() {
-    for (code, path, message, remedy) in SAID {
+fn every_code_has_the_expected_path_message_and_remedy() {
+    for (code, path, message, remedy) in EXPECTED {
         let advice = example(code).into_iter().find(|advice| advice.code == code);
-        let said = Advice { code, path: path.into(), message: message.into(), remedy: Some(remedy.into()) };
-        assert_eq!(advice, Some(said));
+        let expected = Advice { code, path: path.into(), message: message.into(), remedy: Some(remedy.into()) };
+        assert_eq!(advice, Some(expected));
     }
-    assert_eq!(SAID.map(|(code, ..)| code), Code::ALL);
+    assert_eq!(EXPECTED.map(|(code, ..)| code), Code::ALL);
 }
 
 /// Regenerate with `UPDATE_README=1 cargo test --lib advice`.
 #[test]
-fn the_page_of_advice_lists_every_code() {
+fn the_advice_page_shows_the_example_of_every_code() {
+    const HEADER: &str = "| code | for example | what to do |\n|---|---|---|\n";
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/advice.md");
-    let mut page = PAGE_HEAD.to_owned();
-    for (code, _, message, remedy) in SAID {
-        let whose = if code.is_standing() { " (`compare` alone)" } else { "" };
-        let message = message.replace('|', "\\|");
-        page += &format!("| `{code}`{whose} | {message} | {remedy} |\n");
-    }
-    page += PAGE_END;
+    let page = std::fs::read_to_string(&path).unwrap();
+    let (head, rest) = page.split_once(HEADER).unwrap();
+    let (_, tail) = rest.split_once("\n\n").unwrap();
+    let rows = EXPECTED.map(|(code, _, message, remedy)| {
+        let note = if code.is_standing() { " (only in `compare`)" } else { "" };
+        format!("| `{code}`{note} | {} | {remedy} |\n", message.replace('|', "\\|"))
+    });
+    let wanted = format!("{head}{HEADER}{}\n{tail}", rows.concat());
     if std::env::var_os("UPDATE_README").is_some() {
-        std::fs::write(&path, &page).unwrap();
+        std::fs::write(&path, &wanted).unwrap();
+    } else {
+        assert!(page == wanted, "docs/reference/advice.md is outdated; regenerate it with UPDATE_README=1");
     }
-    let written = std::fs::read_to_string(&path).unwrap();
-    assert!(written == page, "docs/reference/advice.md is outdated; regenerate it with UPDATE_README=1");
 }
-
-const PAGE_END: &str = "
-These codes appear only on resources:
-
-| code | meaning | what to do |
-|---|---|---|
-| `RegistryIgnoredChange` | the registry treats this schema as identical to the latest version although the text differs, for example in doc, aliases or an enum default; or it dropped the metadata or rules | combine the edit with another change, such as a new field |
-| `VerdictsDiffer` | the registry and the operator disagree, and the registry's verdict was used | review the operator's findings; `verdict` on the SchemaRegistry selects which check must pass |
-| `ReferenceBehind` | a referenced subject has a newer version | nothing, until this schema changes; or set `follow: Always` |
-| `NotNormalized` | Confluent stores the version without normalization, so serializers may not find it | set `normalize: true`; see [clients](../guides/clients.md) |
-| `NormalizeIgnored` | the registry's config overrides `normalize: false` | remove one of the two |
-| `UndeclaredLevelNone` | the level is NONE and no resource declares it | set `spec.compatibility` |
-| `UnsupportedDraft` | Apicurio cannot compare JSON Schema 2019-09 or 2020-12 | use draft 7 |
-| `InheritedSettingsLost` | the subject's own config hides global settings | see [levels](../guides/levels.md#inherited-settings-on-confluent) |
-| `LevelPinned` | a SubjectConfig declares no level, and its subject has one that differs from the inherited level and does not follow it | set `spec.compatibility`, or see [levels](../guides/levels.md#inherited-settings-on-confluent) |
-| `LevelNotReplicated` | a replica has another level than `spec.compatibility` | set the level on the primary, and replicate its config |
-| `FinalizerNeedsRole` | the operator has only Roles, and loses them when the namespace is deleted | delete this resource before its namespace; see [operations](../guides/production.md#without-cluster-rights) |
-| `BreaksConsumer` | the change breaks a [consumer](../guides/consumers.md) that does not hold it | keep the field, or tell the named team |
-| `MayBreakConsumer` | the operator cannot tell whether the change breaks a consumer | ask the named team |
-| `ConsumerNotChecked` | a consumer is invalid or incomplete, so the change was not checked against it | ask the named team to correct it |
-| `FieldNotWritten` | on a consumer: it declares a field that the latest version does not write, so it receives a default or no value | correct the name, or remove the field |
-| `MayBeUnreadable` | on a consumer: the operator cannot tell whether it reads a version | test the application with that version |
-| `BlockNotAllowed` | on a consumer: `enforcement: Block` acts as `Warn`, because the subject's Schema is in another namespace | ask for an [access rule](../guides/consumers.md#blocking-from-another-namespace) |
-| `SubjectNotManaged` | on a consumer: no Schema manages the subject, so `enforcement: Block` can hold nothing | adopt the subject with a Schema |
-| `UnknownCode` | `spec.acknowledge` names an unknown code | correct or remove it |
-| `MoreAdvice` | there is more advice than status lists | see `schema-registrar compare` |
-";
-
-const PAGE_HEAD: &str = "\
-# Advice
-
-Advice describes risks that the compatibility verdict does not cover. It appears in a Schema's `status.advice` and in the output of
-`compare`, and never blocks registration. To silence advice that you have reviewed, add its code and a reason to `spec.acknowledge`.
-
-Advice depends on the registry's rules. The operator implements Confluent's rules, and the Avro rules of Karapace 6 and Apicurio
-Registry 3. For other registries and formats, Protobuf advice on resources is based on the two schemas alone, and Avro and JSON Schema
-advice is limited. `compare` reports all advice, using Confluent's rules.
-
-| code | for example | what to do |
-|---|---|---|
-";
 
 /// An alias helps new readers only.
 #[test]
-fn what_old_readers_have_to_find_keeps_its_name() {
+fn a_renamed_field_needs_an_alias_under_backward_and_its_old_name_under_full() {
     let remedy = |level| {
         let of = |name: &str| format!(r#"{{"name":"{name}","type":"int","default":0}}"#);
         let case = avro(&of("order_id"), &of("orderId"));
@@ -259,7 +220,7 @@ fn a_renamed_field_of_a_renamed_record_needs_two_aliases() {
 
 /// With only an alias, the registry would reject it.
 #[test]
-fn what_was_renamed_with_another_type_needs_that_too() {
+fn the_remedy_for_a_renamed_and_retyped_field_also_restores_the_type() {
     let remedy = |level| {
         let old = r#"{"name":"amountCents","type":"long","default":0}"#;
         let collected = avro(old, r#"{"name":"amount_cents","type":"int","default":0}"#).at(level).collected();
@@ -272,17 +233,21 @@ fn what_was_renamed_with_another_type_needs_that_too() {
 
 /// Effects on old readers are reported only if the level guarantees forward compatibility.
 #[rstest]
-#[case::whole_numbers(
+#[case::double_to_long(
     r#"{"name":"a","type":"double"}"#,
     r#"{"name":"a","type":"long"}"#,
     "field \"a\" changed from double to long; readers using version 3 lose precision on large integers"
 )]
-#[case::a_default_that_does_not_fit(
+#[case::removed_field_with_an_invalid_default(
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"a"}"#,
     "",
     "field \"a\" was removed and its default \"a\" is invalid for its type; readers using version 3 may fail on new data"
 )]
-fn so_is_reported_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[case] message: &str) {
+fn a_risk_to_old_readers_is_reported_under_forward_but_not_backward(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] message: &str,
+) {
     let is_reported = |level| {
         let case = avro(old, new).at(level);
         case.collected().iter().chain(&case.standing()).any(|advice| advice.message == message)
@@ -292,7 +257,7 @@ fn so_is_reported_what_old_readers_meet(#[case] old: &str, #[case] new: &str, #[
 
 /// The violation's hint already names the alias or the old name.
 #[test]
-fn a_rename_that_is_rejected_is_reported_once() {
+fn a_rename_that_the_level_rejects_gets_no_advice_besides_the_violation() {
     let of = |name: &str| format!(r#"{{"name":"{name}","type":"int"}}"#);
     let is_reported = |old: &str, new: &str, level| {
         let collected = avro(&of(old), &of(new)).at(level).collected();
@@ -301,64 +266,69 @@ fn a_rename_that_is_rejected_is_reported_once() {
     let rejected =
         [Level::Backward, Level::Forward, Level::Full].map(|level| is_reported("order_id", "orderId", level));
     assert_eq!(rejected, [false; 3]);
-    assert!(is_reported("order_id", "orderId", Level::None), "nothing is refused");
-    assert!(is_reported("charge", "chargeback", Level::Backward), "nobody can be sure");
+    assert!(is_reported("order_id", "orderId", Level::None), "NONE rejects nothing");
+    assert!(is_reported("charge", "chargeback", Level::Backward), "the violation has no hint for so different a name");
 }
 
 #[test]
-fn a_transitive_level_has_looked_at_the_versions_before() {
+fn a_removed_default_gets_no_advice_under_a_transitive_level() {
     let case = avro(r#"{"name":"a","type":"int","default":0}"#, r#"{"name":"a","type":"int"}"#);
     assert_eq!(case.at(Level::BackwardTransitive).collected(), []);
 }
 
 #[rstest]
-#[case::text_as_a_number(
+#[case::string_to_decimal(
     r#""string""#,
     DECIMAL,
     r#"field "a" changed from string to bytes decimal(10, 2); the registry ignores logical types, but values written with version 3 change meaning"#,
     r#"keep type string for field "a" and add a new field for bytes decimal(10, 2)"#
 )]
-#[case::longer_numbers(
+#[case::higher_precision(
     DECIMAL,
     r#"{"type":"bytes","logicalType":"decimal","precision":12,"scale":2}"#,
     r#"field "a" changed from bytes decimal(10, 2) to bytes decimal(12, 2); readers using version 3 may receive more digits than they expect"#,
     "upgrade all readers before writing values with more digits"
 )]
-#[case::shorter_numbers(
+#[case::lower_precision(
     DECIMAL,
     r#"{"type":"bytes","logicalType":"decimal","precision":8,"scale":2}"#,
     r#"field "a" changed from bytes decimal(10, 2) to bytes decimal(8, 2); readers using this schema may receive more digits than they expect"#,
     "keep bytes decimal(10, 2), unless all values written with version 3 fit"
 )]
-#[case::told_for_the_first_time(
+#[case::logical_type_added(
     r#""string""#,
     r#"{"type":"string","logicalType":"uuid"}"#,
     r#"field "a" changed from string to string uuid; all values written with version 3 are now read as string uuid"#,
     "check that all existing values are valid as string uuid"
 )]
-#[case::no_longer_told(
+#[case::logical_type_removed(
     r#"{"type":"long","logicalType":"timestamp-millis"}"#,
     r#""long""#,
     r#"field "a" changed from long timestamp-millis to long; the values are unchanged, but the schema no longer states their meaning"#,
     "keep long timestamp-millis, unless all readers know how to interpret the values"
 )]
-#[case::of_items(
+#[case::array_items(
     r#"{"type":"array","items":"string"}"#,
     r#"{"type":"array","items":{"type":"string","logicalType":"uuid"}}"#,
     r#"items of field "a" changed from string to string uuid; all values written with version 3 are now read as string uuid"#,
     "check that all existing values are valid as string uuid"
 )]
-fn so_is_a_logical_type_reported(#[case] old: &str, #[case] new: &str, #[case] message: &str, #[case] remedy: &str) {
+fn each_kind_of_logical_type_change_has_its_own_message(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] message: &str,
+    #[case] remedy: &str,
+) {
     let of = |kind: &str| format!(r#"{{"name":"a","type":{kind}}}"#);
     let collected = avro(&of(old), &of(new)).collected();
-    let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
-    assert_eq!(said, [(message, Some(remedy))]);
+    let reported: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
+    assert_eq!(reported, [(message, Some(remedy))]);
 }
 
 const DECIMAL: &str = r#"{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}"#;
 
 #[rstest]
-#[case::a_text_in_place_of_null(
+#[case::quoted_null_default(
     r#"{"name":"a","type":["null","string"],"default":"null"}"#,
     r#"the default of field "a" is the string "null" instead of null; reading data without the field returns that string or fails"#,
     "write null without quotes"
@@ -368,22 +338,27 @@ const DECIMAL: &str = r#"{"type":"bytes","logicalType":"decimal","precision":10,
     r#"field "a" is a union with the default []; Java Avro 1.12.1 fails on data without the field"#,
     r#"make field "a" default to null, or use an array without a union"#
 )]
-#[case::written_out_again(
+#[case::type_defined_twice(
     r#"{"name":"a","type":{"type":"fixed","name":"x.F","size":1}},{"name":"b","type":{"type":"fixed","name":"x.F","size":1}}"#,
     r#"fixed "F" is defined more than once, which clients and registries before Avro 1.12 reject"#,
     r#"define it once and refer to it as "x.F" elsewhere"#)]
-fn so_is_reported_what_others_refuse(#[case] fields: &str, #[case] message: &str, #[case] remedy: &str) {
+fn a_schema_that_some_avro_libraries_reject_or_misread_gets_advice(
+    #[case] fields: &str,
+    #[case] message: &str,
+    #[case] remedy: &str,
+) {
     let collected = of_schema(&read(SchemaType::Avro, &record(fields)));
-    let said: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
-    assert_eq!(said, [(message, Some(remedy))]);
+    let reported: Vec<_> = collected.iter().map(|advice| (&*advice.message, advice.remedy.as_deref())).collect();
+    assert_eq!(reported, [(message, Some(remedy))]);
 }
 
-/// Status shows message and remedy in one line of at most 500 characters.
+/// Status truncates long lines, and the remedy comes last.
 #[test]
-fn what_is_said_fits_its_place() {
-    for (code, _, message, remedy) in SAID {
-        assert!(message.len() + remedy.len() < 450, "{code}");
-        assert!(!message.contains('\n') && !message.ends_with('.'), "{code}: {message}");
+fn status_shows_the_whole_message_and_remedy_of_every_code() {
+    for code in Code::ALL {
+        let advice = example(code).into_iter().find(|advice| advice.code == code).unwrap();
+        let shown = crate::reconcile::common::messages::advice_status(&advice).message;
+        assert_eq!(shown, format!("{}; {}", advice.message, advice.remedy.unwrap()));
     }
 }
 
@@ -473,14 +448,19 @@ fn what_is_said_fits_its_place() {
     r#"field "Order.name" was renamed from "user" since version 3; the wire format is unchanged, but field masks and generated code depend on the name"#,
     r#"keep the name "user", or update the code with this schema"#
 )]
-fn so_says_protobuf(#[case] case: Case, #[case] code: Code, #[case] message: &str, #[case] remedy: &str) {
+fn protobuf_changes_get_messages_in_protobuf_terms(
+    #[case] case: Case,
+    #[case] code: Code,
+    #[case] message: &str,
+    #[case] remedy: &str,
+) {
     let collected = case.collected();
     let advice = collected.iter().find(|advice| advice.code == code).expect("the advice is reported");
     assert_eq!((&*advice.message, advice.remedy.as_deref()), (message, Some(remedy)));
 }
 
 /// Code, path, message, remedy.
-const SAID: [(Code, &str, &str, &str); 41] = [
+const EXPECTED: [(Code, &str, &str, &str); 41] = [
     (
         Code::RenameWithoutAlias,
         "/fields/0",
