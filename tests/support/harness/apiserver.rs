@@ -13,7 +13,8 @@ use k8s_openapi::api::core::v1::ServiceAccount;
 use kube::config::{KubeConfigOptions, Kubeconfig};
 use kube::{Api, Client, Config};
 
-use super::{AuditEntry, Output, Process, Scratch, audit, free_port, programs, tools, until};
+use super::audit::AuditLog;
+use super::{AuditEntry, Output, Process, Scratch, free_port, programs, tools, until};
 
 /// Startup and shutdown timeout. An idle machine needs a second or two.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -25,8 +26,13 @@ apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
 rules:
+- level: None
+  users: [system:apiserver]
 - level: Metadata
 ";
+
+/// Go's garbage collector then runs a quarter as often, which saves about a fifth of the servers' CPU time.
+const FEWER_COLLECTIONS: (&str, &str) = ("GOGC", "400");
 
 /// Namespace deletion, garbage collection, and what RBAC and ServiceAccounts need. There are no nodes, so nothing is ever scheduled.
 const CONTROLLERS: &str =
@@ -40,6 +46,7 @@ pub struct ApiServer {
     apiserver: Mutex<Process>,
     _etcd: Process,
     admin: PathBuf,
+    audit: Mutex<AuditLog>,
     port: u16,
     etcd_port: u16,
     scratch: Scratch,
@@ -48,6 +55,15 @@ pub struct ApiServer {
 impl ApiServer {
     /// Starts a control plane and waits until it is ready. `name` names its scratch directory.
     pub async fn start(name: &str) -> Self {
+        Self::launch(name, CONTROLLERS).await
+    }
+
+    /// Like [`start`](Self::start), but Deployments create pods. They stay Pending.
+    pub async fn start_with_pods(name: &str) -> Self {
+        Self::launch(name, &format!("{CONTROLLERS},deployment-controller,replicaset-controller")).await
+    }
+
+    async fn launch(name: &str, controllers: &str) -> Self {
         let kubernetes = programs::kubernetes();
         let scratch = Scratch::new(name);
         let (port, etcd_port) = (free_port(), free_port());
@@ -70,7 +86,7 @@ impl ApiServer {
         wait_ready(&apiserver, &admin).await;
 
         let mut command = Command::new(kubernetes.controller_manager);
-        command.arg(format!("--kubeconfig={}", admin.display())).arg(format!("--controllers={CONTROLLERS}"));
+        command.arg(format!("--kubeconfig={}", admin.display())).arg(format!("--controllers={controllers}"));
         command.args(["--leader-elect=false", "--bind-address=127.0.0.1", "--secure-port=0"]);
         command.args(["--kube-api-qps=200", "--kube-api-burst=400"]);
         let log = scratch.join("kube-controller-manager.log");
@@ -82,7 +98,8 @@ impl ApiServer {
             accounts.get("default").await
         })
         .await;
-        Self { _controller_manager: controller_manager, apiserver, _etcd: etcd, admin, port, etcd_port, scratch }
+        let audit = Mutex::new(AuditLog::new(scratch.join("audit.log")));
+        Self { _controller_manager: controller_manager, apiserver, _etcd: etcd, admin, audit, port, etcd_port, scratch }
     }
 
     pub fn url(&self) -> String {
@@ -137,12 +154,18 @@ impl ApiServer {
 
     /// All completed requests in the audit log.
     pub fn audit(&self) -> Vec<AuditEntry> {
-        audit::read(&self.scratch.join("audit.log"))
+        self.audit_where(|_| true)
     }
 
     /// One user's completed requests in the audit log.
     pub fn audit_of(&self, user: &str) -> Vec<AuditEntry> {
-        audit::read_of(&self.scratch.join("audit.log"), user)
+        self.audit_where(|entry| entry.user == user)
+    }
+
+    /// The completed requests in the audit log that match.
+    pub fn audit_where(&self, matches: impl Fn(&AuditEntry) -> bool) -> Vec<AuditEntry> {
+        let mut log = self.audit.lock().expect("no panic while it was locked");
+        log.entries().iter().filter(|entry| matches(entry)).cloned().collect()
     }
 
     /// The folder with kubeconfigs, logs and data.
@@ -167,7 +190,7 @@ fn etcd_command(scratch: &Scratch, port: u16) -> Command {
     command.arg(format!("--listen-peer-urls={peers}")).arg(format!("--initial-advertise-peer-urls={peers}"));
     command.arg(format!("--initial-cluster=default={peers}"));
     // Tests need no durability, and fsync is slow.
-    command.arg("--unsafe-no-fsync");
+    command.arg("--unsafe-no-fsync").envs([FEWER_COLLECTIONS]);
     command
 }
 
@@ -186,6 +209,8 @@ fn apiserver_command(scratch: &Scratch, port: u16, etcd_port: u16) -> Command {
     command.arg(format!("--service-account-signing-key-file={}", path("certificates/apiserver.key")));
     command.arg(format!("--audit-policy-file={}", path("audit-policy.yaml")));
     command.arg(format!("--audit-log-path={}", path("audit.log")));
+    // Without rotation, so that the log can be read from an offset.
+    command.arg("--audit-log-maxsize=100000").envs([FEWER_COLLECTIONS]);
     command
 }
 

@@ -1,7 +1,8 @@
 //! Reads the API server's audit log.
 
-use std::fs;
-use std::path::Path;
+use std::fs::File;
+use std::io::{Read, Seek, SeekFrom};
+use std::path::PathBuf;
 
 use serde::Deserialize;
 
@@ -33,31 +34,35 @@ impl AuditEntry {
     }
 }
 
-/// Reads the answered requests from an audit log at Metadata level, in the order of their answers.
-pub fn read(log: &Path) -> Vec<AuditEntry> {
-    entries(log, |_| true)
+/// An audit log at Metadata level. Each line is parsed once, because every test reads the log of the shared server.
+#[derive(Debug)]
+pub struct AuditLog {
+    path: PathBuf,
+    parsed_bytes: u64,
+    entries: Vec<AuditEntry>,
 }
 
-/// Reads one user's requests. Skips parsing other lines, for speed.
-pub fn read_of(log: &Path, user: &str) -> Vec<AuditEntry> {
-    let mut found = entries(log, |line| line.contains(user));
-    found.retain(|entry| entry.user == user);
-    found
-}
+impl AuditLog {
+    pub fn new(path: PathBuf) -> Self {
+        Self { path, parsed_bytes: 0, entries: Vec::new() }
+    }
 
-/// Reads the requests of one user that were answered with 403.
-pub fn read_forbidden(log: &Path, user: &str) -> Vec<AuditEntry> {
-    entries(log, |line| line.contains(r#""code":403"#)).into_iter().filter(|entry| entry.user == user).collect()
-}
-
-fn entries(log: &Path, wanted: impl Fn(&str) -> bool) -> Vec<AuditEntry> {
-    let text = fs::read_to_string(log).unwrap_or_else(|error| panic!("cannot read {}: {error}", log.display()));
-    // An unterminated last line is still being written.
-    let complete = text.rfind('\n').map_or("", |end| &text[..end]);
-    // A killed server leaves a line cut off in the middle.
-    let lines = complete.lines().filter(|line| wanted(line));
-    let events = lines.filter_map(|line| serde_json::from_str::<Event>(line).ok());
-    events.filter(Event::is_answer).map(AuditEntry::from).collect()
+    /// The answered requests so far, in the order of their answers.
+    pub fn entries(&mut self) -> &[AuditEntry] {
+        let mut added = Vec::new();
+        let read = File::open(&self.path).and_then(|mut file| {
+            file.seek(SeekFrom::Start(self.parsed_bytes)).and_then(|_| file.read_to_end(&mut added))
+        });
+        read.unwrap_or_else(|error| panic!("cannot read {}: {error}", self.path.display()));
+        // An unterminated last line is still being written.
+        added.truncate(added.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1));
+        self.parsed_bytes += added.len() as u64;
+        let text = String::from_utf8_lossy(&added);
+        // A killed server leaves a line cut off in the middle.
+        let events = text.lines().filter_map(|line| serde_json::from_str::<Event>(line).ok());
+        self.entries.extend(events.filter(Event::is_answer).map(AuditEntry::from));
+        &self.entries
+    }
 }
 
 #[derive(Deserialize)]

@@ -216,8 +216,8 @@ fn command(
 ) -> Command {
     let apicurio = java::apicurio(release);
     let mut command = Command::new(apicurio.java);
-    // A test makes a few thousand schemas at most; without these it takes three times the memory and twice the time to start.
-    command.args(["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]);
+    // A test registers a few thousand schemas at most. These options save memory, and more than half of the start-up time.
+    command.args(["-Xms512m", "-Xmx512m", "-XX:MetaspaceSize=256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]);
     command.arg("-Dquarkus.http.host=127.0.0.1").args(properties.iter().map(|property| format!("-D{property}")));
     if release == Release::V3_3_3 {
         command.arg("-Dquarkus.management.host=127.0.0.1").arg(format!("-Dquarkus.management.port={management_port}"));
