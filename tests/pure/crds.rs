@@ -39,7 +39,8 @@ fn as_template(yaml: &str) -> String {
     format!("{NOTICE}{{{{- if .Values.crds.enabled }}}}\n{annotated}{{{{- end }}}}\n")
 }
 
-fn the_folder_holds_exactly(folder: &str, wanted: BTreeMap<String, String>) {
+/// Asserts that a folder has these files and no others, after writing them if `UPDATE_CRDS` is set.
+pub fn the_folder_holds_exactly(folder: &str, wanted: BTreeMap<String, String>) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     if std::env::var_os("UPDATE_CRDS").is_some() {
         write(&folder, &wanted);
@@ -53,7 +54,7 @@ fn the_folder_holds_exactly(folder: &str, wanted: BTreeMap<String, String>) {
         let line = |text: &str| text.lines().nth(same).unwrap_or("(the end)").to_owned();
         assert!(
             found == wanted,
-            "{name}, line {} is\n{}\nand the types generate\n{}\nwrite it anew: UPDATE_CRDS=1 cargo test --test pure",
+            "{name}, line {} is\n{}\nand the types generate\n{}\nregenerate it: UPDATE_CRDS=1 cargo test --test pure",
             same + 1,
             line(found),
             line(wanted)
