@@ -10,7 +10,7 @@ TARGET := $(or $(CARGO_TARGET_DIR),target)
 
 ## demo: a guided run of the operator on real servers; `make demo KEEP=1` leaves them running
 demo:
-	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo
+	@DEMO_KEEP=$(KEEP) cargo test --locked --test demo -- demo
 
 ## sandbox: a shell with an empty cluster, a registry and the operator, for docs/tutorial
 sandbox:

@@ -1,8 +1,8 @@
 apiVersion: v2
 name: schema-registrar
-description: A Kubernetes operator that owns what a Kafka Schema Registry holds
+description: A Kubernetes operator for Kafka schema registries
 type: application
-version: 0.1.0
-appVersion: 0.1.0
-kubeVersion: ">=1.29.0-0"  # rules in definitions (CEL) are settled since then
+version: 0.2.0
+appVersion: 0.2.0
+kubeVersion: ">=1.29.0-0"  # CEL validation rules in CRDs are stable from this version
 keywords: [kafka, schema-registry, avro, protobuf, json-schema, operator]
