@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn apicurio_cannot_read_an_old_schema_whose_references_the_new_one_has_not() {
+    fn apicurio_cannot_parse_the_old_schema_if_the_new_one_drops_its_references() {
         let inner = inner("int");
         let own = [Reference { name: "In", text: &inner }];
         let read_alone = |profile| read_stored(SchemaType::Avro, OUTER, &own, &[], profile);
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_format_that_a_profile_has_no_rules_for_is_left_to_the_registry() {
+    fn format_without_rules_for_the_registry_is_reported_as_unsupported() {
         let read = |schema_type, profile| read(schema_type, "{}", &[], Reading::New, profile).unwrap_err();
         for schema_type in [SchemaType::Json, SchemaType::Protobuf] {
             for profile in [&KARAPACE_6, &APICURIO_3, &REDPANDA_25] {

@@ -212,7 +212,7 @@ mod tests {
 
     /// Each step passes BACKWARD, but the last version cannot read the first.
     #[test]
-    fn a_default_that_is_dropped_breaks_what_came_before_it() {
+    fn dropped_default_passes_backward_but_fails_backward_transitive() {
         let evaluation = evaluate_candidate(
             &read(A_B, Reading::New),
             &past(&[A, A_B_DEFAULT]),
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn versions_that_take_too_long_are_not_all_compared() {
+    fn comparison_of_versions_stops_when_the_budget_is_spent() {
         let text = unions(40);
         let read = |reading| formats::read(SchemaType::Json, &text, &[], reading, &CONFLUENT_8_3);
         let live: Vec<Version> = (1..=50).filter_map(Version::new).collect();
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_history_is_judged_as_if_each_version_came_now() {
+    fn history_check_compares_each_version_with_its_predecessors() {
         let history = past(&[A, A_B_DEFAULT, A_B]);
         let broken = |level| -> Vec<i64> {
             let found = evaluate_history(&history, level, &CONFLUENT_8_3, Policy::Strict);
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_history_of_wide_records_is_judged_to_its_end() {
+    fn long_history_of_wide_records_fits_in_the_budget() {
         let field = |at: usize| format!(r#"{{"name":"f{at}","type":["null","string"],"default":null}}"#);
         let fields = |count: usize| (0..count).map(field).collect::<Vec<_>>().join(",");
         let versions: Vec<String> = (0..50).map(|version| fields(120 + version)).collect();
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_version_that_the_registry_cannot_read_makes_it_fail() {
+    fn unparsable_stored_version_is_a_registry_error() {
         let schema = Err(Unreadable::Invalid("unknown type In".into()));
         let history = [Past { version: Version::FIRST, schema }];
         let evaluation =
@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn another_type_is_reported_in_words() {
+    fn changed_schema_type_is_a_violation_that_names_both_types() {
         let json = formats::read(SchemaType::Json, "{}", &[], Reading::New, &CONFLUENT_8_3);
         let evaluation = evaluate_candidate(&json, &past(&[A]), Level::Full, &CONFLUENT_8_3, Policy::Strict);
         let Verdict::Incompatible(violations) = evaluation.verdict else { panic!("{evaluation:?}") };
@@ -320,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_not_guessed_at() {
+    fn unsupported_candidate_gets_an_unknown_verdict() {
         let unreadable = Err(Unreadable::Unsupported("editions".into()));
         let evaluation = evaluate_candidate(&unreadable, &past(&[A]), Level::Backward, &CONFLUENT_8_3, Policy::Strict);
         assert_eq!(evaluation.verdict, Verdict::Unsupported("editions".into()));

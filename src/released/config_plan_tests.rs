@@ -161,6 +161,6 @@ fn blocked(blocked: Blocked) -> Plan {
     with(|seen| seen.subject = Err(SubjectError::Empty)), blocked(Blocked::Subject(SubjectError::Empty.to_string()))
 )]
 #[case::paused(with(|seen| seen.paused_by = Some("this resource".into())), Plan::Paused)]
-fn row(#[case] observed: Observed, #[case] expected: Plan) {
+fn planner_returns_the_expected_plan_for_each_observed_state(#[case] observed: Observed, #[case] expected: Plan) {
     assert_eq!(plan(&observed), expected);
 }

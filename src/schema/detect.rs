@@ -50,12 +50,12 @@ mod tests {
     #[case::broken("{\"type\": object}", None)]
     #[case::words("an order", None)]
     #[case::blank("", None)]
-    fn a_text_is_reported_by_what_only_one_format_has(#[case] text: &str, #[case] expected: Option<SchemaType>) {
+    fn schema_type_is_detected_from_syntax_unique_to_it(#[case] text: &str, #[case] expected: Option<SchemaType>) {
         assert_eq!(looks_like(text), expected);
     }
 
     #[test]
-    fn the_mistake_says_what_to_write() {
+    fn wrong_schema_type_error_suggests_the_detected_type() {
         let told = |schema_type| is_plainly_another_type(schema_type, r#"{"type": "object"}"#).map(|it| it.to_string());
         assert_eq!(told(SchemaType::Avro).as_deref(), Some("this looks like JSON Schema; set schemaType to JSON"));
         assert_eq!(told(SchemaType::Json), None);

@@ -28,7 +28,7 @@ mod tests {
     #[case::utf16_be(b"\xfe\xff\0\xe9", Some("é"))]
     #[case::truncated(b"\xff\xfea\0b", None)]
     #[case::latin1(b"\xe9\n", None)]
-    fn files_are_decoded(#[case] bytes: &[u8], #[case] expected: Option<&str>) {
+    fn decodes_utf8_and_utf16_and_normalizes_line_endings(#[case] bytes: &[u8], #[case] expected: Option<&str>) {
         assert_eq!(decode(bytes).as_deref(), expected);
     }
 }

@@ -40,14 +40,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hashes_are_those_of_java() {
+    fn string_hashes_match_java_hash_map() {
         assert_eq!(hash("a"), 97);
         // "customer".hashCode() is 606175198 = 0x2421_93de.
         assert_eq!(hash("customer"), 606_175_198 ^ (606_175_198 >> 16));
     }
 
     #[test]
-    fn capacities_grow_as_in_java() {
+    fn capacity_grows_like_java_hash_map() {
         assert_eq!([capacity(16, 12), capacity(16, 13), capacity(5, 6), capacity(8, 7)], [16, 32, 8, 16]);
         assert_eq!([capacity(0, 0), capacity(1, 1), capacity(3, 3)], [1, 2, 4]);
         assert_eq!(capacity_of_copy(3, 4), 16);

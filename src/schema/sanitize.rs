@@ -131,7 +131,7 @@ mod tests {
     #[case::fillers("a\u{3164}\u{2800}\u{fe0f}", r"a\u{3164}\u{2800}\u{fe0f}")]
     #[case::letters_of_all_scripts("größe 値 схема \u{5d0} e\u{301} 🦀", "größe 値 схема \u{5d0} e\u{301} 🦀")]
     #[case::what_is_told_already(r"a \u{202e}", r"a \u{202e}")]
-    fn nothing_on_a_line_is_hidden(#[case] text: &str, #[case] line: &str) {
+    fn one_line_replaces_control_and_invisible_characters(#[case] text: &str, #[case] line: &str) {
         assert_eq!(one_line(text, Limit::Bytes(200)), line);
         assert_eq!(one_line(line, Limit::Bytes(200)), line, "twice is once");
     }
@@ -143,7 +143,7 @@ mod tests {
     #[case::not_within_a_number("ab\u{202e}c", Limit::Characters(8), "ab…")]
     #[case::blank_before_the_cut("abc def", Limit::Characters(5), "abc…")]
     #[case::blanks_do_not_count("abc  \n ", Limit::Characters(3), "abc")]
-    fn a_line_is_cut(#[case] text: &str, #[case] limit: Limit, #[case] line: &str) {
+    fn one_line_truncates_at_the_limit(#[case] text: &str, #[case] limit: Limit, #[case] line: &str) {
         assert_eq!(one_line(text, limit), line);
     }
 
@@ -156,13 +156,13 @@ mod tests {
     #[case::odd_blanks("\u{a0}x\u{2028}", r#""\u{a0}x\u{2028}""#)]
     #[case::line_break("a\nb", r#""a\u{a}b""#)]
     #[case::turned_around("a\u{202e}b", r"a\u{202e}b")]
-    fn a_name_is_seen_whole(#[case] text: &str, #[case] shown: &str) {
+    fn name_escapes_invisible_characters_and_ambiguous_spaces(#[case] text: &str, #[case] shown: &str) {
         assert_eq!(name(text), shown);
         assert_eq!(one_line(shown, Limit::Bytes(200)), shown, "a line keeps it");
     }
 
     #[test]
-    fn a_long_name_is_cut() {
+    fn long_name_is_truncated() {
         assert_eq!(name(&"x".repeat(200)), "x".repeat(200));
         assert_eq!(name(&"x".repeat(1024)), format!("{}…", "x".repeat(199)));
         assert_eq!(name(&"ü".repeat(150)), "ü".repeat(150));

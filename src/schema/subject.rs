@@ -123,7 +123,7 @@ mod tests {
     #[case::space_inside("my orders")]
     #[case::not_ascii("größe-値")]
     #[case::in_a_context(":.ctx:orders")]
-    fn takes_what_registries_take(#[case] name: &str) {
+    fn accepts_subject_names_that_registries_accept(#[case] name: &str) {
         assert_eq!(Subject::parse(name).unwrap().as_str(), name);
     }
 
@@ -134,12 +134,12 @@ mod tests {
     #[case::next_line("a\u{85}", SubjectError::ControlCharacter { at: 1 })]
     #[case::reserved("__GLOBAL", SubjectError::Reserved("__GLOBAL".into()))]
     #[case::dots("..", SubjectError::DotSegment("..".into()))]
-    fn refuses_what_cannot_be_addressed(#[case] name: &str, #[case] error: SubjectError) {
+    fn rejects_empty_reserved_and_unaddressable_subject_names(#[case] name: &str, #[case] error: SubjectError) {
         assert_eq!(Subject::parse(name), Err(error));
     }
 
     #[test]
-    fn the_default_context_names_the_same_subject() {
+    fn default_context_prefix_is_removed() {
         assert_eq!(Subject::parse(":.:orders").unwrap().without_default_context(), "orders");
     }
 }

@@ -55,7 +55,7 @@ const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: make test-release")]
-fn every_bomb_is_answered_within_bounds() {
+fn pathological_schemas_stay_within_time_and_memory_limits() {
     let formats = [
         (SchemaType::Avro, avro::bombs as fn() -> Vec<Bomb>),
         (SchemaType::Json, json::bombs),

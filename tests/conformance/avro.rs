@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::vectors::{self, Case, Recorded};
 
 #[test]
-fn avro_verdicts_are_the_registrys() {
+fn avro_verdicts_match_confluent() {
     let (cases, which) = vectors::pairs("AVRO");
     let mut misses = Vec::new();
     let mut ran = 0;

@@ -52,7 +52,7 @@ fn upgraded_first(old: &str, new: &str) -> Option<UpgradeOrder> {
 }
 
 #[test]
-fn every_row_of_the_tables_is_answered_as_it_says() {
+fn documented_changes_get_their_documented_verdicts() {
     let answer = |passes: bool| if passes { Passes } else { Refused };
     let wrong: Vec<String> = rows()
         .iter()
@@ -67,7 +67,7 @@ fn every_row_of_the_tables_is_answered_as_it_says() {
 
 /// The docs page matches the tables. UPDATE_README=1 regenerates it.
 #[test]
-fn the_page_of_changes_has_every_row() {
+fn docs_page_of_compatible_changes_is_up_to_date() {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/what-passes.md");
     if std::env::var_os("UPDATE_README").is_some() {
         std::fs::write(&page, as_page()).expect("the page can be written");
@@ -119,7 +119,11 @@ fn shown(text: &str) -> String {
 #[case(Level::Full, &[Direction::Forward, Direction::Backward], &[3])]
 #[case(Level::FullTransitive, &[Direction::Forward, Direction::Backward], &[3, 2, 1])]
 #[case(Level::None, &[], &[])]
-fn what_a_level_guarantees(#[case] level: Level, #[case] who_reads: &[Direction], #[case] with: &[i64]) {
+fn each_level_checks_its_documented_directions_and_versions(
+    #[case] level: Level,
+    #[case] who_reads: &[Direction],
+    #[case] with: &[i64],
+) {
     assert_eq!(directions(level), who_reads);
     let with: Vec<Version> = with.iter().map(|number| version(*number)).collect();
     assert_eq!(compared(level, &[version(1), version(2), version(3)]), with);
@@ -131,7 +135,11 @@ fn what_a_level_guarantees(#[case] level: Level, #[case] who_reads: &[Direction]
 #[case::forward("id: string; amount: double; note: string", [Refused, Passes, Refused], UpgradeOrder::ProducersFirst)]
 #[case::full(r#"id: string; amount: double; note: string = """#, [Passes, Passes, Passes], UpgradeOrder::AnyOrder)]
 #[case::none("id: string; amount: string", [Refused, Refused, Refused], UpgradeOrder::Coordinated)]
-fn who_is_upgraded_first(#[case] new: &str, #[case] expected: [Answer; 3], #[case] first: UpgradeOrder) {
+fn upgrade_order_matches_the_levels_that_accept_the_change(
+    #[case] new: &str,
+    #[case] expected: [Answer; 3],
+    #[case] first: UpgradeOrder,
+) {
     let (old, new) = (order("id: string; amount: double"), order(new));
     let judgement = judge(SchemaType::Avro, &[&old], &new);
     assert_eq!([Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level)), expected);
@@ -140,7 +148,7 @@ fn who_is_upgraded_first(#[case] new: &str, #[case] expected: [Answer; 3], #[cas
 }
 
 #[test]
-fn each_step_passes_and_the_way_as_a_whole_does_not() {
+fn backward_compatible_steps_can_fail_backward_transitive() {
     let versions = [order("a: int"), order("a: int; b: int = 0")];
     let judgement = judge(SchemaType::Avro, &versions.each_ref().map(String::as_str), &order("a: int; b: int"));
     assert_eq!(under(&judgement, Level::Backward), Passes);
@@ -153,7 +161,7 @@ const NOTHING: [Answer; 3] = [Refused, Refused, Refused];
 const BOTH: [Answer; 3] = [Passes, Passes, Passes];
 /// Scalars are interchangeable only within their group.
 #[test]
-fn protobuf_numbers_are_not_all_interchangeable() {
+fn protobuf_scalars_are_interchangeable_only_within_their_group() {
     let groups: &[&[&str]] = &[
         &["int32", "int64", "uint32", "uint64", "bool", "E"],
         &["sint32", "sint64"],
@@ -183,13 +191,13 @@ fn protobuf_numbers_are_not_all_interchangeable() {
 #[case(Level::Forward, false)]
 #[case(Level::ForwardTransitive, false)]
 #[case(Level::None, false)]
-fn kafka_streams_is_safe_where_new_readers_read_old_data(#[case] level: Level, #[case] is_safe: bool) {
+fn only_backward_and_full_levels_are_safe_for_kafka_streams(#[case] level: Level, #[case] is_safe: bool) {
     assert_eq!(directions(level).contains(&Direction::Backward), is_safe);
 }
 
 /// A change accepted under NONE may break both directions, so all clients must upgrade together.
 #[test]
-fn none_guarantees_nothing() {
+fn level_none_accepts_a_change_that_breaks_both_directions() {
     let (old, new) = (order("a: int"), order("b: string"));
     let judgement = judge(SchemaType::Avro, &[&old], &new);
     assert_eq!((under(&judgement, Level::None), under(&judgement, Level::Full)), (Passes, Refused));

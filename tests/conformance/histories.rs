@@ -39,7 +39,7 @@ enum Operation {
 }
 
 #[test]
-fn every_operation_is_answered_as_by_the_registry() {
+fn replayed_subject_histories_match_confluent() {
     let (folder, which) = vectors::folder();
     let text = std::fs::read_to_string(folder.join("confluent-histories.jsonl")).expect("the histories can be read");
     let histories: Vec<History> =

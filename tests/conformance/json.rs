@@ -16,7 +16,7 @@ use crate::vectors::{Case, Recorded, pairs};
 const DEVIATIONS: &str = include_str!("slice/json-deviations.txt");
 
 #[test]
-fn json_verdicts_are_those_of_the_registry() {
+fn json_schema_verdicts_match_confluent() {
     let (cases, which) = pairs("JSON");
     let mut misses = Vec::new();
     let harmless = harmless_rules(&cases);

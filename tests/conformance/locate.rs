@@ -8,7 +8,7 @@ use schema_registrar::schema::{Reading, Reference};
 use crate::vectors::{self, Case};
 
 #[test]
-fn what_breaks_is_found_in_the_text() {
+fn every_breaking_finding_has_a_source_location() {
     let (mut reported, mut missed) = (0, Vec::new());
     let cases = ["AVRO", "JSON", "PROTOBUF"].map(|format| vectors::pairs(format).0).into_iter().flatten();
     for case in cases.filter(|case| case.old_references.is_empty() && case.new_references.is_empty()) {

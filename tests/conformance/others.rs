@@ -36,7 +36,7 @@ struct Recorded {
 }
 
 #[test]
-fn verdicts_of_other_registries_are_theirs() {
+fn avro_verdicts_match_karapace_and_apicurio() {
     let (folder, which) = vectors::folder();
     let text = std::fs::read_to_string(folder.join("other-registries.jsonl")).expect("the answers can be read");
     let answers = text.lines().map(|line| serde_json::from_str::<Answers>(line).expect("a line is an answer"));

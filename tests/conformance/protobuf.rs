@@ -85,7 +85,7 @@ fn report(what: &str, which: &str, ran: usize, misses: &[String]) {
 }
 
 #[test]
-fn every_pair_is_judged_as_by_the_registry() {
+fn protobuf_verdicts_match_confluent() {
     let (cases, which) = vectors::pairs("protobuf");
     let mut misses = Vec::new();
     for case in &cases {
@@ -169,7 +169,7 @@ impl Listed {
 }
 
 #[test]
-fn every_listed_case_is_judged_as_by_the_registry() {
+fn named_protobuf_cases_match_confluent() {
     let (folder, which) = vectors::folder();
     let text = std::fs::read_to_string(folder.join("protobuf-cases.jsonl")).expect("the cases can be read");
     let cases: Vec<Listed> = text.lines().map(|line| serde_json::from_str(line).expect("a line is a case")).collect();

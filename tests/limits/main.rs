@@ -33,7 +33,7 @@ fn check(name: &str, content: &[u8], mode: u32) -> (Option<i32>, String) {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "takes minutes unoptimised: make test-release")]
-fn every_file_gets_a_clear_result() {
+fn huge_or_malformed_files_get_a_clear_exit_code_and_message() {
     let nested = |open: &str, close: &str| open.repeat(100_000) + &close.repeat(100_000);
     let ours = "apiVersion: schemaregistrar.dev/v1alpha1\nkind: Schema\n";
     let objects = |count: usize| format!("[{}1]", r#"{"a":1},"#.repeat(count));

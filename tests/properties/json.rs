@@ -10,7 +10,7 @@ fn texts(schema: &Json, draft: Draft) -> Texts {
 }
 
 #[test]
-fn changes_go_both_ways() {
+fn generator_produces_both_compatible_and_incompatible_changes() {
     let mix = Mix::default();
     for_all(400, (changes(), drafts()), |((old, new), draft)| mix.count(&texts(old, *draft), &texts(new, *draft)));
     mix.assert_both();
@@ -29,7 +29,7 @@ fn backward_and_forward_mirror_each_other() {
 }
 
 #[test]
-fn a_transitive_level_asks_for_each_version() {
+fn transitive_level_passes_only_if_every_version_is_compatible() {
     for_all(300, (histories(), drafts()), |(versions, draft)| {
         let versions: Vec<Texts> = versions.iter().map(|version| texts(version, *draft)).collect();
         laws::transitive_is_the_conjunction(&versions)
@@ -37,7 +37,7 @@ fn a_transitive_level_asks_for_each_version() {
 }
 
 #[test]
-fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
+fn renaming_definitions_keeps_the_verdict() {
     for_all(400, (changes(), drafts()), |((old, new), draft)| {
         let renamed = |schema: &Json| laws::text(SchemaType::Json, schema.renamed_text(*draft));
         laws::have_equal_verdicts([&texts(old, *draft), &renamed(old)], [&texts(new, *draft), &renamed(new)])
@@ -45,7 +45,7 @@ fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
 }
 
 #[test]
-fn the_order_of_keys_and_of_lists_that_mean_sets_does_not_matter() {
+fn reordering_keys_and_unordered_lists_keeps_the_verdict() {
     for_all(400, (changes(), drafts(), any::<u64>()), |((old, new), draft, order)| {
         let reordered = |schema: &Json| laws::text(SchemaType::Json, schema.reordered_text(*draft, *order));
         laws::have_equal_verdicts([&texts(old, *draft), &reordered(old)], [&texts(new, *draft), &reordered(new)])
@@ -54,7 +54,7 @@ fn the_order_of_keys_and_of_lists_that_mean_sets_does_not_matter() {
 
 /// Except where inlining changes how the registry combines branches.
 #[test]
-fn a_reference_is_as_good_as_what_it_refers_to() {
+fn inlining_or_extracting_definitions_keeps_the_verdict() {
     let (inlined_count, external_count) = (std::cell::Cell::new(0), std::cell::Cell::new(0));
     for_all(600, (changes(), drafts()), |((old, new), draft)| {
         if [old, new].into_iter().any(|schema| schema.combines_otherwise_inlined(*draft)) {

@@ -10,7 +10,7 @@ fn texts(schema: &Proto) -> Texts {
 }
 
 #[test]
-fn changes_go_both_ways() {
+fn generator_produces_both_compatible_and_incompatible_changes() {
     let mix = Mix::default();
     for_all(400, changes(), |(old, new)| mix.count(&texts(old), &texts(new)));
     mix.assert_both();
@@ -27,7 +27,7 @@ fn backward_and_forward_mirror_each_other() {
 }
 
 #[test]
-fn a_transitive_level_asks_for_each_version() {
+fn transitive_level_passes_only_if_every_version_is_compatible() {
     for_all(300, histories(), |versions| {
         let versions: Vec<Texts> = versions.iter().map(texts).collect();
         laws::transitive_is_the_conjunction(&versions)
@@ -35,7 +35,7 @@ fn a_transitive_level_asks_for_each_version() {
 }
 
 #[test]
-fn names_of_definitions_do_not_matter_if_they_are_the_same_ones() {
+fn renaming_types_in_both_schemas_keeps_the_verdict() {
     for_all(400, changes(), |(old, new)| {
         let renamed = [&texts(&old.clone().renamed()), &texts(&new.clone().renamed())];
         laws::are_judged_alike_together([&texts(old), renamed[0]], [&texts(new), renamed[1]])

@@ -23,7 +23,7 @@ const UNREAD: Spot = Spot::new("the library reads it otherwise", &[Code::Accepte
 const VALUES: u64 = 6;
 
 #[test]
-fn what_is_read_by_aliases_keeps_its_values() {
+fn fields_matched_by_alias_keep_their_values() {
     let tally = Tally::default();
     for_all(600, (crossed(), any::<u64>()), |((old, new), seed)| {
         let (old, new) = (text(old.text()), text(new.text()));

@@ -21,7 +21,7 @@ const PROFILE: &Profile = &CONFLUENT_8_3;
 const VALUES: u64 = 12;
 
 #[test]
-fn what_reads_by_verdict_decodes() {
+fn data_decodes_if_generated_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for_all(800, (changes(), any::<u64>()), |((old, new), seed)| {
         let texts = |schema: &Avro| verdict::text(schema.text());
@@ -32,7 +32,7 @@ fn what_reads_by_verdict_decodes() {
 }
 
 #[test]
-fn what_registries_let_pass_decodes() {
+fn data_decodes_if_recorded_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for (seed, (id, reader, writer)) in (0..).zip(verdict::judged_pairs("AVRO")) {
         let proof = proves(&reader, &writer, seed, &tally);

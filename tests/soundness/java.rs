@@ -14,7 +14,7 @@ const UNREAD: Spot = Spot::new("Java does not read it", &[Code::AcceptedThoughUn
 const RELEASES: [(&str, &Profile); 2] = [("1.11", &CONFLUENT_7_9), ("1.12", &CONFLUENT_8_3)];
 
 #[test]
-fn what_java_does_not_read_is_reported_and_nothing_else() {
+fn advice_warns_exactly_when_java_fails_to_decode_an_accepted_change() {
     // An optional file of additional recordings.
     let more = std::env::var("JAVA_DECODED").ok().map(|path| std::fs::read_to_string(path).expect("the file is there"));
     let (mut rows, mut wrong) = (0, Vec::new());

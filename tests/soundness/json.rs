@@ -18,7 +18,7 @@ use crate::verdict::{self, Spot, Texts};
 const INSTANCES: u32 = 24;
 
 #[test]
-fn what_is_valid_under_the_old_schema_is_valid_under_the_new_one() {
+fn data_stays_valid_if_generated_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for_all(600, (changes(), drafts(), any::<u64>()), |((old, new), draft, seed)| {
         let texts = |schema: &Json| verdict::text(schema.text(*draft));
@@ -34,7 +34,7 @@ fn what_is_valid_under_the_old_schema_is_valid_under_the_new_one() {
 }
 
 #[test]
-fn so_it_is_for_what_registries_let_pass() {
+fn data_stays_valid_if_recorded_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for (seed, (id, reader, writer)) in (0..).zip(verdict::judged_pairs("JSON")) {
         for policy in Policy::ALL {
@@ -113,7 +113,7 @@ fn proves(
 
 /// A rejected change is described as harmless only if all data stays valid.
 #[test]
-fn what_is_said_to_rule_out_no_data_rules_out_none() {
+fn rejected_change_described_as_harmless_invalidates_no_data() {
     let tally = Tally::default();
     for_all(600, (changes(), drafts(), any::<u64>()), |((old, new), draft, seed)| {
         let texts = |schema: &Json| verdict::text(schema.text(*draft));

@@ -55,7 +55,7 @@ fn of_path(path: &str) -> Vec<Step> {
 }
 
 #[test]
-fn what_recurs_is_reported_where_it_is_met_first() {
+fn schema_path_matches_deeper_instances_of_a_recursive_schema() {
     let within = of_instance("/parent/qty");
     assert!(is_about_what_recurs("#/properties/qty/oneOf/1", &within));
     assert!(!is_about("#/properties/qty/oneOf/1", &within));
@@ -63,7 +63,7 @@ fn what_recurs_is_reported_where_it_is_met_first() {
 }
 
 #[test]
-fn a_path_is_about_what_it_leads_to_and_what_is_around_and_within() {
+fn schema_path_matches_its_instance_and_its_ancestors_and_descendants() {
     for (path, pointer, expected) in [
         ("", "/a", true),
         ("#/format", "/a", true),

@@ -24,7 +24,7 @@ const VALUES: u64 = 6;
 const MAIN: &str = "main.proto";
 
 #[test]
-fn what_reads_by_verdict_decodes_without_loss() {
+fn data_decodes_without_loss_if_generated_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for_all(500, (changes(), any::<u64>()), |((old, new), seed)| {
         let texts = |file: &Proto| verdict::text(file.text());
@@ -38,7 +38,7 @@ fn what_reads_by_verdict_decodes_without_loss() {
 }
 
 #[test]
-fn what_registries_let_pass_decodes_without_loss() {
+fn data_decodes_without_loss_if_recorded_schemas_are_judged_compatible() {
     let tally = Tally::default();
     for (seed, (id, reader, writer)) in (0..).zip(verdict::judged_pairs("PROTOBUF")) {
         let proof = proves(&reader, &writer, seed, &CONFLUENT_NEXT, &tally);

@@ -39,7 +39,7 @@ fn read_as(reader: &str, writer: &str, last: (&str, &str)) -> Vec<(String, Value
 }
 
 #[test]
-fn a_field_that_the_reader_lacks_is_dropped_and_a_new_one_takes_its_default() {
+fn unknown_field_is_dropped_and_missing_field_gets_its_default() {
     let fields = read_as(CURRENCY, STATUS, ("status", "paid"));
     assert_eq!(fields.len(), 3, "{fields:?}");
     assert_eq!(fields[2], ("currency".to_owned(), Value::String("RUB".to_owned())));

@@ -49,7 +49,7 @@ fn decimal(precision: u32, scale: u32) -> String {
 #[case::date_to_long(DATE, r#""long""#)]
 #[case::long_to_millis(r#""long""#, MILLIS)]
 #[case::uuid_dropped(UUID, r#""string""#)]
-fn avro_logical_types_are_ignored(#[case] old: &str, #[case] new: &str) {
+fn avro_logical_type_change_is_accepted_with_advice(#[case] old: &str, #[case] new: &str) {
     let case = avro(&avro_field(old), &avro_field(new), &CONFLUENT_8_3);
     is_covered(&case, "LogicalTypeChanged /fields/0/type");
     is_covered(&avro(&avro_field(old), &avro_field(new), &CONFLUENT_7_9), "LogicalTypeChanged /fields/0/type");
@@ -105,7 +105,12 @@ fn avro_logical_types_are_ignored(#[case] old: &str, #[case] new: &str) {
 )]
 #[case::the_checker_remembers_what_it_assumed(MEMO_OLD.into(), MEMO_NEW.into(), Level::Backward,
     "AcceptedThoughUnreadable /fields/1/type/fields/0/type/1/fields/1/type")]
-fn avro_rules_let_it_pass(#[case] old: String, #[case] new: String, #[case] level: Level, #[case] advice: &str) {
+fn risky_avro_change_is_accepted_with_advice(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] level: Level,
+    #[case] advice: &str,
+) {
     is_covered(&avro(&old, &new, &CONFLUENT_8_3).at(level), advice);
 }
 
@@ -128,7 +133,7 @@ const MEMO_NEW: &str = r#"{"type":"record","name":"R","fields":[
 #[case::no_symbol(
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"B"}"#, &CONFLUENT_8_3
 )]
-fn avro_defaults_are_not_held_against_their_types(#[case] field: &str, #[case] profile: &'static Profile) {
+fn invalid_avro_default_is_accepted_with_advice(#[case] field: &str, #[case] profile: &'static Profile) {
     is_covered(&avro(&record(""), &record(field), profile), "InvalidElsewhere /fields/0");
 }
 
@@ -206,7 +211,12 @@ fn protobuf(syntax: &str, old: &str, new: &str) -> Case {
     Level::Backward,
     "AcceptedThoughUnreadable #/M/o/1"
 )]
-fn protobuf_3(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] advice: &str) {
+fn risky_proto3_change_is_accepted_with_advice(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] level: Level,
+    #[case] advice: &str,
+) {
     is_covered(&protobuf("proto3", old, new).at(level), advice);
 }
 
@@ -227,18 +237,18 @@ fn protobuf_3(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case
 #[case::group_as_field("optional group G = 1 { optional int32 a = 1; }", "optional int32 a = 1;", "NotCompared #/M/1")]
 #[case::constant_gone("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", "EnumDefaultHides #/M/E")]
 #[case::group_gone("optional group G = 1 { optional int32 a = 1; }", "", "NumberNotReserved #/M/1")]
-fn protobuf_2(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
+fn risky_proto2_change_is_accepted_with_advice(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
     is_covered(&protobuf("proto2", old, new), advice);
 }
 
 #[test]
-fn protobuf_2_constants_for_old_readers() {
+fn new_proto2_enum_value_is_accepted_with_advice_under_full() {
     let case = protobuf("proto2", "enum E { A = 0; }", "enum E { A = 0; B = 1; }");
     is_covered(&case.at(Level::Full), "EnumGrew #/M/E");
 }
 
 #[test]
-fn protobuf_extensions() {
+fn retyped_protobuf_extension_is_accepted_with_advice() {
     let text = |kind: &str| {
         format!("syntax = \"proto2\"; message M {{ extensions 100 to 199; }} extend M {{ optional {kind} a = 100; }}")
     };
@@ -246,7 +256,7 @@ fn protobuf_extensions() {
 }
 
 #[test]
-fn protobuf_2_to_3() {
+fn move_to_proto3_warns_about_lost_presence_and_defaults() {
     let old = r#"syntax = "proto2"; message M { optional int32 a = 1 [default = 5]; optional string b = 2; }"#;
     let new = r#"syntax = "proto3"; message M { int32 a = 1; string b = 2; }"#;
     let case = Case::of(SchemaType::Protobuf, old, new);
@@ -404,7 +414,7 @@ fn json(old: &str, new: &str) -> Case {
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{"properties":{"a":{}}}],"unevaluatedProperties":false}"#,
     "IgnoredKeyword #/properties/b"
 )]
-fn json_schema(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
+fn risky_json_schema_change_is_accepted_with_advice(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
     is_covered(&json(old, new), advice);
 }
 
@@ -426,12 +436,16 @@ fn json_schema(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
     r#"{"type":"object"}"#,
     "IgnoredKeyword #/patternProperties/^x"
 )]
-fn json_schema_for_old_readers(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
+fn risky_json_schema_change_is_accepted_with_advice_under_forward(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] advice: &str,
+) {
     is_covered(&json(old, new).at(Level::Forward), advice);
 }
 
 #[test]
-fn json_schema_of_releases_that_do_not_compare_unevaluated_properties() {
+fn confluent_7_9_accepts_a_stricter_unevaluated_properties_with_advice() {
     let text =
         |rest: &str| format!(r#"{{"$schema":"https://json-schema.org/draft/2020-12/schema","type":"object"{rest}}}"#);
     let case = json(&text(""), &text(r#","unevaluatedProperties":false"#));

@@ -59,7 +59,7 @@ fn json(count: usize, format: &str) -> String {
 #[case::protobuf(SchemaType::Protobuf, protobuf(10_000, "int64"), protobuf(10_000, "int32"))]
 #[case::protobuf_renumbered(SchemaType::Protobuf, protobuf(10_000, "int64"), protobuf(10_000, "int64").replace("f", "g"))]
 #[case::json(SchemaType::Json, json(10_000, "date"), json(10_000, "email"))]
-fn ten_thousand_fields(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
+fn advice_on_10_000_fields_finishes_in_time(#[case] schema_type: SchemaType, #[case] old: String, #[case] new: String) {
     assert!(all_advice(&Case::of(schema_type, &old, &new)) > 100);
 }
 
@@ -79,7 +79,7 @@ fn ten_thousand_fields(#[case] schema_type: SchemaType, #[case] old: String, #[c
     r##"{"properties":{"a":{"type":"string"},"n":{"$ref":"#"}}}"##,
     r##"{"properties":{"a":{"type":"string","format":"date"},"n":{"$ref":"#"}}}"##
 )]
-fn what_refers_to_itself_is_reported_once(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
+fn recursive_type_gets_no_duplicate_advice(#[case] schema_type: SchemaType, #[case] old: &str, #[case] new: &str) {
     let collected = Case::of(schema_type, old, new).collected();
     let said: HashSet<&str> = collected.iter().map(|advice| &*advice.message).collect();
     assert!(!collected.is_empty() && collected.len() == said.len() && said.len() <= 2, "{collected:#?}");
@@ -124,7 +124,7 @@ fn branches(count: usize, rest: &str) -> String {
     r##"{"$ref":"#/definitions/a","definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}}}"##.into(),
     r##"{"$ref":"#/definitions/a","definitions":{"a":{"$ref":"#/definitions/b"},"b":{"$ref":"#/definitions/a"}}}"##.into()
 )]
-fn json_bombs(#[case] old: String, #[case] new: String) {
+fn advice_on_pathological_json_schemas_finishes_in_time(#[case] old: String, #[case] new: String) {
     all_advice(&Case::of(SchemaType::Json, &old, &new));
 }
 
@@ -136,7 +136,7 @@ fn union_of_records(count: usize, space: &str) -> String {
 }
 
 #[test]
-fn avro_unions_of_many_records() {
+fn advice_on_a_union_of_500_avro_records_finishes_in_time() {
     let case = Case::of(SchemaType::Avro, &union_of_records(500, "a."), &union_of_records(500, "b."));
     all_advice(&case);
 }
@@ -158,12 +158,12 @@ fn oneofs(count: usize, name: &str) -> String {
     format!("message M {{ reserved {}; }}", joined(5_000, |at| format!("{}", at * 2 + 1), ",")),
     format!("message M {{ reserved {}; }}", joined(5_000, |at| format!("{}", at * 2 + 2), ","))
 )]
-fn protobuf_bombs(#[case] old: String, #[case] new: String) {
+fn advice_on_pathological_protobuf_schemas_finishes_in_time(#[case] old: String, #[case] new: String) {
     all_advice(&Case::of(SchemaType::Protobuf, &old, &new));
 }
 
 #[test]
-fn a_thousand_versions() {
+fn advice_on_a_history_of_1000_versions_finishes_in_time() {
     let fields = |count: usize| {
         let field = |at| format!(r#"{{"name":"f{at}","type":"int","default":0}}"#);
         format!(r#"{{"type":"record","name":"Order","fields":[{}]}}"#, joined(count % 20, field, ","))
@@ -216,7 +216,7 @@ fn json_of_long_name(format: &str) -> String {
 #[case::protobuf_gone(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|_| String::new()))]
 #[case::protobuf_lint(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|at| format!("int32 f{at} = 19000;")))]
 #[case::json(SchemaType::Json, json_of_long_name("date"), json_of_long_name("email"))]
-fn a_long_name_is_not_reported_a_thousand_times(
+fn total_advice_size_is_bounded_for_very_long_names(
     #[case] schema_type: SchemaType,
     #[case] old: String,
     #[case] new: String,

@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn so_much_is_reported_and_no_more() {
+    fn collector_limits_both_the_count_and_the_total_size() {
         assert_eq!((reported(999, 100), reported(2_000, 100)), (999, 1_000));
         assert_eq!((reported(4, 200_000), reported(1_000, 200_000)), (4, 6));
     }

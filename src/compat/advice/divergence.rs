@@ -120,7 +120,11 @@ mod tests {
         Reply::Takes,
         "here has an unknown verdict under FULL, and there would accept it"
     )]
-    fn another_answer_is_reported(#[case] ours: Reply, #[case] theirs: Reply, #[case] message: &str) {
+    fn warns_if_two_registries_give_different_verdicts(
+        #[case] ours: Reply,
+        #[case] theirs: Reply,
+        #[case] message: &str,
+    ) {
         let reported = divergence(Level::Full, ("here", &ours), ("there", &theirs));
         assert_eq!(reported.map(|advice| advice.message).unwrap_or_default(), message);
     }

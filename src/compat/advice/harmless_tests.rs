@@ -41,7 +41,7 @@ const STATUS: &str =
     avro(r#"{"name":"line","type":{"type":"record","name":"shop.Line","fields":[]}}"#),
     avro(r#"{"name":"line","type":{"type":"record","namespace":"shop","name":"Line","fields":[]}}"#)
 )]
-fn avro_changes(#[case] old: String, #[case] new: String) {
+fn harmless_avro_change_gets_no_advice(#[case] old: String, #[case] new: String) {
     is_silent(Case::of(SchemaType::Avro, &old, &new));
 }
 
@@ -61,7 +61,7 @@ fn protobuf(body: &str) -> String {
 #[case::a_field_into_a_oneof_of_its_own("int32 id = 1;", "oneof one { int32 id = 1; }")]
 #[case::options("int32 id = 1;", "option deprecated = true; int32 id = 1 [deprecated = true];")]
 #[case::a_full_name("Line l = 1; message Line {}", ".shop.Order.Line l = 1; message Line {}")]
-fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
+fn harmless_protobuf_change_gets_no_advice(#[case] old: &str, #[case] new: &str) {
     let case = Case::of(SchemaType::Protobuf, &protobuf(old), &protobuf(new));
     let collected = case.collected();
     assert_eq!(places(&collected), "", "{collected:#?}");
@@ -102,7 +102,7 @@ fn protobuf_changes(#[case] old: &str, #[case] new: &str) {
     r#"{"type":"object","additionalProperties":false}"#,
     r#"{"type":"object","additionalProperties":false,"patternProperties":{"^x-":{"type":"string"}}}"#
 )]
-fn json_changes(#[case] old: &str, #[case] new: &str) {
+fn harmless_json_schema_change_gets_no_advice(#[case] old: &str, #[case] new: &str) {
     let mut collected = Case::of(SchemaType::Json, old, new).collected();
     // Every change that is compatible in only one direction gets this.
     collected.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);

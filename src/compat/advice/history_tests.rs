@@ -44,14 +44,18 @@ const OTHER: &str = r#"{"type":"record","name":"S","fields":[]}"#;
 #[case::under_a_transitive_level(FullTransitive, &[A, A_TEXT], &[Code::UncheckedHistory])]
 #[case::under_none(Level::None, &[A, A_TEXT], &[Code::UncheckedHistory])]
 #[case::under_none_in_order(Level::None, &[A, A], &[])]
-fn histories(#[case] level: Level, #[case] versions: &[&str], #[case] expected: &[Code]) {
+fn warns_about_incompatible_versions_in_a_history(
+    #[case] level: Level,
+    #[case] versions: &[&str],
+    #[case] expected: &[Code],
+) {
     let past = history(SchemaType::Avro, versions);
     let collected = of_history(level, &past, &CONFLUENT_8_3, Policy::Strict);
     assert_eq!(collected.iter().map(|advice| advice.code).collect::<Vec<_>>(), expected, "{collected:#?}");
 }
 
 #[test]
-fn a_history_of_two_types_was_not_checked() {
+fn history_with_two_schema_types_is_reported_as_unchecked() {
     let mut past = history(SchemaType::Avro, &[A]);
     past.push(Past { version: Version::new(2).unwrap(), schema: Ok(read(SchemaType::Json, "{}")) });
     let collected = of_history(Backward, &past, &CONFLUENT_8_3, Policy::Strict);
@@ -88,7 +92,7 @@ const P_N: &str = "syntax = \"proto3\"; package p; message M {} message N {}";
 #[case::json_types_for_new_readers(SchemaType::Json, &[r#"{"type":"string"}"#, r#"{"type":"object"}"#], BackwardTransitive, "")]
 #[case::the_latest_can_always_come_again(SchemaType::Avro, &[A, A_TEXT], Full, "")]
 #[case::in_order(SchemaType::Avro, &[A, A], FullTransitive, "")]
-fn subjects_freeze(
+fn explains_why_no_new_version_can_satisfy_a_transitive_level(
     #[case] schema_type: SchemaType,
     #[case] versions: &[&str],
     #[case] level: Level,
@@ -100,7 +104,7 @@ fn subjects_freeze(
 }
 
 #[test]
-fn what_is_frozen_takes_none_of_its_own_versions() {
+fn subject_reported_as_frozen_rejects_even_its_existing_versions() {
     for (schema_type, texts) in [
         (SchemaType::Avro, [A, A_TEXT]),
         (SchemaType::Protobuf, [P, Q]),
@@ -130,7 +134,7 @@ fn what_is_frozen_takes_none_of_its_own_versions() {
 #[case::neither_way(A, A_TEXT, Backward, false)]
 #[case::the_level_refuses_it_anyway(A, NOTHING, Full, false)]
 #[case::nothing_is_checked(A, NOTHING, Level::None, true)]
-fn clients_of_the_latest_version_matter_where_one_side_goes_first(
+fn warns_about_use_latest_version_if_a_change_is_compatible_one_way_only(
     #[case] old: &str,
     #[case] new: &str,
     #[case] level: Level,
@@ -145,18 +149,18 @@ fn clients_of_the_latest_version_matter_where_one_side_goes_first(
 #[case("orders-value", false)]
 #[case(":.ctx:orders-key", true)]
 #[case("keys", false)]
-fn subjects_of_keys_are_known_by_their_names(#[case] subject: &str, #[case] is_key: bool) {
+fn key_subjects_are_recognised_by_name(#[case] subject: &str, #[case] is_key: bool) {
     assert_eq!(names_a_key(subject), is_key);
 }
 
 #[test]
-fn any_change_of_a_key_s_schema_makes_other_keys() {
+fn even_a_doc_change_to_a_key_schema_gets_a_warning() {
     let case = Case { is_key: true, ..Case::of(SchemaType::Avro, A, &A.replacen('{', r#"{"doc":"d","#, 1)) };
     assert_eq!(case.collected().iter().map(|advice| advice.code).collect::<Vec<_>>(), [Code::KeySchemaChanged]);
 }
 
 #[test]
-fn another_schema_type_is_nothing_to_compare() {
+fn change_of_schema_type_gets_no_advice() {
     let case = Case { new: read(SchemaType::Json, "{}"), ..Case::of(SchemaType::Avro, A, A) };
     assert_eq!(case.at(Level::None).collected(), []);
 }

@@ -57,7 +57,10 @@ mod tests {
     #[case(Level::ForwardTransitive, true)]
     #[case(Level::Full, false)]
     #[case(Level::FullTransitive, false)]
-    fn state_stores_need_readers_of_old_records(#[case] level: Level, #[case] is_unsafe: bool) {
+    fn levels_without_backward_compatibility_warn_about_kafka_streams_state(
+        #[case] level: Level,
+        #[case] is_unsafe: bool,
+    ) {
         let codes: Vec<Code> = of_level(level).iter().map(|advice| advice.code).collect();
         assert_eq!(codes.contains(&Code::StreamsState), is_unsafe);
         assert!(codes.contains(&Code::UpgradeOrder));

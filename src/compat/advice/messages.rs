@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lists_are_cut_with_a_count() {
+    fn long_lists_are_truncated_with_a_count() {
         let names = |count: usize| (1..=count).map(|at| format!("f{at}")).collect::<Vec<_>>();
         assert_eq!(listed(&names(0)), "");
         assert_eq!(listed(&names(1)), "f1");

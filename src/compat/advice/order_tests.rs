@@ -69,7 +69,7 @@ fn is_upgraded(mut case: Case, order: UpgradeOrder) {
     "N a = 1; } message N { string b = 1;",
     Coordinated
 )]
-fn protobuf_3(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
+fn proto3_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
     let text = |body: &str| format!("syntax = \"proto3\"; message M {{ {body} }}");
     is_upgraded(Case::of(SchemaType::Protobuf, &text(old), &text(new)), order);
 }
@@ -77,7 +77,7 @@ fn protobuf_3(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder)
 #[rstest]
 #[case::all("", "package shop;")]
 #[case::the_outermost_message("message M { int32 a = 1; }", "message Other { int32 a = 1; }")]
-fn nothing_but_names_changed(#[case] old: &str, #[case] new: &str) {
+fn renamed_package_or_message_allows_any_upgrade_order(#[case] old: &str, #[case] new: &str) {
     let text = |rest: &str| format!("syntax = \"proto3\"; {rest}");
     is_upgraded(Case::of(SchemaType::Protobuf, &text(old), &text(new)), AnyOrder);
 }
@@ -87,7 +87,7 @@ fn nothing_but_names_changed(#[case] old: &str, #[case] new: &str) {
 #[case::no_longer_required("required string a = 1;", "optional string a = 1;", ConsumersFirst)]
 #[case::constant_gone("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", ProducersFirst)]
 #[case::constant_new("enum E { A = 0; }", "enum E { A = 0; B = 1; }", ConsumersFirst)]
-fn protobuf_2(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
+fn proto2_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
     let text = |body: &str| format!("syntax = \"proto2\"; message M {{ {body} }}");
     is_upgraded(Case::of(SchemaType::Protobuf, &text(old), &text(new)), order);
 }
@@ -145,7 +145,7 @@ fn protobuf_2(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder)
     r#"{"name":"a","type":{"type":"long","logicalType":"timestamp-micros"}}"#,
     AnyOrder
 )]
-fn avro(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
+fn avro_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
     let text = |fields: &str| format!(r#"{{"type":"record","name":"R","fields":[{fields}]}}"#);
     is_upgraded(Case::of(SchemaType::Avro, &text(old), &text(new)), order);
 }
@@ -230,7 +230,11 @@ fn avro(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
     AnyOrder
 )]
 #[case::who_may_write_it(r#"{"type":"string"}"#, r#"{"type":"string","readOnly":true}"#, AnyOrder)]
-fn json_schema(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
+fn json_schema_change_gets_the_expected_upgrade_order(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] order: UpgradeOrder,
+) {
     is_upgraded(Case::of(SchemaType::Json, old, new), order);
 }
 
@@ -296,13 +300,17 @@ fn json_schema(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder
     AnyOrder
 )]
 #[case::a_demand_that_was_met(r#""required":["a"]"#, r#""required":["a"],"minProperties":1"#, AnyOrder)]
-fn json_schema_2020_12(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
+fn draft_2020_12_change_gets_the_expected_upgrade_order(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] order: UpgradeOrder,
+) {
     let text = |body: &str| format!(r#"{{"$schema":"https://json-schema.org/draft/2020-12/schema",{body}}}"#);
     is_upgraded(Case::of(SchemaType::Json, &text(old), &text(new)), order);
 }
 
 #[test]
-fn nobody_can_tell_where_the_registry_fails() {
+fn upgrade_order_is_unknown_if_the_registry_fails_on_the_change() {
     let of = |limit: u8| format!(r#"{{"type":"number","exclusiveMaximum":{limit}}}"#);
     let case = Case::of(SchemaType::Json, &of(10), &of(5));
     assert_eq!(of_change(&case.change()).order, None);

@@ -118,7 +118,12 @@ fn split(text: &str, at: char) -> Vec<&str> {
 #[case::below_unfilled("c:null|C{z:int=0, t:millis}=null", "", "c:C{t:micros}", "")]
 #[case::failure_below_unfilled("c:null|C{z:int}=null", "", "c:C{}", "Undecodable c.z")]
 #[case::new_break_beside_old("a:int, b:int=0", "b:int", "", "Unfilled b")]
-fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, #[case] expected: &str) {
+fn finds_the_avro_changes_that_break_a_consumer(
+    #[case] reader: &str,
+    #[case] latest: &str,
+    #[case] candidate: &str,
+    #[case] expected: &str,
+) {
     assert_eq!(broken(avro, [reader, latest, candidate]), expected);
 }
 
@@ -179,7 +184,11 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
     r#"reads field "a" as float, but this version writes long, so large integers lose precision"#,
     ["write it as float", "change the type to long"]
 )]
-fn messages(#[case] schemas: [&str; 3], #[case] description: &str, #[case] fixes: [&str; 2]) {
+fn each_avro_problem_has_a_description_and_fixes_for_both_sides(
+    #[case] schemas: [&str; 3],
+    #[case] description: &str,
+    #[case] fixes: [&str; 2],
+) {
     assert_eq!(explained(avro, schemas), [description, fixes[0], fixes[1]]);
 }
 
@@ -191,7 +200,7 @@ fn a_reader_with_an_alias_reads_both_names() {
 }
 
 #[test]
-fn a_first_version_leaves_nothing_unfilled() {
+fn field_missing_from_a_first_version_is_not_a_break_if_it_has_a_default() {
     let (reader, writer) = (avro("a:int=0, b:int, t:millis"), avro("t:micros"));
     assert_eq!(summary(&breaks(&reader, None, &writer)), "Undecodable b, Reinterpreted t");
     let all = problems(&reader, &writer);
@@ -211,13 +220,13 @@ fn the_fix_for_a_removed_field_is_not_a_default() {
 }
 
 #[test]
-fn only_new_symbols_are_named() {
+fn producer_fix_names_only_newly_added_symbols() {
     let found = breaks(&avro("e:E(A)"), Some(&avro("e:E(A C)")), &avro("e:E(A C D)"));
     assert_eq!(found[0].producer_fix(), r#"leave out "D""#);
 }
 
 #[test]
-fn another_format_is_one_problem_at_the_root() {
+fn different_schema_type_is_one_problem_at_the_root() {
     let (reader, json) = (avro("a:int"), parsed(SchemaType::Json, "{}"));
     let found = breaks(&reader, Some(&reader), &json);
     assert_eq!(summary(&found), "Undecodable");
@@ -227,7 +236,7 @@ fn another_format_is_one_problem_at_the_root() {
 }
 
 #[test]
-fn fields_are_listed_in_the_writers_names() {
+fn fields_read_are_listed_under_the_writer_names() {
     let writer = avro("id:long, home:null|A{zip:string, t:millis}, old:[A], next:null|R");
     assert_eq!(
         listing(&writer),

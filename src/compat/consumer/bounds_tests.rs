@@ -73,7 +73,11 @@ fn a_break_is_found_among_exponentially_many_paths(#[values(Avro, Protobuf, Json
 #[case::avro(Avro, 400, Effect::Unknown)]
 #[case::protobuf(Protobuf, 5_000, Effect::Unfilled)]
 #[case::json(Json, 100, Effect::Unfilled)]
-fn a_deep_break_is_found_or_unknown(#[case] format: SchemaType, #[case] types: usize, #[case] effect: Effect) {
+fn deeply_nested_break_is_found_or_reported_as_unknown(
+    #[case] format: SchemaType,
+    #[case] types: usize,
+    #[case] effect: Effect,
+) {
     let (latest, candidate) = (doubling(format, types, true), doubling(format, types, false));
     let found = breaks(&latest, Some(&latest), &candidate);
     assert_eq!(found[0].effect, effect);
@@ -92,7 +96,7 @@ fn old_problems_do_not_hide_a_new_one(#[values(Avro, Protobuf, Json)] format: Sc
 
 /// Cycles of coprime lengths pair every type of the reader with every type of the writer.
 #[test]
-fn too_many_pairs_of_types_are_unknown() {
+fn result_is_unknown_if_there_are_too_many_type_pairs() {
     let cycle = |types| schema(Protobuf, types, |at| vec![("next".to_owned(), Some((at + 1) % types))]);
     let found = breaks(&cycle(1_000), Some(&cycle(1_000)), &cycle(1_001));
     assert_eq!(Vec::from_iter(found.iter().map(|it| it.effect)), [Effect::Unknown]);
@@ -106,7 +110,7 @@ fn minimums(count: usize) -> Value {
 #[case::many_branches(json!({"oneOf": minimums(3_000)}))]
 #[case::many_types_in_each_branch(json!({"oneOf": minimums(1_000)}))]
 #[case::multiplied_branches(json!({"allOf": vec![json!({"anyOf": minimums(30)}); 8]}))]
-fn too_many_cases_are_unknown(#[case] writer: Value) {
+fn result_is_unknown_if_there_are_too_many_json_branches(#[case] writer: Value) {
     let found = problems(&parsed(Json, r#"{"maximum": 5}"#), &parsed(Json, &writer.to_string()));
     assert_eq!(Vec::from_iter(found.iter().map(|it| it.effect)), [Effect::Unknown]);
 }

@@ -99,7 +99,12 @@ const LATER: &str =
     "Unfilled c"
 )]
 #[case::already_undecodable("<'a':I>", "<'a':S>", "<>", "")]
-fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, #[case] expected: &str) {
+fn finds_the_json_schema_changes_that_break_a_consumer(
+    #[case] reader: &str,
+    #[case] latest: &str,
+    #[case] candidate: &str,
+    #[case] expected: &str,
+) {
     let latest = match latest {
         "=" => reader,
         "S" => "'type':'string'",
@@ -154,17 +159,21 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
     r#"checks "format": "email" on field "a", which cannot be verified for this version"#,
     [r#"add the constraint "format": "email""#, r#"remove the constraint "format""#]
 )]
-fn messages(#[case] schemas: [&str; 3], #[case] description: &str, #[case] fixes: [&str; 2]) {
+fn each_json_schema_problem_has_a_description_and_fixes_for_both_sides(
+    #[case] schemas: [&str; 3],
+    #[case] description: &str,
+    #[case] fixes: [&str; 2],
+) {
     assert_eq!(explained(json, schemas), [description, fixes[0], fixes[1]]);
 }
 
 #[test]
-fn a_field_that_one_branch_fills_is_not_unfilled() {
+fn field_written_by_any_branch_is_not_reported_as_missing() {
     assert_eq!(summary(&problems(&json("<'x':S,'y':S>"), &json(POORER_EVENTS))), "Unfilled y");
 }
 
 #[test]
-fn a_change_in_a_reference_counts() {
+fn change_in_a_referenced_schema_breaks_the_consumer() {
     let with = |text| {
         let root = r#"{"properties": {"total": {"$ref": "money.json"}}}"#;
         parse(SchemaType::Json, root, &[Reference { name: "money.json", text }], Reading::New).unwrap()

@@ -68,7 +68,12 @@ const HELPER_FIRST: &str = "message Z { int32 zip = 1; } message M { Z z = 1; }"
 #[case::message_removed(TWO, "=", "message B { int32 b = 1; }", "Unfilled A")]
 #[case::second_message(TWO, "=", "message A { int32 a = 1; } message B {}", "Unfilled B.b")]
 #[case::recursive("M next = 1; int32 v = 2;", "=", "M next = 1;", "Unfilled v")]
-fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, #[case] expected: &str) {
+fn finds_the_protobuf_changes_that_break_a_consumer(
+    #[case] reader: &str,
+    #[case] latest: &str,
+    #[case] candidate: &str,
+    #[case] expected: &str,
+) {
     let latest = if latest == "=" { reader } else { latest };
     assert_eq!(broken(proto, [reader, latest, candidate]), expected);
 }
@@ -129,12 +134,16 @@ fn changes(#[case] reader: &str, #[case] latest: &str, #[case] candidate: &str, 
     r#"reads field "a" with the default "5", but this version omits zero values, so they are misread"#,
     ["mark the field optional", "remove the field's default"]
 )]
-fn messages(#[case] schemas: [&str; 3], #[case] description: &str, #[case] fixes: [&str; 2]) {
+fn each_protobuf_problem_has_a_description_and_fixes_for_both_sides(
+    #[case] schemas: [&str; 3],
+    #[case] description: &str,
+    #[case] fixes: [&str; 2],
+) {
     assert_eq!(explained(proto, schemas), [description, fixes[0], fixes[1]]);
 }
 
 #[test]
-fn a_change_in_an_import_counts() {
+fn change_in_an_imported_file_breaks_the_consumer() {
     let with = |money: &str| {
         let money = format!("syntax = \"proto3\"; package shop; message Money {{ {money} }}");
         let text = "syntax = \"proto3\"; import \"money.proto\"; message M { shop.Money total = 1; }";
@@ -145,7 +154,7 @@ fn a_change_in_an_import_counts() {
 }
 
 #[test]
-fn fields_are_listed_in_the_writers_names() {
+fn fields_read_are_listed_under_the_writer_names() {
     let writer = proto(
         "oneof o { string id = 1; } map<string, Z> m = 2; repeated M more = 3; google.protobuf.Timestamp at = 4;
          message Z { int32 zip = 1; }",
@@ -159,7 +168,7 @@ fn fields_are_listed_in_the_writers_names() {
 }
 
 #[test]
-fn paths_start_with_the_message_if_there_are_several() {
+fn field_paths_start_with_the_message_name_if_a_file_has_several_messages() {
     assert_eq!(listing(&proto(TWO)), "A: message, A.a: int32, B: message, B.b: int32");
     assert_eq!(Vec::from_iter(fields_read(&proto("message B { int32 b = 1; }"), &proto(TWO))), ["B", "B.b"]);
 }

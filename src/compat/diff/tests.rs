@@ -45,7 +45,7 @@ const EVENT: &str = "syntax = \"proto3\"; package p; message Event { string id =
 #[case::protobuf_value(SchemaType::Protobuf, EVENT, &EVENT.replace("UNKNOWN = 0;", "UNKNOWN = 0; LATE = 1;"), r#"+value "LATE" of enum "Kind""#)]
 #[case::protobuf_option(SchemaType::Protobuf, EVENT, &EVENT.replace("package p;", "package p; option java_package = \"x\";"), "~the text outside messages and enums")]
 #[case::protobuf_reserved(SchemaType::Protobuf, EVENT, &EVENT.replace("string id = 1;", "string id = 1; reserved 9;"), r#"~message "Event""#)]
-fn names_changed_elements(
+fn diff_names_the_changed_elements(
     #[case] schema_type: SchemaType,
     #[case] before: &str,
     #[case] after: &str,

@@ -167,13 +167,18 @@ fn check(schema_type: SchemaType, old: &str, new: &str, direction: Direction, ru
     r#"{"type":"record","name":"R","namespace":"x","fields":[{"name":"a","type":{"type":"fixed","name":"F",«"size":8»}},{"name":"b","type":["null","x.F"]}]}"#,
     Backward, "FIXED_SIZE_MISMATCH"
 )]
-fn avro(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[case] rule: &str) {
+fn avro_finding_is_located_in_the_source_text(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] direction: Direction,
+    #[case] rule: &str,
+) {
     check(Avro, old, new, direction, rule);
 }
 
 /// Avro 1.11 restarts the path inside a writer's union, so the field is found by name.
 #[test]
-fn a_path_that_starts_within_a_union_is_not_followed_from_the_root() {
+fn avro_1_11_finding_inside_a_union_is_located_in_that_branch() {
     let union = |kind: &str| {
         format!(r#"{{"type":"record","name":"R","fields":[{{"name":"a","type":"int"}},{{"name":"u","type":{kind}}}]}}"#)
     };
@@ -204,7 +209,7 @@ fn a_path_that_starts_within_a_union_is_not_followed_from_the_root() {
     r#"{"type":"object","properties":{"a":{"$ref":"other"}},"definitions":{"a":{"properties":{"amount":{"type":"integer"}}}}}"#,
     "TYPE_CHANGED"
 )]
-fn what_stands_in_a_reference_is_in_neither_text(
+fn finding_in_a_referenced_schema_has_no_source_location(
     #[case] schema_type: SchemaType,
     #[case] old_reference: &str,
     #[case] new_reference: &str,
@@ -216,7 +221,7 @@ fn what_stands_in_a_reference_is_in_neither_text(
 }
 
 #[test]
-fn a_message_that_only_one_text_declares_is_found_there() {
+fn finding_is_located_in_the_only_file_that_declares_the_message() {
     let money = "message Money { string amount = 1; }";
     let old = "syntax = \"proto3\"; import \"other\"; message Order { Money price = 1; }";
     let new = format!("{old} message Money {{ int64 amount = 1; }}");
@@ -326,7 +331,12 @@ fn a_message_that_only_one_text_declares_is_found_there() {
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF"
 )]
-fn protobuf(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[case] rule: &str) {
+fn protobuf_finding_is_located_in_the_source_text(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] direction: Direction,
+    #[case] rule: &str,
+) {
     // No schema is blank, but a semicolon changes nothing.
     check(Protobuf, &format!("{old};"), &format!("{new};"), direction, rule);
 }
@@ -696,12 +706,12 @@ fn protobuf(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, 
     "\u{feff}{\"properties\":{\"a\":{«\"type\":\"number\"»}}}",
     "TYPE_CHANGED"
 )]
-fn json(#[case] old: &str, #[case] new: &str, #[case] rule: &str) {
+fn json_schema_finding_is_located_in_the_source_text(#[case] old: &str, #[case] new: &str, #[case] rule: &str) {
     check(Json, old, new, Backward, rule);
 }
 
 #[test]
-fn json_looks_at_the_new_text_for_old_readers_too() {
+fn forward_json_schema_finding_is_located_in_the_source_text() {
     check(Json, r#"{«"type":"number"»}"#, r#"{«"type":"string"»}"#, Forward, "TYPE_CHANGED");
     let (without, with) = (r#"{"type":"string"}"#, r#"{"type":"string",«"maxLength":3»}"#);
     check(Json, with, without, Forward, "MAX_LENGTH_ADDED");
@@ -718,7 +728,11 @@ fn json_looks_at_the_new_text_for_old_readers_too() {
 #[case("minProperties", "MIN_PROPERTIES", "object")]
 #[case("maxItems", "MAX_ITEMS", "array")]
 #[case("minItems", "MIN_ITEMS", "array")]
-fn json_bounds(#[case] keyword: &str, #[case] rule: &str, #[case] kind: &str) {
+fn changed_min_or_max_keyword_is_located_in_the_source_text(
+    #[case] keyword: &str,
+    #[case] rule: &str,
+    #[case] kind: &str,
+) {
     let with = |value: &str| format!(r#"{{"properties":{{"x":{{"type":"{kind}",«"{keyword}":{value}»}}}}}}"#);
     let without = format!(r#"{{"properties":{{"x":{{"type":"{kind}"}}}}}}"#);
     check(Json, &without, &with("1"), Backward, &format!("{rule}_ADDED"));
@@ -731,7 +745,11 @@ fn json_bounds(#[case] keyword: &str, #[case] rule: &str, #[case] kind: &str) {
 #[case("additionalProperties", "ADDITIONAL_PROPERTIES", "object")]
 #[case("unevaluatedProperties", "UNEVALUATED_PROPERTIES", "object")]
 #[case("unevaluatedItems", "UNEVALUATED_ITEMS", "array")]
-fn json_what_is_not_listed(#[case] keyword: &str, #[case] rule: &str, #[case] kind: &str) {
+fn changed_additional_or_unevaluated_keyword_is_located_in_the_source_text(
+    #[case] keyword: &str,
+    #[case] rule: &str,
+    #[case] kind: &str,
+) {
     let draft = "https://json-schema.org/draft/2020-12/schema";
     let with = |value: &str| format!(r#"{{"$schema":"{draft}","type":"{kind}",«"{keyword}":{value}»}}"#);
     let without = format!(r#"{{"$schema":"{draft}","type":"{kind}"}}"#);

@@ -170,7 +170,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","properties":{"items":{"type":"array","prefixItems":[{"type":"number","minimum":1}]}}}"#,
     r#"remove minimum from item 1 of property "items""#
 )]
-fn json_backward_hints(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
+fn json_schema_backward_violation_gets_the_expected_hint(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
     assert_eq!(hints_one_way(Json, old, new, Direction::Backward), hint);
 }
 
@@ -218,7 +218,7 @@ fn next_is(definition: &str) -> String {
     &next_is("B"),
     r#"revert anyOf of property "next" to version 1"#
 )]
-fn json_forward_hints(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
+fn json_schema_forward_violation_gets_the_expected_hint(#[case] old: &str, #[case] new: &str, #[case] hint: &str) {
     assert_eq!(hints_one_way(Json, old, new, Direction::Forward), hint);
 }
 
@@ -314,7 +314,12 @@ fn json_forward_hints(#[case] old: &str, #[case] new: &str, #[case] hint: &str) 
     r#"remove array of string from field "a""#
 )]
 #[case::the_schema_itself(r#"{"type":"record","name":"R","fields":[]}"#, r#""string""#, Direction::Backward, "-")]
-fn avro_hints(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
+fn avro_violation_gets_the_expected_hint(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] to: Direction,
+    #[case] hint: &str,
+) {
     assert_eq!(hints_one_way(Avro, old, new, to), hint);
 }
 
@@ -440,7 +445,12 @@ fn avro_hints(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[cas
     Direction::Backward,
     r#"keep type N for field "O.a", and add a new field for the new type"#
 )]
-fn protobuf_hints(#[case] old: &str, #[case] new: &str, #[case] to: Direction, #[case] hint: &str) {
+fn protobuf_violation_gets_the_expected_hint(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] to: Direction,
+    #[case] hint: &str,
+) {
     assert_eq!(hints_one_way(Protobuf, old, new, to), hint);
 }
 
@@ -478,7 +488,12 @@ fn order(fields: &str) -> String {
 #[case::each_version_lacks_another_branch(
     Level::BackwardTransitive, &[r#"{"name":"a","type":["int","string"]}"#, r#"{"name":"a","type":["int","boolean"]}"#], r#"{"name":"a","type":["int"]}"#,
     r#"keep boolean in field "a"; keep string in field "a""#)]
-fn hint_satisfies_the_level(#[case] level: Level, #[case] versions: &[&str], #[case] new: &str, #[case] hints: &str) {
+fn hint_satisfies_every_version_and_direction_of_the_level(
+    #[case] level: Level,
+    #[case] versions: &[&str],
+    #[case] new: &str,
+    #[case] hints: &str,
+) {
     let versions: Vec<String> = versions.iter().map(|fields| order(fields)).collect();
     let versions: Vec<&str> = versions.iter().map(String::as_str).collect();
     assert_eq!(hints_at(Avro, level, &versions, &order(new)), hints);
@@ -491,7 +506,7 @@ fn hint_satisfies_the_level(#[case] level: Level, #[case] versions: &[&str], #[c
     Level::Full,
     r#"keep the name "Order", unless it is a different record; keep the name "Order", unless it is a different record"#
 )]
-fn a_record_under_another_name(#[case] level: Level, #[case] hints: &str) {
+fn renamed_record_gets_an_alias_or_its_old_name_depending_on_the_level(#[case] level: Level, #[case] hints: &str) {
     let old = order("");
     assert_eq!(hints_at(Avro, level, &[&old], &old.replace("Order", "Purchase")), hints);
 }
@@ -503,7 +518,7 @@ fn a_record_under_another_name(#[case] level: Level, #[case] hints: &str) {
 #[case::by_its_full_name(
     r#",{"name":"y","type":["null","shop.Line"]},{"name":"z","type":{"type":"array","items":"Line"}}"#
 )]
-fn a_record_under_another_name_in_several_places(#[case] uses: &str) {
+fn restoring_a_record_name_also_updates_its_uses(#[case] uses: &str) {
     let line = r#"{"name":"x","type":{"type":"record","name":"Line","fields":[]}}"#;
     let old = format!(r#"{{"type":"record","name":"shop.Order","fields":[{line}{uses}]}}"#);
     let hints = hints_at(Avro, Level::Full, &[&old], &old.replace("Line", "Item"));
@@ -515,7 +530,7 @@ fn a_record_under_another_name_in_several_places(#[case] uses: &str) {
 
 /// Unrelated records get a revert rather than an alias.
 #[test]
-fn a_record_in_the_place_of_another() {
+fn unrelated_replacement_record_gets_a_revert_instead_of_an_alias() {
     let place =
         |name: &str, fields: &str| order(&format!(r#"{{"name":"e","type":{}}}"#, order(fields).replace("Order", name)));
     let old = place("Address", r#"{"name":"street","type":"string"}"#);
@@ -531,7 +546,7 @@ fn a_record_in_the_place_of_another() {
     "Payment",
     r#"add alias "Card" to record "Payment", unless it is a different record; add alias "Cash" to record "Payment", unless it is a different record; add alias "Cheque" to record "Payment", unless it is a different record"#
 )]
-fn a_union_of_which_one_branch_is_left(#[case] left: &str, #[case] hints: &str) {
+fn each_removed_union_branch_gets_its_own_hint(#[case] left: &str, #[case] hints: &str) {
     let named = |name: &str| order("").replace("Order", name);
     let old = format!("[{}]", ["Card", "Cash", "Cheque"].map(named).join(","));
     assert_eq!(hints_at(Avro, Level::Backward, &[&old], &named(left)), hints);
@@ -539,7 +554,7 @@ fn a_union_of_which_one_branch_is_left(#[case] left: &str, #[case] hints: &str) 
 
 /// Field findings include the record name, which the fix changes.
 #[test]
-fn a_record_under_another_name_whose_field_changed() {
+fn renamed_record_with_a_changed_field_gets_a_hint_for_each_change() {
     let (old, new) = (order(r#"{"name":"a","type":"int"}"#), order(r#"{"name":"a","type":"string"}"#));
     let outer = |inner: &str| format!(r#"{{"type":"record","name":"R","fields":[{{"name":"r","type":{inner}}}]}}"#);
     let hints = hints_at(Avro, Level::Full, &[&outer(&old)], &outer(&new.replace("Order", "Purchase")));

@@ -129,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_named_as_a_person_would() {
+    fn schema_path_is_rendered_as_a_readable_name() {
         for (path, expected) in [
             ("", ""),
             ("properties/a", r#"property "a""#),
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_read_as_it_was_written() {
+    fn path_segment_escaping_round_trips() {
         for text in ["", "a", "a/b", "~", "~1", "/~0/", "ä/ö~"] {
             let segment = as_segment(text);
             assert!(!segment.contains('/') && name(&segment) == text, "{segment}");

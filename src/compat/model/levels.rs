@@ -131,7 +131,7 @@ mod tests {
         Level::Full, &[(Backward, 3), (Forward, 3)], &[(Forward, 3), (Backward, 3)]
     )]
     #[case::full_transitive(Level::FullTransitive, &[(Backward, 1)], &[(Backward, 1)])]
-    fn a_level_names_versions_and_directions(
+    fn level_selects_the_versions_and_directions_to_compare(
         #[case] level: Level,
         #[case] broken: &[(Direction, i64)],
         #[case] reported: &[(Direction, i64)],
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_subject_without_live_versions_takes_anything() {
+    fn subject_without_live_versions_accepts_any_schema() {
         assert_eq!(
             evaluate::<&[Finding]>(Level::FullTransitive, &[], |_, _| panic!("nothing to compare with")),
             Verdict::Compatible
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_fails_on_an_older_version_never_came_there_if_a_newer_one_breaks() {
+    fn break_in_a_newer_version_outranks_a_registry_error_in_an_older_one() {
         let found = breaks();
         let with = |failing: i64| {
             evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_registry_that_fails_one_way_fails_under_full_though_the_other_way_breaks() {
+    fn registry_error_in_one_direction_outranks_a_break_in_the_other() {
         let found = breaks();
         let failing = |which: Direction| {
             evaluate::<&[Finding]>(Level::Full, &[v(1)], |direction, _| {
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_can_tell_whether_a_registry_comes_to_fail_behind_a_version_that_may_break() {
+    fn unsupported_newer_version_outranks_a_registry_error_in_an_older_one() {
         let verdict =
             evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| match version.number() {
                 2 => Err(Failure::Unsupported("editions".into())),
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_reported_of_one_version_is_certain_if_another_breaks() {
+    fn break_in_one_version_outranks_an_unsupported_version() {
         let found = breaks();
         let unsupported = || Failure::Unsupported("editions".into());
         let one_breaks = evaluate::<&[Finding]>(Level::BackwardTransitive, &[v(1), v(2)], |_, version| {
@@ -201,7 +201,11 @@ mod tests {
     #[case(true, false, UpgradeOrder::ConsumersFirst)]
     #[case(false, true, UpgradeOrder::ProducersFirst)]
     #[case(false, false, UpgradeOrder::Coordinated)]
-    fn who_goes_first(#[case] backward: bool, #[case] forward: bool, #[case] order: UpgradeOrder) {
+    fn upgrade_order_follows_from_the_compatible_directions(
+        #[case] backward: bool,
+        #[case] forward: bool,
+        #[case] order: UpgradeOrder,
+    ) {
         assert_eq!(upgrade_order(backward, forward), order);
     }
 }

@@ -147,7 +147,7 @@ mod tests {
     use crate::schema::Reading;
 
     #[test]
-    fn recorded_findings_survive_the_round_trip() {
+    fn findings_round_trip_through_the_released_difference_type() {
         let mut count = 0;
         for line in include_str!("../../../tests/conformance/slice/confluent-verdicts.jsonl").lines() {
             let case: serde_json::Value = serde_json::from_str(line).unwrap();

@@ -231,7 +231,7 @@ mod tests {
     #[case("0x1", false)]
     #[case("nan", false)]
     #[case("1_0", false)]
-    fn texts_that_java_reads_as_numbers(#[case] text: &str, #[case] reads: bool) {
+    fn recognises_the_strings_that_java_parses_as_doubles(#[case] text: &str, #[case] reads: bool) {
         assert_eq!(is_java_double(text), reads);
     }
 }

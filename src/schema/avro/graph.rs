@@ -373,7 +373,7 @@ mod tests {
     #[rstest]
     #[case::small(5)]
     #[case::indexed(50)]
-    fn names_are_found_where_they_stand(#[case] length: usize) {
+    fn index_finds_the_position_of_each_name(#[case] length: usize) {
         let names: Vec<String> = (0..length).map(|at| format!("n{}", (at * 7) % length)).collect();
         let index = Index::of(|at| &names[at], length).unwrap();
         for at in 0..length {
@@ -385,7 +385,7 @@ mod tests {
     #[rstest]
     #[case::small(5)]
     #[case::indexed(50)]
-    fn a_repeated_name_is_reported_by_its_second_place(#[case] length: usize) {
+    fn duplicate_name_is_reported_at_its_second_position(#[case] length: usize) {
         let mut names: Vec<String> = (0..length).map(|at| format!("n{at}")).collect();
         names[length - 1] = "n1".to_owned();
         names[3] = "n1".to_owned();

@@ -90,7 +90,12 @@ mod tests {
     #[case::enclosed("A", "x.y", "x.y.A", "x.y")]
     #[case::dotted("z.A", "x.y", "z.A", "z")]
     #[case::no_namespace_at_all(".A", "x.y", "A", "")]
-    fn names_are_qualified(#[case] written: &str, #[case] enclosing: &str, #[case] full: &str, #[case] space: &str) {
+    fn names_resolve_against_the_enclosing_namespace(
+        #[case] written: &str,
+        #[case] enclosing: &str,
+        #[case] full: &str,
+        #[case] space: &str,
+    ) {
         let name = Name::resolve(written, enclosing);
         assert_eq!((name.full(), name.short(), name.namespace()), (full, "A", space));
     }
@@ -110,7 +115,11 @@ mod tests {
     #[case("", false, false)]
     #[case("😀", false, false)]
     #[case("𝒜", false, false)]
-    fn letters_make_names(#[case] name: &str, #[case] ascii: bool, #[case] any: bool) {
+    fn names_are_validated_against_ascii_or_unicode_letters(
+        #[case] name: &str,
+        #[case] ascii: bool,
+        #[case] any: bool,
+    ) {
         assert_eq!((Letters::Ascii.make(name), Letters::Any.make(name)), (ascii, any));
     }
 }

@@ -89,7 +89,7 @@ fn field(written: &str) -> String {
     r#"[{"type":"fixed","name":"F","size":1},{"type":"array","items":{"type":"fixed","name":"F","size":2}}]"#
 )]
 #[case::text_after_it("\"int\" // comment")]
-fn never_taken(#[case] text: &str) {
+fn invalid_schema_is_rejected_by_every_avro_release(#[case] text: &str) {
     for rules in [new_rules(), old_rules()] {
         assert!(refused(text, Reading::New, rules) && refused(text, Reading::Stored, rules), "{text}");
     }
@@ -110,7 +110,7 @@ fn never_taken(#[case] text: &str) {
 #[case::huge_number_of_a_primitive(r#"{"type":"int","p":99999999999999999999}"#)]
 #[case::key_twice(r#"{"type":"nonsense","type":"int"}"#)]
 #[case::not_a_number(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"float","default":"NaN"}]}"#)]
-fn always_taken(#[case] text: &str) {
+fn unusual_valid_schema_is_accepted_by_every_avro_release(#[case] text: &str) {
     for rules in [new_rules(), old_rules()] {
         for reading in [Reading::New, Reading::Stored] {
             read(text, reading, rules).unwrap();
@@ -139,7 +139,7 @@ fn always_taken(#[case] text: &str) {
 #[case::no_branch(&field(r#""type":["null","int"],"default":"x""#))]
 #[case::text_number_in_a_union(&field(r#""type":["null","float"],"default":"NaN""#))]
 #[case::itself(&field(r#""type":"Quay","default":{}"#))]
-fn refused_only_when_new(#[case] text: &str) {
+fn avro_1_12_validates_names_and_defaults_only_in_new_schemas(#[case] text: &str) {
     assert!(refused(text, Reading::New, new_rules()), "{text}");
     read(text, Reading::Stored, new_rules()).unwrap();
     // 7.9 checks neither names beyond their letters, nor defaults.
@@ -150,7 +150,7 @@ fn refused_only_when_new(#[case] text: &str) {
 #[case::record(r#"{"type":"record","name":"A","fields":[],"p":9223372036854775808}"#)]
 #[case::array(r#"{"type":"array","items":"int","p":[{"q":-99999999999999999999}]}"#)]
 #[case::map(r#"{"type":"map","values":"int","p":99999999999999999999}"#)]
-fn with_1_12_an_attribute_of_what_is_copied_has_no_huge_number(#[case] text: &str) {
+fn avro_1_12_rejects_custom_attributes_with_integers_beyond_64_bits(#[case] text: &str) {
     for reading in [Reading::New, Reading::Stored] {
         assert!(refused(text, reading, new_rules()));
         read(text, reading, old_rules()).unwrap();
@@ -175,12 +175,12 @@ fn with_1_12_an_attribute_of_what_is_copied_has_no_huge_number(#[case] text: &st
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"In","default":{"n":null}},
         {"name":"b","type":{"type":"record","name":"In","fields":[{"name":"n","type":["null","R"]}]}}]}"#
 )]
-fn good_defaults(#[case] text: &str) {
+fn valid_defaults_are_accepted(#[case] text: &str) {
     read(text, Reading::New, new_rules()).unwrap();
 }
 
 #[test]
-fn a_default_that_holds_a_record_around_it_is_rejected_once_another_type_is_defined() {
+fn default_containing_its_enclosing_record_is_rejected_once_another_type_is_defined() {
     let around = r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"In","fields":[
         {"name":"n","type":["null","R"]}]},"default":{"n":null}}]}"#;
     let references = [Reference { name: "R", text: around }];
@@ -193,14 +193,14 @@ fn a_default_that_holds_a_record_around_it_is_rejected_once_another_type_is_defi
 }
 
 #[test]
-fn an_odd_alias_is_read_only_in_what_1_12_stored() {
+fn invalid_alias_is_accepted_only_in_stored_schemas_under_avro_1_12() {
     let text = r#"{"type":"record","name":"A","aliases":["old-name"],"fields":[]}"#;
     read(text, Reading::Stored, new_rules()).unwrap();
     assert!(refused(text, Reading::New, new_rules()) && refused(text, Reading::Stored, old_rules()));
 }
 
 #[test]
-fn with_1_11_a_default_fits_the_first_branch() {
+fn avro_1_11_requires_a_union_default_to_match_the_first_branch() {
     let rules = ParsingRules { new: Checks { defaults: true, ..Checks::FEWEST }, ..old_rules() };
     let second = field(r#""type":["int","null"],"default":null"#);
     assert!(refused(&second, Reading::New, rules));
@@ -221,7 +221,7 @@ fn with_1_11_a_default_fits_the_first_branch() {
     r#"[{"type":"array","items":{"type":"record","name":"In","fields":[{"name":"x","type":"float","default":"1"}]}},
         {"type":"map","values":{"type":"record","name":"In","fields":[{"name":"x","type":"float","default":1.0}]}}]"#
 )]
-fn with_1_12_definitions_may_come_later_and_again(#[case] text: &str) {
+fn avro_1_12_accepts_forward_references_and_identical_redefinitions(#[case] text: &str) {
     read(text, Reading::New, new_rules()).unwrap();
     assert!(refused(text, Reading::New, old_rules()));
 }
@@ -240,13 +240,13 @@ fn with_1_12_definitions_may_come_later_and_again(#[case] text: &str) {
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#,
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#
 )]
-fn another_definition_of_a_name_is_rejected(#[case] one: &str, #[case] other: &str) {
+fn conflicting_redefinition_of_a_name_is_rejected(#[case] one: &str, #[case] other: &str) {
     let text = format!(r#"[{{"type":"array","items":{one}}},{{"type":"map","values":{other}}}]"#);
     assert!(matches!(read(&text, Reading::Stored, new_rules()), Err(ParseError::Redefined { .. })));
 }
 
 #[test]
-fn a_name_without_namespace_is_looked_for_last() {
+fn name_lookup_falls_back_to_the_null_namespace() {
     let text = r#"{"type":"record","name":"n.R","fields":[
         {"name":"a","type":{"type":"fixed","name":"F","namespace":"","size":1}},
         {"name":"b","type":"F"},
@@ -262,7 +262,7 @@ fn a_name_without_namespace_is_looked_for_last() {
 }
 
 #[test]
-fn references_are_read_first_by_the_same_parser() {
+fn references_are_validated_by_the_same_rules_as_the_schema() {
     let inner = r#"{"type":"record","name":"k.In","fields":[{"name":"x","type":"int","default":"oops"}]}"#;
     let outer = r#"{"type":"record","name":"k.Out","fields":[{"name":"i","type":"In"}]}"#;
     let references = [Reference { name: "k.In", text: inner }];
@@ -277,7 +277,7 @@ fn references_are_read_first_by_the_same_parser() {
 }
 
 #[test]
-fn a_reference_may_be_written_out_again() {
+fn only_avro_1_12_accepts_an_inline_copy_of_a_referenced_type() {
     let inner = r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#;
     let outer = format!(r#"{{"type":"record","name":"Out","fields":[{{"name":"i","type":{inner}}}]}}"#);
     let references = [Reference { name: "In", text: inner }];
@@ -290,7 +290,7 @@ fn nested(levels: usize) -> String {
 }
 
 #[test]
-fn nesting_is_bounded_and_what_is_deeper_is_not_called_invalid() {
+fn excessive_nesting_is_unsupported_rather_than_invalid() {
     // The stack size of an operator thread.
     let thread = std::thread::Builder::new().stack_size(2 << 20);
     let parse_all = || {
@@ -303,7 +303,7 @@ fn nesting_is_bounded_and_what_is_deeper_is_not_called_invalid() {
 }
 
 #[test]
-fn a_default_that_fits_in_too_many_ways_is_left_to_the_registry() {
+fn default_that_is_too_costly_to_validate_is_unsupported() {
     let default = (0..200).fold(r#"{"x":5}"#.to_owned(), |inner, _| format!(r#"{{"x":{inner}}}"#));
     let record =
         |name: &str| format!(r#"{{"type":"record","name":"{name}","fields":[{{"name":"x","type":["A","B"]}}]}}"#);
@@ -318,7 +318,7 @@ fn a_default_that_fits_in_too_many_ways_is_left_to_the_registry() {
 }
 
 #[test]
-fn a_mistake_is_reported_with_its_place() {
+fn syntax_error_gives_the_line_and_column() {
     let error = read("{\"type\": \"record\",\n \"name\": Order}", Reading::New, new_rules()).unwrap_err();
     assert_eq!(error.to_string(), "the schema is not JSON: expected a value at line 2, column 10");
 }
@@ -368,12 +368,12 @@ fn a_mistake_is_reported_with_its_place() {
     r#""type":["null","int"],"default":"x""#,
     r#"the default "x" of field "a" is not a valid value of its union"#
 )]
-fn a_mistake_in_a_field_is_reported_with_what_to_write(#[case] written: &str, #[case] said: &str) {
+fn field_error_suggests_a_correction(#[case] written: &str, #[case] said: &str) {
     assert_eq!(read(&field(written), Reading::New, new_rules()).unwrap_err().to_string(), said);
 }
 
 #[test]
-fn each_release_says_what_was_meant() {
+fn avro_1_11_and_1_12_suggest_the_same_correction() {
     let text = field(r#""type":"date""#);
     let said = |rules| read(&text, Reading::New, rules).unwrap_err().to_string();
     assert_eq!(said(old_rules()), said(new_rules()));
@@ -399,19 +399,19 @@ fn in_namespace(bytes: usize, fields: usize, kind: impl Fn(usize) -> String) -> 
     0 => r#"{"type":"fixed","name":"F","size":1}"#.to_owned(),
     _ => "\"F\"".to_owned(),
 }))]
-fn a_long_namespace_of_many_names_is_left_to_the_registry(#[case] text: String) {
+fn many_names_in_a_huge_namespace_are_unsupported(#[case] text: String) {
     let error = read(&text, Reading::New, new_rules()).unwrap_err();
     assert_eq!((error.is_refusal(), error), (false, ParseError::NamesTooLong));
 }
 
 #[test]
-fn ten_thousand_types_of_a_namespace_are_no_matter() {
+fn ten_thousand_types_in_one_namespace_are_accepted() {
     let fixed = |at| format!(r#"{{"type":"fixed","name":"Fingerprint{at}","size":1}}"#);
     read(&in_namespace(100, 10_000, fixed), Reading::New, new_rules()).unwrap();
 }
 
 #[test]
-fn a_large_type_that_is_copied_for_each_of_many_names_is_left_to_the_registry() {
+fn large_type_copied_for_many_forward_references_is_too_costly() {
     let integers: String = (0..2_000).map(|at| format!(r#",{{"name":"n{at}","type":"int"}}"#)).collect();
     let default = r#"{"name":"d","type":{"type":"record","name":"D","fields":[]},"default":{}}"#;
     let fields = |at| match at {

@@ -38,7 +38,7 @@ fn fields(written: &[&str]) -> String {
 #[case::enum_default_null(r#"{"type":"enum","name":"E","symbols":["A"],"default":null}"#)]
 #[case::symbol_with_a_hyphen(r#"{"type":"enum","name":"E","symbols":["a-b"]}"#)]
 #[case::branch_twice(r#"["int","int"]"#)]
-fn refused(#[case] text: &str) {
+fn python_parser_rejects_invalid_schemas(#[case] text: &str) {
     let error = read(text, &[]).unwrap_err();
     assert!(error.is_refusal(), "{error}");
 }
@@ -52,7 +52,7 @@ fn refused(#[case] text: &str) {
 #[case::aliases_that_are_none(&fields(&[r#""type":"int","aliases":5"#]))]
 #[case::record_twice_in_a_union(&fields(&[r#""type":["n.R","n.R"]"#]))]
 #[case::dotted_symbol(r#"{"type":"enum","name":"E","symbols":["a-b.C"]}"#)]
-fn taken(#[case] text: &str) {
+fn python_parser_accepts_schemas_that_it_does_not_validate(#[case] text: &str) {
     read(text, &[]).unwrap();
 }
 
@@ -65,7 +65,7 @@ fn taken(#[case] text: &str) {
 #[case::size_beyond_32_bits(r#"{"type":"fixed","name":"F","size":2147483648}"#)]
 #[case::union_of_errors(r#"{"type":"error_union","declared_errors":[]}"#)]
 #[case::deep(&format!("{}\"int\"{}", r#"{"type":"array","items":"#.repeat(MAX_LEVELS + 1), "}".repeat(MAX_LEVELS + 1)))]
-fn left_to_the_registry(#[case] text: &str) {
+fn python_quirks_that_are_not_emulated_are_unsupported(#[case] text: &str) {
     let error = read(text, &[]).unwrap_err();
     assert!(!error.is_refusal(), "{error}");
 }
@@ -79,7 +79,7 @@ fn full_names(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn an_empty_namespace_is_ignored_for_the_name_but_not_for_what_is_within() {
+fn empty_namespace_applies_to_nested_types_but_not_to_the_type_itself() {
     let inner = r#"{"type":"record","name":"T","namespace":"","fields":[{"name":"x","type":"n.R"}]}"#;
     assert_eq!(full_names(&fields(&[&format!(r#""type":{inner}"#), r#""type":"T""#])), ["n.T", "n.T"]);
     // Within it, R is not n.R.
@@ -88,7 +88,7 @@ fn an_empty_namespace_is_ignored_for_the_name_but_not_for_what_is_within() {
 }
 
 #[test]
-fn a_name_is_looked_for_in_its_namespace_alone() {
+fn name_lookup_does_not_fall_back_to_the_null_namespace() {
     let outer = |name: &str| {
         format!(
             r#"{{"type":"record","name":"F","fields":[{{"name":"a","type":{{"type":"record","name":"n.R","fields":[
@@ -100,7 +100,7 @@ fn a_name_is_looked_for_in_its_namespace_alone() {
 }
 
 #[test]
-fn the_fields_of_an_error_are_outside_its_namespace() {
+fn fields_of_an_error_type_do_not_inherit_its_namespace() {
     let error =
         |name: &str| format!(r#"{{"type":"error","name":"n.E","fields":[{{"name":"e","type":["null","{name}"]}}]}}"#);
     read(&error("n.E"), &[]).unwrap();
@@ -108,7 +108,7 @@ fn the_fields_of_an_error_are_outside_its_namespace() {
 }
 
 #[test]
-fn within_a_namespace_a_type_may_be_named_as_a_primitive() {
+fn namespaced_type_may_shadow_a_primitive() {
     let text = fields(&[r#""type":{"type":"fixed","name":"int","size":4}"#, r#""type":"int""#]);
     assert_eq!(full_names(&text), ["n.int", "n.int"]);
 }
@@ -121,7 +121,7 @@ fn aliases_are_kept_as_written() {
 }
 
 #[test]
-fn references_are_read_first() {
+fn types_from_references_are_resolved() {
     let inner = r#"{"type":"record","name":"k.In","fields":[{"name":"x","type":"int","default":"oops"}]}"#;
     let outer = r#"{"type":"record","name":"k.Out","fields":[{"name":"i","type":"In"}]}"#;
     read(outer, &[Reference { name: "k.In", text: inner }]).unwrap();

@@ -51,7 +51,7 @@ mod tests {
     }
 
     #[test]
-    fn the_place_of_a_mistake_is_named_once() {
+    fn syntax_error_gives_its_position_once() {
         let error = parse_json("{\n \"type\": record}").unwrap_err();
         assert_eq!(error.to_string(), "the schema is not JSON: expected a value at line 2, column 10");
         let error = parse_json("{\n").unwrap_err();
@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn text_after_the_schema_is_a_mistake() {
+    fn text_after_the_schema_is_an_error() {
         assert!(matches!(parse_json("\"string\" \"int\""), Err(TextError::NotJson { line: 1, .. })));
     }
 
@@ -72,14 +72,14 @@ mod tests {
     }
 
     #[test]
-    fn comments_are_blanks_and_strings_are_left_alone() {
+    fn comments_are_ignored_except_inside_strings() {
         let text = "{ // one\n \"url\": \"http://x/*\\\"*/\", /* two\n lines */ \"a\": 1 }";
         let bare = "{       \n \"url\": \"http://x/*\\\"*/\",       \n          \"a\": 1 }";
         assert_eq!(parse_json(text).unwrap(), crate::schema::canonical::json::parse_json(bare, false).unwrap());
     }
 
     #[test]
-    fn brackets_in_strings_do_not_nest() {
+    fn brackets_in_strings_do_not_count_towards_the_nesting_limit() {
         assert!(parse_json(&format!("\"{}\\\"{}\"", "[".repeat(600), "[".repeat(600))).is_ok());
     }
 }

@@ -277,7 +277,7 @@ mod tests {
         r#"{"type":"record","name":"x.A","fields":[{"name":"e","type":{"type":"enum","name":"E","symbols":["S"]}}]}"#
     )]
     #[case::one_number_spelled_twice(r#"{"type":"int","x":1.0}"#, r#"{"type":"int","x":1e0}"#)]
-    fn the_same_avro_schema(#[case] one: &str, #[case] other: &str) {
+    fn equivalent_avro_schemas_have_the_same_canonical_form(#[case] one: &str, #[case] other: &str) {
         assert_eq!(form(SchemaType::Avro, one), form(SchemaType::Avro, other));
     }
 
@@ -304,19 +304,19 @@ mod tests {
         r#"{"type":"int","x":0.1234567890123456781}"#,
         r#"{"type":"int","x":0.1234567890123456782}"#
     )]
-    fn another_avro_schema(#[case] one: &str, #[case] other: &str) {
+    fn different_avro_schemas_have_different_canonical_forms(#[case] one: &str, #[case] other: &str) {
         assert_ne!(form(SchemaType::Avro, one), form(SchemaType::Avro, other));
     }
 
     #[test]
-    fn json_schema_keeps_all_but_layout_and_key_order() {
+    fn json_schema_canonical_form_ignores_only_whitespace_and_key_order() {
         let one = form(SchemaType::Json, r#"{"type": "object", "title": "t"}"#);
         assert_eq!(one, form(SchemaType::Json, r#"{"title":"t","type":"object"}"#));
         assert_ne!(one, form(SchemaType::Json, r#"{"title":"u","type":"object"}"#));
     }
 
     #[test]
-    fn json_schema_has_no_comments() {
+    fn comment_in_a_json_schema_is_an_error() {
         assert!(matches!(CanonicalForm::read(SchemaType::Json, "{} // no"), Err(TextError::NotJson { .. })));
     }
 
@@ -329,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn a_protobuf_string_may_look_like_a_comment() {
+    fn comment_marker_in_a_protobuf_string_is_preserved() {
         let text = "option x = \"// no comment\";";
         assert_eq!(form(SchemaType::Protobuf, text).text, "option x = \"// no comment\" ;");
     }
@@ -338,7 +338,11 @@ mod tests {
     #[case::blank(SchemaType::Protobuf, " \n", TextError::Blank)]
     #[case::open_comment(SchemaType::Protobuf, "a\n/* b", TextError::NotClosed { what: "comment", line: 2 })]
     #[case::open_string(SchemaType::Protobuf, "a = \"b", TextError::NotClosed { what: "string", line: 1 })]
-    fn unreadable_text_is_named(#[case] schema_type: SchemaType, #[case] text: &str, #[case] error: TextError) {
+    fn blank_or_unterminated_text_gets_a_specific_error(
+        #[case] schema_type: SchemaType,
+        #[case] text: &str,
+        #[case] error: TextError,
+    ) {
         assert_eq!(CanonicalForm::read(schema_type, text), Err(error));
     }
 
@@ -351,12 +355,12 @@ mod tests {
     }
 
     #[test]
-    fn the_type_is_part_of_the_schema() {
+    fn fingerprint_depends_on_the_schema_type() {
         assert_ne!(form(SchemaType::Avro, "\"int\"").fingerprint(), form(SchemaType::Json, "\"int\"").fingerprint());
     }
 
     #[test]
-    fn a_fingerprint_of_another_algorithm_is_known_as_such() {
+    fn fingerprint_from_another_algorithm_is_recognised() {
         let fingerprint = form(SchemaType::Avro, "\"int\"").fingerprint();
         assert!(Fingerprint::from_status(fingerprint.as_str()).is_of_present_algorithm());
         assert!(!Fingerprint::from_status("0:sha256:00").is_of_present_algorithm());

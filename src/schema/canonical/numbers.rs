@@ -86,7 +86,7 @@ mod tests {
     #[case::fraction("0.12345678901234567890", Some("\0number 1234567890123456789e-19"))]
     #[case::out_of_range("1e400", Some("\0number 1e400"))]
     #[case::other_spelling("10.0E+399", Some("\0number 1e400"))]
-    fn only_numbers_that_do_not_fit_become_strings(#[case] text: &str, #[case] expected: Option<&str>) {
+    fn only_numbers_that_would_lose_precision_become_strings(#[case] text: &str, #[case] expected: Option<&str>) {
         assert_eq!(as_string(text).as_deref(), expected);
     }
 }

@@ -41,7 +41,7 @@ fn cases() -> Vec<Case> {
 }
 
 #[test]
-fn a_text_equals_whatever_a_registry_stores_for_it() {
+fn source_matches_the_text_that_each_registry_stored() {
     let mut wrong = Vec::new();
     for case in cases() {
         let source = case.linked(&case.source);
@@ -53,7 +53,7 @@ fn a_text_equals_whatever_a_registry_stores_for_it() {
 }
 
 #[test]
-fn an_edit_equals_no_stored_text_and_has_another_fingerprint() {
+fn edited_schema_matches_no_stored_text_and_changes_the_fingerprint() {
     let cases = cases();
     let edits: Vec<_> = cases.iter().filter_map(|case| Some((case, case.edited.as_ref()?))).collect();
     assert!(edits.len() >= 150, "only {} edits", edits.len());

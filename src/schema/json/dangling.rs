@@ -148,7 +148,7 @@ mod tests {
     #[case::beside_a_url(r##"{"$id":"https://a.org/o.json","$ref":"money.json"}"##, "money.json (URL)")]
     #[case::data(r##"{"const":{"$ref":"#/x"},"examples":[{"$ref":"y"}]}"##, "")]
     #[case::second(r##"{"items":[{"$ref":"#"},{"$ref":"#/no"}]}"##, "#/no")]
-    fn what_leads_to_nothing(#[case] text: &str, #[case] expected: &str) {
+    fn finds_refs_that_do_not_resolve(#[case] text: &str, #[case] expected: &str) {
         let found = dangling(text);
         let words = found.iter().map(|one| format!("{}{}", one.reference, if one.is_url { " (URL)" } else { "" }));
         assert_eq!(words.collect::<Vec<_>>().join(", "), expected);

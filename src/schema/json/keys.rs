@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_values_have_one_key() {
+    fn equal_json_values_have_the_same_comparison_key() {
         let key = |text: &str| key(&Value::parse(text).unwrap(), Number::jackson);
         assert_eq!(key(r#"{"a": [1, null], "b": "x"}"#), key(r#"{"b": "\u0078", "a": [1,null]}"#));
         assert_ne!(key("1"), key("1.0"));
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_shown_as_its_value() {
+    fn comparison_key_is_displayed_as_the_original_value() {
         let shown = |text| shown(&key(&Value::parse(text).unwrap(), Number::jackson));
         for text in
             ["null", "true", "-12", "1.5", "[]", r#"[[1, "a"], {}, 2.5]"#, r#"{"a,b": "\"é]", "b": {"c": null}}"#]

@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn classes_are_those_of_the_parsers() {
+    fn numbers_get_the_java_class_that_each_parser_assigns() {
         let class = |text| Number::jackson(text).class;
         assert_eq!(class("2147483647"), Class::Integer);
         assert_eq!(class("2147483648"), Class::Long);
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn equality_is_that_of_java() {
+    fn number_equality_matches_java() {
         let equal = |a, b| Number::jackson(a).java_equals(&Number::jackson(b));
         assert!(equal("1", "1") && equal("-0", "0") && equal("1.5", "15e-1") && equal("-0.0", "0.0"));
         assert!(!equal("1", "1.0") && !equal("1.5", "1.50") && !equal("1", "2"));
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_decimal_is_written_as_in_java() {
+    fn decimals_are_formatted_like_java_big_decimal() {
         for (text, expected) in [
             ("1.50", "1.50"),
             ("-0.05", "-0.05"),
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_is_one_however_it_is_written() {
+    fn equal_numbers_have_the_same_key_in_any_notation() {
         for (a, b) in [("1", "1.0"), ("100", "1e2"), ("0.0", "-0"), ("-1.50", "-15e-1")] {
             assert_eq!(Number::plain(a).key(), Number::plain(b).key(), "{a} {b}");
         }
@@ -253,14 +253,14 @@ mod tests {
     }
 
     #[test]
-    fn a_whole_part_is_cut_as_in_java() {
+    fn conversion_to_int_truncates_as_in_java() {
         let int = |text| Number::jackson(text).int();
         assert_eq!([int("0.5"), int("-1.9"), int("1e1"), int("12.5e1"), int("4294967297")], [0, -1, 10, 125, 1]);
         assert_eq!(Number::skema("1e300").int(), i32::MAX);
     }
 
     #[test]
-    fn multiples_are_reported_exactly() {
+    fn multiple_of_uses_exact_decimal_arithmetic() {
         let multiple = |a: &str, b: &str| Number::jackson(a).is_multiple_of(&Number::jackson(b));
         assert_eq!(multiple("1", "0.5"), Some(true));
         assert_eq!(multiple("0.3", "0.1"), Some(true));

@@ -21,7 +21,7 @@ fn property_a(schema: &Schema) -> &Kind {
 }
 
 #[test]
-fn a_reference_leads_to_what_it_names() {
+fn local_refs_resolve_by_pointer_and_anchor() {
     let rows = [
         r##"{"properties":{"a":{"$ref":"#/definitions/A"}},"definitions":{"A":{"type":"string"}}}"##,
         r##"{"properties":{"a":{"$ref":"#/definitions/A%20B~1c"}},"definitions":{"A B/c":{"type":"string"}}}"##,
@@ -41,7 +41,7 @@ fn a_reference_leads_to_what_it_names() {
 }
 
 #[test]
-fn a_named_reference_is_found_by_its_name_or_beside_the_schemas_own() {
+fn external_ref_resolves_by_name_or_relative_to_the_schema_id() {
     for id in ["", r#""$id":"http://x/y/root.json","#, r#""$id":"file:///x/root.json","#] {
         for draft in ["http://json-schema.org/draft-07/schema#", LATER] {
             for name in ["a.json", "a.json#/definitions/A"] {
@@ -56,7 +56,7 @@ fn a_named_reference_is_found_by_its_name_or_beside_the_schemas_own() {
 }
 
 #[test]
-fn references_of_references_are_found_among_them() {
+fn transitive_references_are_resolved() {
     let references = [
         Reference {
             name: "a.json",
@@ -72,7 +72,7 @@ fn references_of_references_are_found_among_them() {
 }
 
 #[test]
-fn a_later_draft_finds_an_indirect_reference_by_its_written_name_and_loads_one_id_once() {
+fn newer_drafts_resolve_transitive_refs_by_name_and_load_each_id_once() {
     let unit = r#"{"$id":"http://a.test/core/unit.json","type":"null"}"#;
     let references = [
         Reference { name: "unit.json", text: unit },
@@ -90,7 +90,7 @@ fn a_later_draft_finds_an_indirect_reference_by_its_written_name_and_loads_one_i
 }
 
 #[test]
-fn what_the_registry_cannot_load_is_rejected() {
+fn schemas_that_the_registry_cannot_load_are_rejected() {
     let rows = [
         "[]",
         "1",
@@ -133,7 +133,7 @@ fn what_the_registry_cannot_load_is_rejected() {
 }
 
 #[test]
-fn what_only_the_registry_may_fetch_is_not_reported() {
+fn ref_to_a_remote_url_is_reported_as_external() {
     for draft in ["http://json-schema.org/draft-07/schema#", LATER] {
         let text = format!(r#"{{"$schema":"{draft}","$ref":"https://elsewhere.example/a.json"}}"#);
         assert!(matches!(read(&text), Err(ParseError::Elsewhere(_))), "{draft}");
@@ -144,7 +144,7 @@ fn what_only_the_registry_may_fetch_is_not_reported() {
 }
 
 #[test]
-fn odd_texts_that_the_registry_takes_are_taken() {
+fn unusual_schemas_that_the_registry_accepts_are_accepted() {
     let rows = [
         "true",
         "false",
@@ -168,7 +168,7 @@ fn odd_texts_that_the_registry_takes_are_taken() {
 }
 
 #[test]
-fn references_that_multiply_are_bounded() {
+fn exponentially_expanding_refs_load_in_bounded_size() {
     let definition = |at: usize| {
         let next: Vec<String> = (0..8).map(|n| format!(r##""p{n}":{{"$ref":"#/$defs/D{}"}}"##, at + 1)).collect();
         format!(r#""D{at}":{{"properties":{{{}}}}}"#, next.join(","))
@@ -190,7 +190,7 @@ fn named(id: usize, property: &str, count: usize) -> String {
 #[case::references(r##"{"$ref":"#/definitions/A"}"##)]
 #[case::references_to_many(r##"{"$ref":"#/properties/pAT/items","items":{}}"##)]
 #[case::ids(r#"{"$id":"pAT"}"#)]
-fn long_names_are_bounded(#[case] property: &str) {
+fn huge_id_with_many_refs_is_unsupported(#[case] property: &str) {
     for translate in [str::to_owned, later as fn(&str) -> String] {
         let error = read(&translate(&named(100_000, property, 200))).err();
         assert!(error.is_some_and(|error| matches!(error, ParseError::LongNames(_)) && !error.is_refusal()));
@@ -200,7 +200,7 @@ fn long_names_are_bounded(#[case] property: &str) {
 }
 
 #[test]
-fn long_anchors_and_long_names_of_references_are_bounded() {
+fn huge_id_with_many_anchors_or_references_is_unsupported() {
     let anchors = later(&named(100_000, r#"{"$anchor":"AAT"}"#, 200));
     assert!(matches!(read(&anchors), Err(ParseError::LongNames(_))));
     let names: Vec<String> = (0..200).map(|at| format!("r{at}.json")).collect();
@@ -211,7 +211,7 @@ fn long_anchors_and_long_names_of_references_are_bounded() {
 }
 
 #[test]
-fn many_references_under_an_ordinary_id_are_read() {
+fn many_refs_under_an_id_of_normal_length_are_accepted() {
     let text = named(60, r##"{"$ref":"#/definitions/A"}"##, 20_000);
     assert!(read(&text).is_ok());
     assert!(read(&later(&text)).is_ok());
@@ -225,14 +225,14 @@ fn later(text: &str) -> String {
 #[case::items("items")]
 #[case::not("not")]
 #[case::additional_properties("additionalProperties")]
-fn deep_texts_are_read_on_any_stack(#[case] keyword: &str) {
+fn deep_nesting_does_not_overflow_the_stack(#[case] keyword: &str) {
     let text = format!("{}{{}}{}", format!("{{\"{keyword}\":").repeat(480), "}".repeat(480));
     assert!(parse(&text, &[], Reading::New).is_ok());
     assert!(parse(&later(&text), &[], Reading::New).is_ok());
 }
 
 #[test]
-fn long_chains_of_references_are_read_on_any_stack() {
+fn long_ref_chain_does_not_overflow_the_stack() {
     let chain = |length: usize| {
         let one = |at| format!(r##""d{at}":{{"properties":{{"a":{{"$ref":"#/$defs/d{}"}}}}}}"##, at + 1);
         let definitions: Vec<String> = (0..length).map(one).collect();

@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn spellings_of_one_uri_have_one_key() {
+    fn equivalent_uris_have_the_same_key() {
         for (one, other) in [
             ("file:///a/B.json", "file:/a/B.json"),
             ("HTTP://Ex.com/a#/B", "http://ex.com/a#/B"),
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn what_java_refuses_is_no_uri() {
+    fn uris_that_java_rejects_are_rejected() {
         for bad in ["a b", "#/definitions/A<B>", "http:", "%zz", "a|b", "#a#b", "1a:b", "{x}"] {
             assert!(!is_uri(bad), "{bad}");
         }

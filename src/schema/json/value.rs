@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_keep_their_order_and_the_last_value_of_a_repeated_one_counts() {
+    fn duplicate_key_keeps_its_first_position_and_last_value() {
         assert_eq!(keys(r#"{"b": 1, "a": 2, "b": 3}"#), ["b=Number(\"3\")", "a=Number(\"2\")"]);
         let many: Vec<String> = (0..40).map(|n| format!("\"k{}\": {n}", n % 20)).collect();
         let read = keys(&format!("{{{}}}", many.join(",")));
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_found_among_few_and_among_many() {
+    fn key_lookup_works_in_a_large_object() {
         let many: Vec<String> = (0..100).map(|n| format!("\"k{n}\": {n}")).collect();
         let text = format!("{{{}}}", many.join(","));
         let value = Value::parse(&text).unwrap();
@@ -172,13 +172,13 @@ mod tests {
     }
 
     #[test]
-    fn escapes_are_the_characters_that_they_stand_for() {
+    fn string_escapes_are_decoded() {
         let value = Value::parse(r#""a\u00e9\n\uD83D\uDE00\/""#).unwrap();
         assert_eq!(value.as_str(), Some("aé\n😀/"));
     }
 
     #[test]
-    fn what_is_not_json_is_rejected_with_its_line() {
+    fn invalid_json_is_rejected_with_its_position() {
         for text in ["{", "{\"a\" 1}", "[1,]", "{a: 1}", "01", "1.", "tru", "\"a", "nulls", "{'a': 1}", "\"\\x\""] {
             assert!(matches!(Value::parse(text), Err(ParseError::NotJson { .. })), "{text}");
         }

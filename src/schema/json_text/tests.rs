@@ -15,7 +15,7 @@ fn texts(text: &str) -> Vec<String> {
 #[case::line("// first\n[\"a\", // one\r \"b\"]")]
 #[case::block("/* x */ [ /* a */ \"a\" /**/ , \"b\"\n/* // */]")]
 #[case::escapes(r#"["\u0061","b"]"#)]
-fn comments_are_white_space(#[case] text: &str) {
+fn comments_are_treated_as_whitespace(#[case] text: &str) {
     assert_eq!(texts(text), ["a", "b"]);
 }
 
@@ -24,14 +24,14 @@ fn comments_are_white_space(#[case] text: &str) {
 #[case::half(r#"["\ud83dx"]"#, "\u{fffd}x")]
 #[case::half_before_another(r#"["\ud83d\u0041"]"#, "\u{fffd}A")]
 #[case::slash(r#"["a\/b\t\"\\"]"#, "a/b\t\"\\")]
-fn escapes_are_read(#[case] text: &str, #[case] value: &str) {
+fn string_escapes_are_decoded(#[case] text: &str, #[case] value: &str) {
     assert_eq!(texts(text), [value]);
 }
 
 #[rstest]
 #[case::few(3)]
 #[case::many(100)]
-fn the_last_of_a_key_counts(#[case] keys: usize) {
+fn last_duplicate_key_wins_in_small_and_large_objects(#[case] keys: usize) {
     let members: Vec<String> = (0..2 * keys).map(|at| format!("\"k{}\":{at}", at % keys)).collect();
     let text = format!("{{{}}}", members.join(","));
     let json = Json::read(&text).unwrap();
@@ -64,7 +64,7 @@ fn the_last_of_a_key_counts(#[case] keys: usize) {
 #[case::slash("\"int\" /")]
 #[case::control_character_in_a_comment("// a\u{b}\n1")]
 #[case::long_key(&format!("{{\"{}\":1}}", "é".repeat(50_001)))]
-fn what_the_library_refuses(#[case] text: &str) {
+fn rejects_json_that_the_java_avro_library_rejects(#[case] text: &str) {
     assert!(Json::read(text).is_err());
 }
 
@@ -74,7 +74,7 @@ fn what_the_library_refuses(#[case] text: &str) {
 #[case::form_feed_after_it("[1]\u{c}")]
 #[case::half_a_pair(r#"["\ud83d"]"#)]
 #[case::too_deep("[[[1]]]")]
-fn what_only_java_reads(#[case] text: &str) {
+fn strict_mode_rejects_json_that_only_java_accepts(#[case] text: &str) {
     assert!(Json::read_strictly(text, 2).is_err());
 }
 
@@ -82,7 +82,7 @@ fn what_only_java_reads(#[case] text: &str) {
 #[case::white_space(" [1]\n\t\r ")]
 #[case::pair(r#"["\ud83d\ude00"]"#)]
 #[case::two_levels("[[1]]")]
-fn what_strict_parsers_read(#[case] text: &str) {
+fn strict_mode_accepts_standard_json(#[case] text: &str) {
     Json::read_strictly(text, 2).unwrap();
 }
 
@@ -92,14 +92,14 @@ fn what_strict_parsers_read(#[case] text: &str) {
 #[case::fraction_alone("0.", 1000, "")]
 #[case::exponent_alone("0e", 1000, "")]
 #[case::fraction_and_exponent("0.", 998, "e1")]
-fn so_many_digits_make_a_number(#[case] before: &str, #[case] most: usize, #[case] after: &str) {
+fn numbers_beyond_the_digit_limit_are_rejected(#[case] before: &str, #[case] most: usize, #[case] after: &str) {
     let number = |digits: usize| format!("{before}{}{after}", "9".repeat(digits));
     Json::read(&number(most)).unwrap();
     assert!(Json::read(&number(most + 1)).is_err());
 }
 
 #[test]
-fn the_last_of_a_repeated_key_counts() {
+fn last_duplicate_key_wins() {
     assert_eq!(Json::read(r#"{"a":"x","a":"y"}"#).unwrap().get_text("a"), Some("y"));
 }
 
@@ -108,12 +108,12 @@ fn the_last_of_a_repeated_key_counts() {
 #[case("-0", Some(0))]
 #[case("1.0", None)]
 #[case("1e3", None)]
-fn whole_numbers_are_reported_by_their_spelling(#[case] text: &str, #[case] number: Option<i128>) {
+fn only_numbers_written_as_integers_are_whole_numbers(#[case] text: &str, #[case] number: Option<i128>) {
     assert_eq!(Json::read(text).unwrap().as_whole_number(), number);
 }
 
 #[test]
-fn values_know_where_they_stand() {
+fn values_record_their_source_spans() {
     let text = r#" {"a": /* x */ [1, 2] , "b": 3}"#;
     let json = Json::read(text).unwrap();
     assert_eq!(&text[json.get("a").unwrap().span()], "[1, 2]");
@@ -122,7 +122,7 @@ fn values_know_where_they_stand() {
 }
 
 #[test]
-fn a_compact_text_is_the_same_value_on_one_line() {
+fn compact_puts_the_same_value_on_one_line() {
     let text = "{ \"a b\" : [ 1.50 ,\n\t-2 ], // one\r\n \"ü\\n\\\" // \":/* two */null,\n\"c\": {\n} }";
     let compacted = r#"{"a b":[1.50,-2],"ü\n\" // ":null,"c":{}}"#;
     assert_eq!(compact(text), compacted);
@@ -131,7 +131,7 @@ fn a_compact_text_is_the_same_value_on_one_line() {
 }
 
 #[test]
-fn depth_is_bounded() {
+fn nesting_is_bounded() {
     let nested = |levels: usize| format!("{}{}", "[".repeat(levels), "]".repeat(levels));
     assert!(Json::read(&nested(MAX_DEPTH)).is_ok());
     assert_eq!(
@@ -147,6 +147,6 @@ fn depth_is_bounded() {
 #[case::sign_of_zero("0.0", "-0.0", false)]
 #[case::order_of_items("[1,2]", "[2,1]", false)]
 #[case::escapes(r#""\u0061""#, r#""a""#, true)]
-fn json_values_are_compared(#[case] one: &str, #[case] other: &str, #[case] equal: bool) {
+fn json_equality_compares_values_rather_than_text(#[case] one: &str, #[case] other: &str, #[case] equal: bool) {
     assert_eq!(same_value(one, other), equal);
 }

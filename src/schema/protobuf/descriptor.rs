@@ -72,7 +72,7 @@ mod tests {
     #[case::without_padding("CgdhLnByb3RvIgMKAU0", true)]
     #[case::a_word("hull", false)]
     #[case::not_base64("message", false)]
-    fn a_descriptor_is_left_to_the_registry(#[case] text: &str, #[case] left: bool) {
+    fn base64_file_descriptor_is_unsupported_rather_than_invalid(#[case] text: &str, #[case] left: bool) {
         let error = parse(text, &[], Reading::New).unwrap_err();
         assert_eq!(!error.is_refusal(), left, "{error}");
     }

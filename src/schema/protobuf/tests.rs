@@ -61,7 +61,7 @@ fn first_message(schema: &Schema) -> &Message {
 #[case::extension_of_a_known_type("extend google.protobuf.FieldOptions { string o = 50000; }")]
 #[case::comments("/* a */ message A { // b\n int32 a = 1; // c\n int32 b = /* d */ 2; /* e */\n }")]
 #[case::comment_of_several_lines_behind_a_field("message A { int32 a = 1; /* b\n c */ \n }")]
-fn is_taken(#[case] text: &str) {
+fn accepts_proto3_files_that_the_registry_accepts(#[case] text: &str) {
     read(&proto3(text));
 }
 
@@ -73,7 +73,7 @@ fn is_taken(#[case] text: &str) {
 )]
 #[case::extensions("message A { extensions 100 to 199, 500, 1000 to max; extend A { optional int32 x = 100; } }")]
 #[case::options_of_extension_ranges("message A { extensions 4, 1000 to max [declaration = { number: 1000 }]; }")]
-fn is_taken_as_proto2(#[case] text: &str) {
+fn accepts_proto2_files_with_or_without_a_syntax_statement(#[case] text: &str) {
     read(text);
     read(&format!("syntax = 'proto2'; {text}"));
 }
@@ -81,7 +81,7 @@ fn is_taken_as_proto2(#[case] text: &str) {
 #[rstest]
 #[case::in_two_strings(r#""pro" 'to3'"#)]
 #[case::with_escapes(r#""\x70ro\164o3""#)]
-fn a_syntax_is_what_its_string_says(#[case] syntax: &str) {
+fn syntax_value_may_use_escapes_and_concatenated_strings(#[case] syntax: &str) {
     assert!(read(&format!("syntax = {syntax};")).main().proto3);
 }
 
@@ -147,20 +147,20 @@ fn a_syntax_is_what_its_string_says(#[case] syntax: &str) {
 #[case::unknown_extended("extend B { optional int32 a = 1; }", "unknown type \"B\" at line 1, column 8")]
 #[case::not_ascii("message Größe {}", "expected { at line 1, column 11")]
 #[case::empty_extension_range("message A { extensions ; }", "expected a word at line 1, column 24")]
-fn is_refused(#[case] text: &str, #[case] why: &str) {
+fn invalid_file_is_rejected_with_a_reason_and_position(#[case] text: &str, #[case] why: &str) {
     assert_eq!(refused(text), why);
 }
 
 /// Unsupported constructs, which the registry may accept.
 #[rstest]
 #[case::map_in_a_map("message A { map<string, map<string, int32>> m = 1; }")]
-fn is_left_to_the_registry(#[case] text: &str) {
+fn nested_map_is_unsupported_rather_than_invalid(#[case] text: &str) {
     let error = parse(text, &[], Reading::New).unwrap_err();
     assert!(!error.is_refusal(), "{error}");
 }
 
 #[test]
-fn a_stored_schema_may_name_types_that_mean_nothing() {
+fn undefined_type_is_allowed_only_in_a_stored_schema() {
     let text = "message A { optional Missing a = 1; }";
     assert!(parse(text, &[], Reading::Stored).is_ok());
     assert!(parse(text, &[], Reading::New).is_err());
@@ -193,7 +193,7 @@ fn means(schema: &Schema, field: &Field) -> Option<String> {
 #[case::nearest_first("Both", "a.b:Outer.Both")]
 #[case::from_a_reference("Far", "a:Far")]
 #[case::well_known("google.protobuf.Any", "google.protobuf:Any")]
-fn a_name_means_the_nearest_type(#[case] written: &str, #[case] target_of: &str) {
+fn type_name_resolves_in_the_innermost_scope(#[case] written: &str, #[case] target_of: &str) {
     let text = format!(
         "syntax = 'proto3'; package a.b; message Outer {{ {written} f = 1; message Inner {{}} message Both {{}} }}
          message Top {{}} message Both {{}}"
@@ -204,7 +204,7 @@ fn a_name_means_the_nearest_type(#[case] written: &str, #[case] target_of: &str)
 }
 
 #[test]
-fn a_reference_that_cannot_be_read_is_named() {
+fn syntax_error_in_a_reference_names_the_reference() {
     let error = parse("message A {}", &[Reference { name: "b.proto", text: "mesage B {}" }], Reading::New).unwrap_err();
     assert!(error.is_refusal());
     assert_eq!(error.to_string(), "reference b.proto: unexpected \"mesage\" at line 1, column 1");
@@ -216,7 +216,10 @@ fn a_reference_that_cannot_be_read_is_named() {
     Some("reference b.proto: unknown type \"C\" at line 1, column 13")
 )]
 #[case::that_is_not("message A {}", None)]
-fn what_a_file_names_and_nobody_gives_is_reported_of_one(#[case] text: &str, #[case] expected: Option<&str>) {
+fn undefined_type_in_a_reference_is_an_error_only_if_it_is_imported(
+    #[case] text: &str,
+    #[case] expected: Option<&str>,
+) {
     let reference = Reference { name: "b.proto", text: "message B { optional C c = 1; }" };
     let error = parse(text, &[reference], Reading::New).err();
     assert!(error.as_ref().is_none_or(|error| error.is_refusal() && error.is_undefined()));
@@ -244,7 +247,7 @@ fn nesting_is_bounded() {
     (0..20_000).map(|n| format!("B{n} b = {n};")).collect::<String>(),
     "}".repeat(499)
 ))]
-fn work_is_bounded(#[case] text: String) {
+fn excessive_names_and_scopes_are_unsupported(#[case] text: String) {
     let error = parse(&text, &[], Reading::Stored).unwrap_err();
     assert!(!error.is_refusal(), "{error}");
 }

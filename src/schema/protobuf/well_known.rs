@@ -48,14 +48,14 @@ mod tests {
     use crate::schema::protobuf::elements::{Body, FieldType};
 
     #[test]
-    fn every_text_is_read() {
+    fn every_bundled_proto_file_parses() {
         for (name, text) in TEXTS {
             Schema::default().append(name, text).unwrap();
         }
     }
 
     #[test]
-    fn every_type_that_they_name_is_known() {
+    fn every_field_type_in_the_bundled_files_resolves() {
         for definition in &schema().types {
             let Body::Message(message) = &definition.body else { continue };
             for field in message.fields.iter().chain(message.oneofs.iter().flat_map(|oneof| &oneof.fields)) {

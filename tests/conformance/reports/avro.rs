@@ -9,7 +9,7 @@ use schema_registrar::schema::{Form, Reading};
 use crate::rows::{self, Row, row};
 
 #[test]
-fn avro_reports_are_answered_as_by_the_registry() {
+fn avro_bug_report_cases_match_the_registry() {
     rows::check(SchemaType::Avro, ROWS);
 }
 
@@ -131,7 +131,7 @@ fn stored(text: &str) -> Parsed {
 
 /// Accepted changes with surprising effects produce advice.
 #[test]
-fn what_the_registry_lets_pass_is_advised_on() {
+fn surprising_changes_that_the_registry_accepts_get_advice() {
     for (number, old, new, code) in [
         (16, DECIMAL_10_4, DECIMAL_10_2, Code::LogicalTypeChanged),
         (17, TWO_RECORDS, ONE_RECORD, Code::AcceptedThoughUnreadable),
@@ -153,7 +153,7 @@ fn what_the_registry_lets_pass_is_advised_on() {
 
 /// Case 31: both spellings are the same schema.
 #[test]
-fn a_namespace_or_a_name_with_dots_is_one_schema() {
+fn namespace_attribute_and_dotted_name_are_the_same_schema() {
     let [with_namespace, with_dots] = [
         r#"{"type":"record","namespace":"foo.bar","name":"baz","fields":[]}"#,
         r#"{"type":"record","name":"foo.bar.baz","fields":[]}"#,

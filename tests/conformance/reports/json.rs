@@ -5,7 +5,7 @@ use schema_registrar::api::SchemaType;
 use crate::rows::{self, Row, row};
 
 #[test]
-fn json_schema_reports_are_answered_as_by_the_registry() {
+fn json_schema_bug_report_cases_match_the_registry() {
     rows::check(SchemaType::Json, ROWS);
 }
 

@@ -15,7 +15,7 @@ use crate::verdict;
 const SAMPLES: u64 = 12;
 
 #[test]
-fn fields_arrive_unless_a_break_is_reported() {
+fn consumer_reads_its_fields_intact_unless_a_break_is_reported() {
     let counts = Counts::default();
     for_all(3_000, (changes(), any::<u64>()), |((latest, candidate), seed)| {
         let (latest, candidate) = (without_aliases(latest), without_aliases(candidate));
@@ -26,7 +26,7 @@ fn fields_arrive_unless_a_break_is_reported() {
 }
 
 #[test]
-fn fields_that_the_reader_lacks_can_be_removed_and_added() {
+fn adding_or_removing_unread_fields_never_breaks_a_consumer() {
     let counts = Counts::default();
     for_all(500, (schemas(), any::<u64>()), |(latest, seed)| {
         let latest = without_aliases(latest);

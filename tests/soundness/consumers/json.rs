@@ -19,7 +19,7 @@ const SAMPLES: usize = 60;
 const COMBINATIONS: [&str; 3] = ["oneOf", "anyOf", "allOf"];
 
 #[test]
-fn fields_arrive_unless_a_break_is_reported() {
+fn consumer_reads_its_fields_intact_unless_a_break_is_reported() {
     let counts = Counts::default();
     for_all(1_000, (changes(), drafts(), any::<u64>()), |((latest, candidate), draft, seed)| {
         let (latest, mut candidate, mut rng) = (as_record(latest), as_record(candidate), Rng::with_seed(*seed));
@@ -34,7 +34,7 @@ fn fields_arrive_unless_a_break_is_reported() {
 }
 
 #[test]
-fn fields_that_the_reader_lacks_can_be_removed_and_added() {
+fn adding_or_removing_unread_fields_never_breaks_a_consumer() {
     let counts = Counts::default();
     for_all(500, (schemas(), drafts(), "[a-d]"), |(latest, draft, unread)| {
         let mut latest = as_record(latest);

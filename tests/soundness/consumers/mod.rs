@@ -97,7 +97,7 @@ impl Counts {
 
 /// A consumer that declares the producer's own schema is ready, whatever constructs that schema uses.
 #[test]
-fn recorded_schemas_read_their_own_data() {
+fn consumer_with_the_same_schema_as_the_producer_has_no_problems() {
     let (counts, mut failures) = (Counts::default(), Vec::new());
     for (name, format) in [("AVRO", SchemaType::Avro), ("JSON", SchemaType::Json), ("PROTOBUF", SchemaType::Protobuf)] {
         for (id, texts, _) in verdict::judged_pairs(name) {

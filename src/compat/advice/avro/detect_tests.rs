@@ -105,7 +105,7 @@ fn order(fields: &[&str]) -> String {
     union(&[&record("n.A", &["x: int"]), &record("o.A", &["y: int"])]), r#"FullNameChanged /1 record "o.A": o.A ← m.A"#)]
 #[case::recursion(record("N", &["a: int = 1", r#"n: ["null","N"]"#]), record("N", &["a: int = 2", r#"n: ["null","N"]"#]),
     r#"DefaultChanged /fields/0 field "a": 2 ← 1"#)]
-fn changes(#[case] old: String, #[case] new: String, #[case] expected: &str) {
+fn detects_the_risks_of_each_avro_change(#[case] old: String, #[case] new: String, #[case] expected: &str) {
     let expected: Vec<&str> = expected.split(", ").filter(|line| !line.is_empty()).collect();
     // Compare the joined lines, because `decimal(10, 2)` also contains a comma.
     assert_eq!(risk_lines(&old, &new).join(", "), expected.join(", "));
@@ -155,7 +155,7 @@ fn detects_field_renames(#[case] old: &[&str], #[case] new: &[&str], #[case] exp
 }
 
 #[test]
-fn advice_on_many_changes_is_bounded() {
+fn detection_stops_at_1000_risks() {
     let fields = |default: u32| -> Vec<String> { (0..3000).map(|at| format!("f{at}: int = {default}")).collect() };
     let whole = |default: u32| {
         let fields = fields(default);
@@ -166,7 +166,7 @@ fn advice_on_many_changes_is_bounded() {
 
 /// Comparing all pairs of fields would take 100 million steps.
 #[test]
-fn ten_thousand_fields_under_new_names_are_little_work() {
+fn rename_detection_on_10_000_fields_stays_within_budget() {
     let whole = |prefix: &str| {
         let fields: Vec<String> = (0..10_000).map(|at| format!("{prefix}{at}: int = 0")).collect();
         order(&fields.iter().map(String::as_str).collect::<Vec<_>>())

@@ -87,7 +87,11 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
     ),
     r#"aliases in this schema invalidate the default {"x":1} of field "at" in version 3, so data written with version 3 cannot be read: revert field "at" to its definition in version 3, including nested names"#
 )]
-fn reports_java_read_failures(#[case] old: String, #[case] new: String, #[case] expected: &str) {
+fn warns_if_the_registry_accepts_a_change_that_java_cannot_decode(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] expected: &str,
+) {
     assert_eq!(messages(&old, &new, Level::Backward), [expected]);
     // The upgrade order must reflect the break too.
     let order = of_change(&Case::of(SchemaType::Avro, &old, &new).change()).order;
@@ -95,7 +99,7 @@ fn reports_java_read_failures(#[case] old: String, #[case] new: String, #[case] 
 }
 
 #[test]
-fn aliases_of_the_old_schema_are_those_of_its_readers() {
+fn forward_advice_applies_the_aliases_of_the_old_schema() {
     let old = user(r#"{"name":"mail","type":"string","default":"","aliases":["email"]}"#);
     let new = user(&format!(r#"{{"name":"mail","type":"string"}},{EMAIL}"#));
     assert_eq!(messages(&old, &new, Level::Forward), [""; 0], "the registry rejects this change");
@@ -110,7 +114,7 @@ fn aliases_of_the_old_schema_are_those_of_its_readers() {
 }
 
 #[test]
-fn a_new_name_is_unknown_to_old_readers() {
+fn aliased_rename_warns_about_old_readers_under_full_but_not_backward() {
     let old = user(r#"{"name":"cur","type":"string","default":"EUR"}"#);
     let new = user(r#"{"name":"currency","type":"string","default":"EUR","aliases":["cur"]}"#);
     let of_rename = |level| {

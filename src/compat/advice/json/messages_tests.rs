@@ -23,7 +23,7 @@ fn contacts(branches: &str) -> String {
 }
 
 #[test]
-fn what_a_branch_requires_is_not_said_of_the_whole() {
+fn message_attributes_a_required_property_to_its_branch() {
     let of = |other: &str| contacts(&format!(r#","anyOf":[{{"required":["mail"]}},{{"required":["{other}"]}}]"#));
     let message = "a branch of the schema requires fax; the registry ignores required properties that a branch does not declare itself, but readers of this schema may reject data written with version 3";
     let remedy = "keep required of that branch as in version 3, unless all data written with version 3 is still valid";
@@ -31,7 +31,7 @@ fn what_a_branch_requires_is_not_said_of_the_whole() {
 }
 
 #[test]
-fn what_the_registry_refuses_as_a_whole_it_explains_itself() {
+fn any_of_that_the_registry_rejects_gets_no_extra_advice() {
     let any_of = contacts(r#","anyOf":[{"required":["mail"]},{"required":["phone"]}]"#);
     assert_eq!(said(&json(&contacts(""), &any_of)), []);
     assert_eq!(said(&json(&any_of, &contacts("")).at(Level::Forward)), []);
@@ -40,7 +40,7 @@ fn what_the_registry_refuses_as_a_whole_it_explains_itself() {
 #[rstest]
 #[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type from property \"b\"")]
 #[case::others(r#""additionalProperties":false"#, "additionalProperties from the schema")]
-fn nobody_is_reported_to_keep_what_was_not_there(#[case] new: &str, #[case] left_out: &str) {
+fn lenient_remedy_suggests_removing_a_keyword_absent_from_the_old_schema(#[case] new: &str, #[case] left_out: &str) {
     let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));
     let remedies: Vec<String> =
         said(&Case { policy: Policy::Lenient, ..case }).into_iter().map(|said| said.1).collect();
@@ -63,7 +63,7 @@ fn nobody_is_reported_to_keep_what_was_not_there(#[case] new: &str, #[case] left
     r#""patternProperties":{"^x":{"type":"integer"},"^y":{}}"#,
     "keep patternProperties of the schema as in version 3"
 )]
-fn what_was_not_there_is_left_out(#[case] old: &str, #[case] new: &str, #[case] what: &str) {
+fn remedy_suggests_removing_a_new_property_or_pattern(#[case] old: &str, #[case] new: &str, #[case] what: &str) {
     let of = |rest: &str| format!(r#"{{"type":"object",{rest}}}"#);
     let remedies: Vec<String> = said(&json(&of(old), &of(new))).into_iter().map(|said| said.1).collect();
     assert_eq!(remedies, [format!("{what}, unless all data written with version 3 is still valid")]);
@@ -74,7 +74,11 @@ fn what_was_not_there_is_left_out(#[case] old: &str, #[case] new: &str, #[case] 
 #[case::shorter("phone_number", "phone", true)]
 #[case::the_same_thing("customer_mail", "mail", true)]
 #[case::two_things("note", "total", false)]
-fn a_property_may_have_another_name(#[case] was: &str, #[case] is: &str, #[case] is_reported: bool) {
+fn similar_property_names_are_reported_as_a_possible_rename(
+    #[case] was: &str,
+    #[case] is: &str,
+    #[case] is_reported: bool,
+) {
     let of = |name: &str| {
         format!(
             r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}},"additionalProperties":{{"type":"string"}}}}"#
@@ -90,7 +94,7 @@ fn a_property_may_have_another_name(#[case] was: &str, #[case] is: &str, #[case]
 }
 
 #[test]
-fn another_name_does_not_hide_that_data_may_not_fit() {
+fn rename_advice_does_not_suppress_the_unreadable_data_warning() {
     let of = |name: &str| format!(r#"{{"type":"object","properties":{{"{name}":{{"type":"string"}}}}}}"#);
     let collected = Case { policy: Policy::Lenient, ..json(&of("user_id"), &of("userId")) }.collected();
     let codes: Vec<Code> = collected.iter().map(|advice| advice.code).collect();
@@ -98,7 +102,7 @@ fn another_name_does_not_hide_that_data_may_not_fit() {
 }
 
 #[test]
-fn a_part_that_stands_in_two_places_is_named_once() {
+fn shared_definition_is_reported_at_its_first_use() {
     let of = |properties: &str| {
         let both = r##""a":{"$ref":"#/definitions/A"},"b":{"$ref":"#/definitions/A"}"##;
         format!(
@@ -112,7 +116,7 @@ fn a_part_that_stands_in_two_places_is_named_once() {
 #[rstest]
 #[case::counts_now("07", "2020-12", Level::Backward, "remove a keyword beside $ref")]
 #[case::counts_no_more("2020-12", "07", Level::Forward, "move a keyword beside $ref into an allOf")]
-fn what_only_one_draft_heeds_is_left_out_or_moved(
+fn draft_change_suggests_removing_or_moving_keywords_beside_a_ref(
     #[case] was: &str,
     #[case] is: &str,
     #[case] level: Level,
@@ -134,10 +138,7 @@ fn what_only_one_draft_heeds_is_left_out_or_moved(
 #[case::listed_properties("properties", r#"{"x":VALUES}"#)]
 #[case::patterns("patternProperties", r#"{"^x":VALUES}"#)]
 #[case::names("propertyNames", "VALUES")]
-fn clients_of_the_latest_version_matter_also_where_the_registry_does_not_look(
-    #[case] keyword: &str,
-    #[case] value: &str,
-) {
+fn warns_about_use_latest_version_even_for_keywords_the_registry_ignores(#[case] keyword: &str, #[case] value: &str) {
     let of = |values: &str| {
         let value = value.replace("VALUES", &format!(r#"{{"enum":{values}}}"#));
         format!(r#"{{"type":"object","{keyword}":{value}}}"#)

@@ -450,7 +450,12 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "RegistryFails "
 )]
-fn changes(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] expected: &str) {
+fn draft_7_change_gets_the_expected_advice(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] level: Level,
+    #[case] expected: &str,
+) {
     assert_eq!(reported(&case("7", old, new).at(level)), expected);
 }
 
@@ -493,12 +498,17 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] e
     r##"{"$recursiveAnchor":true,"properties":{"a":{"type":["string","null"]},"kids":{"items":{"$recursiveRef":"#"}}}}"##,
     ""
 )]
-fn changes_of_other_drafts(#[case] draft: &str, #[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn advice_follows_the_keywords_of_the_declared_draft(
+    #[case] draft: &str,
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] expected: &str,
+) {
     assert_eq!(reported(&case(draft, old, new)), expected);
 }
 
 #[test]
-fn lenient_is_advised_where_the_registry_knows_it() {
+fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
     let remedy = |profile| {
         let case = case("7", r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#);
         let collected = Case { profile, ..case }.collected();
@@ -541,7 +551,7 @@ fn lenient_is_advised_where_the_registry_knows_it() {
     r#"{"properties":{"a":{"type":["string","null"]}}}"#,
     ""
 )]
-fn what_lenient_lets_pass(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     assert_eq!(reported(&Case { policy: Policy::Lenient, ..case("7", old, new) }), expected);
 }
 
@@ -597,7 +607,7 @@ fn what_lenient_lets_pass(#[case] old: &str, #[case] new: &str, #[case] expected
     AnyOrder
 )]
 #[case::beside_a_reference("7", BESIDE, "2020-12", BESIDE, "IgnoredKeyword #/$schema", ProducersFirst)]
-fn changes_of_the_draft(
+fn changing_the_draft_warns_about_keywords_that_change_meaning(
     #[case] was: &str,
     #[case] old: &str,
     #[case] is: &str,
@@ -635,7 +645,7 @@ pub(in crate::compat::advice) fn mutual(types: usize) -> String {
 }
 
 #[test]
-fn what_takes_the_registry_seconds_is_reported() {
+fn warns_about_recursion_that_makes_the_registry_slow() {
     let (quick, slow) = (mutual(3), mutual(4));
     assert_eq!(reported(&case("7", &quick, &quick)), "");
     assert_eq!(reported(&case("7", &slow, &slow)), "RegistrySlow ");

@@ -102,7 +102,7 @@ mod tests {
     #[case::zero_as_double("-0.0", None)]
     #[case::no("false", None)]
     #[case::yes("true", Some("true"))]
-    fn numbers_have_one_spelling(#[case] written: &str, #[case] expected: Option<&str>) {
+    fn numeric_defaults_are_normalized(#[case] written: &str, #[case] expected: Option<&str>) {
         assert_eq!(number(written).as_deref(), expected);
     }
 }

@@ -382,7 +382,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn json_names_are_those_of_protoc() {
+    fn default_json_names_match_protoc() {
         for (name, json) in [("id", "id"), ("user_id", "userId"), ("_a_1b", "A1b"), ("aB_c", "aBC"), ("a__b", "aB")] {
             assert_eq!(default_json_name(name), json);
         }

@@ -105,7 +105,7 @@ fn codes_and_paths(case: &Case) -> String {
     "enum E { option allow_alias = true; X = 0; Y = 1; Z = 1; }",
     ""
 )]
-fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn proto3_change_gets_the_expected_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     assert_eq!(codes_and_paths(&case("proto3", &message(old), &message(new))), expected);
 }
 
@@ -126,7 +126,7 @@ fn changes(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     "string a_b = 1 [json_name = \"c\"];",
     r#"the JSON name of field "M.a_b" changed from "aB" to "c"; neither version finds it in the other's JSON; remove json_name"#
 )]
-fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn warns_about_a_changed_json_name(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let collected = case("proto3", &message(old), &message(new)).collected();
     let messages: Vec<String> =
         collected.iter().map(|one| format!("{}; {}", one.message, one.remedy.as_deref().unwrap_or_default())).collect();
@@ -218,7 +218,7 @@ fn names_in_json(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     "optional group G = 1 { optional int32 a = 1; optional int32 b = 2; }",
     ""
 )]
-fn changes_of_proto2(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn proto2_change_gets_the_expected_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     assert_eq!(codes_and_paths(&case("proto2", &message(old), &message(new))), expected);
 }
 
@@ -226,13 +226,13 @@ fn changes_of_proto2(#[case] old: &str, #[case] new: &str, #[case] expected: &st
 #[case::retyped("optional int32 a = 100;", "optional string a = 100;", "NotCompared #/M/100")]
 #[case::repeated("optional int32 a = 100;", "repeated int32 a = 100;", "NotCompared #/M/100")]
 #[case::added("optional int32 a = 100;", "optional int32 a = 100; optional int32 b = 101;", "")]
-fn extensions(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn warns_about_changed_but_not_added_extensions(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let text = |fields: &str| format!("message M {{ extensions 100 to 199; }} extend M {{ {fields} }}");
     assert_eq!(codes_and_paths(&case("proto2", &text(old), &text(new))), expected);
 }
 
 #[test]
-fn a_file_that_moves_to_proto3_loses_presence_once() {
+fn move_to_proto3_reports_lost_presence_once_per_file() {
     let old = "syntax = \"proto2\"; message M { optional int32 a = 1; optional string b = 2; optional N c = 3; } message N {}";
     let new = "syntax = \"proto3\"; message M { int32 a = 1; string b = 2; N c = 3; } message N {}";
     assert_eq!(codes_and_paths(&Case::of(SchemaType::Protobuf, old, new)), "PresenceDropped #/");
@@ -257,7 +257,12 @@ fn a_file_that_moves_to_proto3_loses_presence_once() {
 )]
 #[case::a_new_message("int32 a = 1;", "int32 a = 1; message N {}", Level::Forward, "LevelRefusesAdditions #/M/N")]
 #[case::new_message_under_backward("int32 a = 1;", "int32 a = 1; message N {}", Level::Backward, "")]
-fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] expected: &str) {
+fn advice_depends_on_the_compatibility_level(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] level: Level,
+    #[case] expected: &str,
+) {
     assert_eq!(codes_and_paths(&case("proto3", &message(old), &message(new)).at(level)), expected);
 }
 
@@ -266,13 +271,16 @@ fn levels(#[case] old: &str, #[case] new: &str, #[case] level: Level, #[case] ex
 #[case(Level::Backward, "")]
 #[case(Level::Forward, "EnumGrew #/E")]
 #[case(Level::Full, "EnumGrew #/E")]
-fn a_closed_enum_grows(#[case] level: Level, #[case] expected: &str) {
+fn new_value_in_a_closed_enum_warns_only_if_the_level_protects_old_readers(
+    #[case] level: Level,
+    #[case] expected: &str,
+) {
     let case = case("proto2", "enum E { A = 0; }", "enum E { A = 0; B = 1; }").at(level);
     assert_eq!(codes_and_paths(&case), expected);
 }
 
 #[test]
-fn a_new_message_or_member_is_skipped_by_old_readers() {
+fn new_message_or_oneof_member_gets_no_advice() {
     let new = "oneof o { int32 a = 1; int32 b = 2; } message N {}";
     assert_eq!(places(&case("proto3", &message("oneof o { int32 a = 1; }"), &message(new)).collected()), "");
 }
@@ -281,7 +289,7 @@ fn a_new_message_or_member_is_skipped_by_old_readers() {
 #[case::widened("int32 a = 1;", "int64 a = 1;", "WireTypeChanged #/M/1")]
 #[case::text("string a = 1;", "bytes a = 1;", "WireTypeChanged #/M/1")]
 #[case::nothing("string a = 1;", "string a = 1;", "")]
-fn wire_compatible_change_is_standing_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn wire_compatible_type_change_is_informational_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let mut collected = case("proto3", &message(old), &message(new)).standing();
     collected.retain(|advice| advice.code != Code::UpgradeOrder);
     assert_eq!(places(&collected), expected);
@@ -358,7 +366,11 @@ fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #
     "Timestamp at = 1; } message Timestamp { int64 seconds = 1; int32 nanos = 2; string zone = 3;",
     ""
 )]
-fn a_message_of_the_same_name_may_be_another_one(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
+fn warns_if_a_field_switches_to_a_different_message_with_the_same_name(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] expected: &str,
+) {
     let collected = case("proto3", &message(old), &message(new)).collected();
     let reused = collected.iter().find(|advice| advice.code == Code::NumberReused);
     assert_eq!(reused.map_or("", |advice| &advice.message), expected);

@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn the_frugal_way_comes_to_the_same_verdict() {
+    fn memoized_comparison_gives_the_same_verdict_as_the_plain_one() {
         let mut random = fastrand::Rng::with_seed(7);
         let mut breaking = 0;
         for _ in 0..1_500 {

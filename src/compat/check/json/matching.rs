@@ -88,7 +88,7 @@ mod tests {
 
     /// Compares with brute force on small graphs.
     #[test]
-    fn no_other_way_pairs_more() {
+    fn matching_is_as_large_as_brute_force_finds() {
         fn most(rows: &[u32], taken: u32) -> usize {
             let Some((row, rest)) = rows.split_first() else { return 0 };
             let pairs = (0..5).filter(|new| row & !taken & 1 << new != 0).map(|new| 1 + most(rest, taken | 1 << new));
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn where_all_have_their_partner_nothing_is_asked() {
+    fn complete_initial_matching_needs_no_comparisons() {
         let fits = |_: usize, _: usize| -> Result<bool, ()> { unreachable!("nothing is free") };
         assert_eq!(largest(vec![Some(1), Some(0)], 2, fits), Ok(vec![Some(1), Some(0)]));
     }

@@ -39,7 +39,7 @@ mod tests {
     use crate::schema::Reading;
 
     #[test]
-    fn what_is_no_format_is_reported_as_the_reason() {
+    fn percent_sign_in_a_property_name_is_reported_as_a_registry_failure() {
         let read = |kind: &str| {
             let text = format!(r#"{{"properties":{{"100%":{{"type":"{kind}"}}}}}}"#);
             read(Json, &text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap()
@@ -59,7 +59,7 @@ mod tests {
     #[case("%n", true)]
     #[case("%%", true)]
     #[case("%1$s", true)]
-    fn a_name_is_a_format_to_java(#[case] name: &str, #[case] expected: bool) {
+    fn property_names_are_validated_as_java_format_strings(#[case] name: &str, #[case] expected: bool) {
         assert_eq!(is_formatted(&format!("properties/{name}")), expected);
     }
 }

@@ -93,12 +93,12 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_sorted_within_the_size_of_the_table() {
+    fn field_numbers_are_ordered_by_java_hash_bucket() {
         assert_eq!(order(&[3, 100, 1], &[15, 2]), [1, 2, 3, 100, 15]);
     }
 
     #[test]
-    fn the_table_grows_with_what_it_holds() {
+    fn order_changes_when_the_java_hash_table_grows() {
         let many: Vec<i32> = (1..=12).collect();
         assert_eq!(order(&[], &[16, 1]), [16, 1]);
         assert_eq!(order(&many, &[33]).last(), Some(&12));
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn of_keys_that_occur_twice_the_last_one_counts() {
+    fn last_duplicate_key_wins() {
         let twice = pairs(["a", "a"].into_iter(), ["a"].into_iter());
         assert_eq!(twice, [Pair { key: "a", writer: Some(1), reader: Some(0) }]);
     }

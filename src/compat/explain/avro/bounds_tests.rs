@@ -26,21 +26,21 @@ fn records(branches: usize, tag: &str, recursive: bool) -> String {
 }
 
 #[test]
-fn a_record_of_ten_thousand_fields() {
+fn record_with_10_000_fields_is_compared_completely() {
     let (ints, texts) = (schema(&wide(10_000, "int")), schema(&wide(10_000, "string")));
     assert_eq!(compare_all(&ints, &ints).unwrap(), []);
     assert_eq!(compare_all(&ints, &texts).unwrap().len(), 10_000);
 }
 
 #[test]
-fn a_union_of_thousands_of_records() {
+fn union_of_4000_records_is_compared_completely() {
     let (old, new) = (schema(&records(4_000, "A", false)), schema(&records(4_000, "B", false)));
     assert_eq!(compare_all(&old, &old).unwrap(), []);
     assert_eq!(compare_all(&new, &old).unwrap().len(), 4_000);
 }
 
 #[test]
-fn a_union_of_recursive_records() {
+fn large_union_of_recursive_records_is_compared_until_the_budget_ends() {
     let (old, new) = (schema(&records(2_000, "A", true)), schema(&records(2_000, "B", true)));
     assert_eq!(compare_all(&old, &old).unwrap(), []);
     assert!(matches!(compare_all(&new, &old), Err(Failure::Unsupported(_))));
@@ -62,7 +62,7 @@ fn doubling(levels: usize, innermost: &str) -> String {
 }
 
 #[test]
-fn an_exponential_list_is_cut() {
+fn exponentially_many_findings_are_truncated_to_10_000() {
     let (old, new) = (schema(&doubling(200, "string")), schema(&doubling(200, "int")));
     assert_eq!(compare_all(&new, &old).unwrap().len(), 10_000);
 }
@@ -103,7 +103,7 @@ fn chain_of_unions(links: usize, innermost: &str) -> String {
 }
 
 #[test]
-fn a_long_chain_of_reasons_is_reported_by_its_last_one() {
+fn long_chain_of_causes_keeps_only_the_root_cause() {
     let thread = std::thread::Builder::new().stack_size(512 << 10);
     let compare_chains = || {
         let (old, new) = (schema(&chain_of_unions(600, "int")), schema(&chain_of_unions(600, "boolean")));

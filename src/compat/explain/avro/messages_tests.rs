@@ -127,7 +127,12 @@ fn in_union(fields: &[&str]) -> String {
 #[case::ambiguous(order(&["x: int", "y: int"]), order(&["y: int aka x"]),
     r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
     r#"remove alias "x" from field "y""#)]
-fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: &str) {
+fn backward_violation_has_the_expected_message_and_hint(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] said: &str,
+    #[case] hinted: &str,
+) {
     assert_eq!(render(&difference(&old, &new, Backward), Backward, "version 3"), said);
     assert_eq!(hint(&old, &new, Backward).unwrap_or_default(), hinted);
 }
@@ -187,7 +192,12 @@ fn backward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case
 #[case::ambiguous(order(&["y: int aka x"]), order(&["x: int", "y: int"]),
     r#"field "y" matches more than one field by name or alias ("y", "x"), so the registry cannot compare this schema with version 3"#,
     None)]
-fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case] hinted: Option<&str>) {
+fn forward_violation_has_the_expected_message_and_hint(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] said: &str,
+    #[case] hinted: Option<&str>,
+) {
     assert_eq!(render(&difference(&old, &new, Forward), Forward, "version 3"), said);
     assert_eq!(hint(&old, &new, Forward).as_deref(), hinted);
 }
@@ -197,7 +207,7 @@ fn forward(#[case] old: String, #[case] new: String, #[case] said: &str, #[case]
 #[case::all_of_it(kind("Payment"), "the schema")]
 #[case::a_field(order(&["p: Payment"]), "field \"p\"")]
 #[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field \"p\"")]
-fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &str) {
+fn union_reduced_to_one_type_is_reported_as_a_removed_branch(#[case] schema: String, #[case] place: &str) {
     let (card, cash) = (record("Card", &["pan: string"]), record("Cash", &["amount: double"]));
     let of = |payment: &str| schema.replace("\"Payment\"", payment);
     let (both, one) = (of(&union(&[&card, &cash])), of(&card));
@@ -234,7 +244,7 @@ fn a_union_of_which_one_branch_is_left(#[case] schema: String, #[case] place: &s
 
 /// Messages use full names, although the registry matches short ones.
 #[test]
-fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
+fn removed_branch_is_distinguished_from_one_with_the_same_short_name() {
     let (first, second) = (record("v1.Card", &["pan: string"]), record("v2.Card", &["token: string"]));
     let [both, left, before] = [union(&[&first, &second]), second, first].map(|kind| order(&[&format!("c: {kind}")]));
     let found = difference(&both, &left, Backward);
@@ -253,7 +263,7 @@ fn a_namesake_that_is_gone_is_no_change_of_the_one_that_stays() {
 
 /// Old readers cannot read it all the same: they know no alias of the new schema.
 #[test]
-fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
+fn record_with_an_alias_for_its_old_name_is_reported_as_renamed() {
     let new = aka(&record("b.Y", &["d: int aka c"]), "a.X");
     let found = compare(&record("a.X", &["c: int"]), &new);
     let reported: Vec<String> = found.iter().map(|one| render(one, Forward, "version 3")).collect();
@@ -277,7 +287,11 @@ fn a_record_with_an_alias_for_its_old_name_is_no_other_one() {
 )]
 #[case::branches(union(&["null", &record("Deleted", &["reason: string"])]), union(&["null", &record("Created", &[r#"mail: string = """#])]),
     "field \"e\" can no longer be record \"Deleted\" (now null or record \"Created\")")]
-fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] new: String, #[case] said: &str) {
+fn unrelated_replacement_type_is_not_reported_as_a_rename(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] said: &str,
+) {
     let [old, new] = [old, new].map(|kind| order(&[&format!("e: {kind}")]));
     let found = compare(&new, &old);
     assert_eq!(found.iter().map(|one| one.places).sum::<u32>(), 1, "one tells all");
@@ -290,7 +304,7 @@ fn a_type_in_the_place_of_another_is_no_new_name(#[case] old: String, #[case] ne
 }
 
 #[test]
-fn each_branch_that_is_gone_is_reported() {
+fn each_removed_union_branch_is_reported() {
     let found = compare(&union(&["null"]), &union(&["null", "int", "string"]));
     let texts: Vec<String> = found.iter().map(|one| one.facts.writer.to_string()).collect();
     let reported: Vec<(&str, u32)> = texts.iter().zip(&found).map(|(text, one)| (&**text, one.places)).collect();
@@ -299,7 +313,7 @@ fn each_branch_that_is_gone_is_reported() {
 
 /// Like `before` and `after` in a Debezium event.
 #[test]
-fn what_breaks_in_one_type_is_reported_once() {
+fn break_in_a_shared_type_is_reported_once() {
     let change = |kind: &str| {
         let value = record("Value", &[&format!("id: {kind}")]);
         record("R", &[&format!("before: {}", union(&["null", &value])), r#"after: ["null","Value"]"#, "now: Value"])
@@ -311,7 +325,7 @@ fn what_breaks_in_one_type_is_reported_once() {
 }
 
 #[test]
-fn a_fixed_text_keeps_all_else_as_it_was() {
+fn fix_preserves_formatting_and_comments() {
     let old = record("R", &[]);
     let new = "{ \"type\": \"record\", // a comment\n  \"name\": \"R\",\n  \"fields\": [\n    { \"name\": \"a\", \"type\": \"int\" } ] }";
     let found = difference(&old, new, Backward);
@@ -319,7 +333,7 @@ fn a_fixed_text_keeps_all_else_as_it_was() {
 }
 
 #[test]
-fn long_lists_are_cut() {
+fn long_symbol_list_is_truncated_in_the_message_but_not_in_the_fix() {
     let names: Vec<String> = (10..60).map(|number| format!("S{number}")).collect();
     let old = symbols("Kind", &names.join(" "));
     let found = difference(&old, &symbols("Kind", "S10"), Backward);

@@ -44,7 +44,7 @@ const OK: &str = "";
 #[case::error_in_a_union(union(&["null", "int"]), union(&[&error("R"), "null", "int"]), OK, "fails", OK)]
 #[case::error_behind_what_reads(union(&["null", "int"]), union(&["null", "int", &error("R")]), OK, OK, OK)]
 #[case::error_never_compared(union(&[]), error("R"), OK, OK, OK)]
-fn who_says_what(
+fn confluent_karapace_and_apicurio_each_get_their_own_verdict(
     #[case] old: String,
     #[case] new: String,
     #[case] confluent: &str,
@@ -60,7 +60,7 @@ fn error(name: &str) -> String {
 }
 
 #[test]
-fn a_large_union_with_an_error_is_searched_branch_by_branch() {
+fn karapace_fails_on_an_error_type_only_if_it_precedes_the_matching_branch() {
     let records: Vec<String> = (0..20).map(|number| record(&format!("R{number}"), &["a: int"])).collect();
     let mut branches: Vec<&str> = records.iter().map(String::as_str).collect();
     let old = union(&branches);
@@ -79,7 +79,7 @@ fn a_large_union_with_an_error_is_searched_branch_by_branch() {
 #[case::hyphen_in_namespace(record("a-b.R", &[]), (false, true), (false, false), (false, false))]
 #[case::wrapped_name(record("R", &[r#"a: ["null",{"type":"R"}]"#]), (true, true), (false, false), (false, false))]
 #[case::defined_later(record("R", &["a: E", &format!("b: {}", symbols("E", "A"))]), (true, true), (false, false), (true, true))]
-fn what_is_read(
+fn each_registry_parses_new_and_stored_schemas_by_its_own_rules(
     #[case] text: String,
     #[case] confluent: (bool, bool),
     #[case] karapace: (bool, bool),
@@ -98,7 +98,7 @@ fn what_is_read(
 }
 
 #[test]
-fn a_failure_names_the_field() {
+fn registry_failure_on_an_ambiguous_alias_names_the_field() {
     let profile = &APICURIO_3;
     let old = read(&record("R", &["x: int", "y: int"]), profile, Reading::Stored).unwrap();
     let new = read(&record("R", &["y: int aka x"]), profile, Reading::New).unwrap();

@@ -70,14 +70,24 @@ fn primitives_are_promoted_one_way() {
 )]
 #[case::error_is_record(record("R", &["a: int"]), record("R", &["a: int"]).replace("record", "error"), OK, OK)]
 #[case::dotted_name(within("foo.bar", &record("baz", &[])), record("foo.bar.baz", &[]), OK, OK)]
-fn types_and_names(#[case] old: String, #[case] new: String, #[case] backward: &str, #[case] forward: &str) {
+fn collections_enums_and_fixed_types_follow_avro_resolution(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     says(&old, &new, backward, forward);
 }
 
 #[rstest]
 #[case::namespace_alone("n.R", "m.R", OK, OK)]
 #[case::short_name("n.R", "n.S", "NAME_MISMATCH /name", "NAME_MISMATCH /name")]
-fn namespaces_do_not_count(#[case] old: &str, #[case] new: &str, #[case] backward: &str, #[case] forward: &str) {
+fn named_types_match_regardless_of_namespace(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     says(&record(old, &[]), &record(new, &[]), backward, forward);
     says(&symbols(old, "A"), &symbols(new, "A"), backward, forward);
     says(&fixed(old, 1), &fixed(new, 1), backward, forward);
@@ -89,7 +99,7 @@ fn namespaces_do_not_count(#[case] old: &str, #[case] new: &str, #[case] backwar
 #[case::alias_of_another_namespace("n.R", "m.S", "R", "NAME_MISMATCH /name")]
 #[case::alias_without_namespace_in_one("R", "m.S", ".R", "NAME_MISMATCH /name")]
 #[case::alias_without_namespace("R", "S", "R", OK)]
-fn aliases_of_the_reader_count_by_full_name(
+fn reader_aliases_match_by_full_name(
     #[case] old: &str,
     #[case] new: &str,
     #[case] alias: &str,
@@ -118,12 +128,17 @@ const NO_DEFAULT: &str = "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0";
 #[case::ambiguous_alias(&["x: int", "y: int"], &["y: int aka x"], "EXCEPTION ", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0")]
 #[case::alias_that_is_the_name(&["x: int"], &["x: int aka x"], "EXCEPTION ", OK)]
 #[case::an_exception_hides_all_else(&["x: int", "y: int"], &["z: int", "y: int aka x"], "EXCEPTION ", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0")]
-fn fields(#[case] old: &[&str], #[case] new: &[&str], #[case] backward: &str, #[case] forward: &str) {
+fn record_fields_follow_avro_resolution(
+    #[case] old: &[&str],
+    #[case] new: &[&str],
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     says(&record("R", old), &record("R", new), backward, forward);
 }
 
 #[test]
-fn an_enums_default_is_no_default_of_a_field() {
+fn enum_default_does_not_serve_as_a_field_default() {
     let new = format!("a: {}", symbols_or("E", "A B", "A"));
     says(&record("R", &[]), &record("R", &[&new]), "TYPE_MISMATCH /fields/0/type", OK);
 }
@@ -141,7 +156,12 @@ fn an_enums_default_is_no_default_of_a_field() {
 #[case::nothing_reads(union(&["null"]), union(&[]), "MISSING_UNION_BRANCH /0", OK)]
 #[case::nested_reasons_are_not_told(union(&["null", &record("R", &["a: int"])]), union(&["null", &record("R", &["a: string"])]), "MISSING_UNION_BRANCH /1", "MISSING_UNION_BRANCH /1")]
 #[case::nested_reasons_are_told(union(&[&record("R", &["a: int"])]), record("R", &["a: string"]), "TYPE_MISMATCH /0/fields/0/type", "MISSING_UNION_BRANCH /")]
-fn unions(#[case] old: String, #[case] new: String, #[case] backward: &str, #[case] forward: &str) {
+fn unions_follow_avro_resolution(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     says(&old, &new, backward, forward);
 }
 
@@ -171,7 +191,12 @@ fn unions(#[case] old: String, #[case] new: String, #[case] backward: &str, #[ca
 #[case::r29(symbols("E", "A B C"), symbols("E", "A C"), "MISSING_ENUM_SYMBOLS /symbols", OK)]
 #[case::r31(within("foo.bar", &record("baz", &[])), record("foo.bar.baz", &[]), OK, OK)]
 #[case::r32(symbols("E", "A"), symbols("E", "A B"), OK, "MISSING_ENUM_SYMBOLS /symbols")]
-fn reports(#[case] old: String, #[case] new: String, #[case] backward: &str, #[case] forward: &str) {
+fn cases_from_public_bug_reports_get_the_expected_findings(
+    #[case] old: String,
+    #[case] new: String,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     says(&old, &new, backward, forward);
 }
 
@@ -182,7 +207,7 @@ fn reports(#[case] old: String, #[case] new: String, #[case] backward: &str, #[c
 #[case::uuid_dropped(logical("string", r#""uuid""#), "string".into())]
 #[case::default_changed(record("R", &["a: int = 0"]), record("R", &["a: int = 1"]))]
 #[case::doc(record("R", &[]), record("R", &[]).replace("\"name\"", "\"doc\":\"d\",\"name\""))]
-fn blind_spots(#[case] old: String, #[case] new: String) {
+fn logical_type_default_and_doc_changes_are_compatible(#[case] old: String, #[case] new: String) {
     says(&old, &new, OK, OK);
 }
 
@@ -195,7 +220,7 @@ fn blind_spots(#[case] old: String, #[case] new: String) {
 #[case::double_to_int(&["id: string", "amount: int", "status: string"], false, true)]
 #[case::double_to_string(&["id: string", "amount: string", "status: string"], false, false)]
 #[case::nullable_added(&["id: string", "amount: double", "status: string", r#"coupon: ["null","string"] = null"#], true, true)]
-fn what_happens_to_an_order(#[case] new: &[&str], #[case] backward: bool, #[case] forward: bool) {
+fn common_field_changes_get_the_expected_verdicts(#[case] new: &[&str], #[case] backward: bool, #[case] forward: bool) {
     let old = record("Order", &["id: string", "amount: double", "status: string"]);
     let new = record("Order", new);
     assert_eq!((reported(&new, &old).is_empty(), reported(&old, &new).is_empty()), (backward, forward));
@@ -204,7 +229,7 @@ fn what_happens_to_an_order(#[case] new: &[&str], #[case] backward: bool, #[case
 #[rstest]
 #[case::removed_with_default(&["order_id: string", "amount: double", "currency: string = \"EUR\""], &["order_id: string", "amount: double"], true, true)]
 #[case::int_to_long(&["amount: int"], &["amount: long"], true, false)]
-fn what_happens_to_an_order_with_defaults(
+fn removing_a_defaulted_field_or_widening_a_type_is_backward_compatible(
     #[case] old: &[&str],
     #[case] new: &[&str],
     #[case] backward: bool,
@@ -221,14 +246,14 @@ fn recursion_is_compared_once() {
 }
 
 #[test]
-fn a_pair_met_again_is_reported_again_with_its_first_path() {
+fn reused_type_repeats_its_finding_with_the_path_of_the_first_use() {
     let two = |size: u32| record("R", &[&format!("a: {}", fixed("F", size)), "b: F"]);
     let twice = "FIXED_SIZE_MISMATCH /fields/0/type/size, FIXED_SIZE_MISMATCH /fields/0/type/size";
     says(&two(4), &two(8), twice, twice);
 }
 
 #[test]
-fn a_pair_first_met_in_a_union_is_reported_with_a_path_from_there() {
+fn type_first_compared_in_a_union_keeps_a_path_relative_to_the_branch() {
     let two = |size: u32| {
         let inner = record("In", &[&format!("f: {}", fixed("F", size))]);
         record("R", &[&format!("a: {}", union(&["null", &inner])), "b: F"])
@@ -239,7 +264,7 @@ fn a_pair_first_met_in_a_union_is_reported_with_a_path_from_there() {
 
 /// A result found under an assumption is kept after the assumption fails.
 #[test]
-fn the_librarys_assumptions_outlive_their_failure() {
+fn cached_result_for_a_recursive_type_can_hide_a_break_as_in_java() {
     let list = |namespace: &str, z: &str| {
         let m = within(namespace, &record("M", &[&format!(r#"l: ["null","{namespace}.L"]"#)]));
         within(namespace, &record("L", &[&format!("m: {m}"), &format!("z: {z}")]))
@@ -257,7 +282,7 @@ fn the_librarys_assumptions_outlive_their_failure() {
 }
 
 #[test]
-fn release_1_11_starts_paths_anew_in_a_writers_union() {
+fn avro_1_11_restarts_the_path_inside_a_writer_union() {
     let rules = CONFLUENT_7_9.avro.unwrap();
     let read = |text: &str| parse(text, &[], Reading::Stored, &rules.parsing).unwrap();
     let reader = read(&record("R", &["a: int", "b: string"]));
@@ -267,7 +292,7 @@ fn release_1_11_starts_paths_anew_in_a_writers_union() {
 }
 
 #[test]
-fn a_reference_is_part_of_the_schema() {
+fn referenced_schema_is_compared_as_if_inlined() {
     let outer = record("Out", &["i: In"]);
     let read = |inner: &str| {
         parse(&outer, &[Reference { name: "In", text: inner }], Reading::Stored, &rules().parsing).unwrap()

@@ -117,13 +117,13 @@ mod tests {
         r#""properties":{"a":{"properties":{"x":{"type":"integer"}}},"b":{"properties":{"x":{"type":"integer"}}}}"#,
         &[r#"property "a.x" (1)"#, r#"property "b.x" (1)"#]
     )]
-    fn what_is_one_part_is_reported_once(#[case] body: &str, #[case] expected: &[&str]) {
+    fn change_in_a_shared_definition_is_reported_once(#[case] body: &str, #[case] expected: &[&str]) {
         assert_eq!(reported(&format!("{{{body}}}")), expected);
         assert_eq!(reported(&format!("{{{LATER}{body}}}")), expected, "in later drafts");
     }
 
     #[test]
-    fn why_a_property_does_not_fit_the_rest_is_reported_and_not_that() {
+    fn conflict_with_additional_properties_reports_only_the_type_change() {
         let read = |text: &str| read(SchemaType::Json, text, &[], Reading::Stored, &CONFLUENT_8_3).unwrap();
         let old = read(r#"{"additionalProperties":{"type":"string"}}"#);
         let new = read(r#"{"properties":{"a":{"type":"integer"}},"additionalProperties":{"type":"string"}}"#);

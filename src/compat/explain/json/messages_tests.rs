@@ -561,7 +561,7 @@ fn check(rule: &str, old: &str, new: &str, render: &str, hint: &str) {
 }
 
 #[test]
-fn every_rule_is_reported() {
+fn every_rule_has_the_expected_message_and_hint() {
     for [rule, old, new, render, hint] in BREAKING {
         check(rule, old, new, render, hint);
     }
@@ -571,7 +571,7 @@ fn every_rule_is_reported() {
 }
 
 #[test]
-fn every_bound_is_reported() {
+fn every_min_and_max_keyword_has_the_expected_message_and_hint() {
     for [keyword, rule, beside, loose, tight] in BOUNDS {
         let (tighter, looser) =
             if keyword.starts_with("max") { ("DECREASED", "INCREASED") } else { ("INCREASED", "DECREASED") };
@@ -596,7 +596,7 @@ fn every_bound_is_reported() {
 }
 
 #[test]
-fn what_is_said_of_the_rest_is_reported() {
+fn additional_and_unevaluated_keywords_have_the_expected_message_and_hint() {
     for [keyword, rule, beside, rest] in RESTS {
         let (with, without) = (|value| format!(r#"{{{beside},"{keyword}":{value}}}"#), format!("{{{beside}}}"));
         let (nothing, texts) = (with("false"), with(r#"{"type":"string"}"#));
@@ -614,7 +614,7 @@ fn what_is_said_of_the_rest_is_reported() {
 }
 
 #[test]
-fn no_rule_is_missing() {
+fn message_tables_cover_every_rule() {
     let of_tables = BREAKING.iter().map(|row| row[0].to_owned()).chain(HARMLESS.iter().map(|row| row[0].to_owned()));
     let of_bounds = BOUNDS
         .iter()
@@ -629,7 +629,7 @@ fn no_rule_is_missing() {
 }
 
 #[test]
-fn what_has_no_type_is_anything_with_its_keywords() {
+fn schema_without_a_type_is_described_by_its_keywords() {
     for (keywords, reported) in [
         (r#""required":["x"]"#, "limits for objects"),
         (r#""properties":{"x":{"type":"string"}}"#, "properties"),
@@ -650,7 +650,7 @@ fn what_has_no_type_is_anything_with_its_keywords() {
 }
 
 #[test]
-fn a_format_may_refuse_texts_in_every_draft() {
+fn new_string_format_may_reject_data_in_every_draft() {
     let so = |draft, old, new| {
         let reported = rendered_by(&CONFLUENT_8_3, "TYPE_CHANGED", &of_a(old, draft), &of_a(new, draft));
         reported.unwrap().0.rsplit_once(", ").unwrap().1.to_owned()
@@ -667,7 +667,7 @@ fn a_format_may_refuse_texts_in_every_draft() {
 
 /// A weaker branch is not the cause if all branches together are as strict as before.
 #[test]
-fn what_only_moved_is_reported_as_a_whole() {
+fn constraint_moved_into_all_of_is_described_as_harmless() {
     let whole = r#"{"properties":{"b":{"type":"string"}},"required":["b"]}"#;
     let in_parts = r#"{"properties":{"b":{"type":"string"}},"allOf":[{"required":["b"]}]}"#;
     let read =
@@ -680,7 +680,7 @@ fn what_only_moved_is_reported_as_a_whole() {
 }
 
 #[test]
-fn a_hint_leads_into_no_advice() {
+fn applying_a_hint_causes_no_new_advice() {
     for [rule, old, new, _, hint] in BREAKING {
         let (old, new) = (of_a(old, FIRST_DRAFT), of_a(new, FIRST_DRAFT));
         let read = |text: &str| formats::read(Json, text, &[], Reading::New, &CONFLUENT_8_3);
@@ -720,7 +720,7 @@ fn a_hint_leads_into_no_advice() {
     r#"{"allOf":[{"properties":{"b":{"type":"string"}}},{"required":["b"]}]}"#,
     r#"{"allOf":[{"properties":{"b":{"type":"string"}},"required":["b"]},{"required":["b"]}]}"#
 )]
-fn what_nobody_looked_into_is_not_reported_for_certain(#[case] old: &str, #[case] new: &str) {
+fn message_says_may_reject_if_the_data_impact_is_unknown(#[case] old: &str, #[case] new: &str) {
     let read = |text: &str| formats::read(Json, &of_a(text, FIRST_DRAFT), &[], Reading::New, &CONFLUENT_8_3).unwrap();
     let all = differences(&read(new), &read(old), &CONFLUENT_8_3, Policy::Strict).unwrap();
     let breaking = all.into_iter().find(|one| one.breaks).unwrap();

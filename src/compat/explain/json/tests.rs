@@ -84,7 +84,7 @@ const SCALARS: &[Row] = &[
 ];
 
 #[test]
-fn scalars() {
+fn scalar_changes_get_the_expected_findings() {
     check(SCALARS);
 }
 
@@ -119,7 +119,7 @@ const OBJECTS: &[Row] = &[
 ];
 
 #[test]
-fn objects() {
+fn object_changes_get_the_expected_findings() {
     check(OBJECTS);
 }
 
@@ -141,7 +141,7 @@ const ARRAYS: &[Row] = &[
 ];
 
 #[test]
-fn arrays() {
+fn array_changes_get_the_expected_findings() {
     check(ARRAYS);
 }
 
@@ -163,7 +163,7 @@ const COMBINATIONS: &[Row] = &[
 ];
 
 #[test]
-fn combinations() {
+fn one_of_any_of_and_all_of_changes_get_the_expected_findings() {
     check(COMBINATIONS);
 }
 
@@ -183,12 +183,12 @@ const LATER_DRAFTS: &[Row] = &[
 ];
 
 #[test]
-fn later_drafts() {
+fn changes_in_drafts_after_7_get_the_expected_findings() {
     check(LATER_DRAFTS);
 }
 
 #[test]
-fn content_models_may_be_opened_and_closed_under_lenient() {
+fn lenient_policy_accepts_adding_and_removing_optional_properties() {
     for (old, new, expected) in [
         (r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#, true),
         (r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}},"required":["b"]}"#, false),
@@ -201,7 +201,7 @@ fn content_models_may_be_opened_and_closed_under_lenient() {
 }
 
 #[test]
-fn releases_without_lenient_are_strict_whatever_is_asked_for() {
+fn lenient_policy_is_ignored_by_releases_that_lack_it() {
     let (old, new) = (r#"{"type":"object"}"#, r#"{"type":"object","properties":{"b":{"type":"string"}}}"#);
     for (profile, passes) in [(&CONFLUENT_7_9, false), (&CONFLUENT_8_3, true), (&CONFLUENT_NEXT, true)] {
         let found = differences(&read(new), &read(old), &rules(profile), Policy::Lenient).unwrap();
@@ -210,7 +210,7 @@ fn releases_without_lenient_are_strict_whatever_is_asked_for() {
 }
 
 #[test]
-fn lenient_is_offered_where_it_is_known_and_not_in_force() {
+fn lenient_policy_is_suggested_only_if_supported_and_not_yet_enabled() {
     for (policy, profile, expected) in [
         (Policy::Strict, &CONFLUENT_7_9, false),
         (Policy::Strict, &CONFLUENT_8_3, true),
@@ -228,7 +228,7 @@ fn lenient_is_offered_where_it_is_known_and_not_in_force() {
 
 /// The registry ignores a default behind a `$ref`.
 #[test]
-fn what_became_required_is_to_be_left_optional_and_nothing_else() {
+fn hint_for_a_newly_required_ref_property_only_makes_it_optional() {
     let with = |rest: &str| {
         format!(
             r##"{{"definitions":{{"A":{{"type":"string"}}}},"properties":{{"a":{{"$ref":"#/definitions/A"}}}}{rest}}}"##
@@ -242,7 +242,7 @@ fn what_became_required_is_to_be_left_optional_and_nothing_else() {
 }
 
 #[test]
-fn what_the_registry_fails_over_is_a_failure() {
+fn changes_that_crash_the_registry_are_reported_as_registry_errors() {
     let rows = [
         (r#"{"const":null}"#, r#"{"const":"a"}"#, true, true),
         (r#"{"type":"number","exclusiveMaximum":10}"#, r#"{"type":"number","exclusiveMaximum":5}"#, true, true),
@@ -279,7 +279,7 @@ fn what_the_registry_fails_over_is_a_failure() {
 }
 
 #[test]
-fn releases_before_8_0_6_know_one_name_for_an_added_property() {
+fn confluent_before_8_0_6_uses_the_old_rule_name_for_an_added_property() {
     let (old, new) = (read(r#"{"type":"object"}"#), read(r#"{"type":"object","properties":{"a":{"type":"null"}}}"#));
     let found = differences(&new, &old, &rules(&CONFLUENT_7_9), Policy::Strict).unwrap();
     assert_eq!(found[0].rule.name(), "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL");
@@ -295,7 +295,7 @@ const BEFORE_8_0_6: &[Row] = &[
 ];
 
 #[test]
-fn releases_before_8_0_6_look_at_nothing_unevaluated() {
+fn confluent_before_8_0_6_ignores_unevaluated_keywords() {
     check_by(&CONFLUENT_7_9, BEFORE_8_0_6);
 }
 
@@ -306,13 +306,13 @@ const WRITTEN_ALIKE: &[Row] = &[
 ];
 
 #[test]
-fn branches_that_the_registry_writes_alike_are_one() {
+fn branches_that_the_registry_serializes_identically_are_deduplicated() {
     check(WRITTEN_ALIKE);
 }
 
 /// A false positive in one branch must not hide data loss in another.
 #[test]
-fn the_reason_of_a_whole_is_one_that_does_harm() {
+fn root_cause_of_a_one_of_finding_is_the_change_that_rejects_data() {
     let rows = [
         (
             r#"{"oneOf":[{"type":"null"},{"type":"object","properties":{"country":{"enum":["DE","AT"]},"zip":{"type":"string"}}}]}"#,
@@ -372,7 +372,7 @@ fn references_are_compared_by_content() {
 }
 
 #[test]
-fn recursion_ends_in_both_ways_of_comparing() {
+fn recursive_schema_comparison_terminates_in_old_and_new_releases() {
     let tree = |kind: &str| {
         read(&format!(r##"{{"type":"object","properties":{{"kind":{{"type":"{kind}"}},"parent":{{"$ref":"#"}}}}}}"##))
     };
@@ -385,7 +385,7 @@ fn recursion_ends_in_both_ways_of_comparing() {
 }
 
 #[test]
-fn bombs_are_answered_within_bounds() {
+fn pathological_schemas_are_compared_within_the_budget() {
     let unions = |count: usize| {
         let branch = |i: usize, j: usize| {
             format!(r##"{{"type":"object","properties":{{"k{i}_{j}":{{}},"next":{{"$ref":"#/definitions/T{j}"}}}}}}"##)
@@ -409,7 +409,7 @@ fn bombs_are_answered_within_bounds() {
 
 /// A recursive description would grow exponentially.
 #[test]
-fn branches_that_are_the_whole_schema_are_reported_in_few_words() {
+fn description_of_self_referencing_branches_stays_short() {
     let text = |keyword: &str| {
         let branch = |at| format!(r##"{{"$ref":"#","description":"{at}"}}"##);
         let all = (0..200).map(branch).collect::<Vec<_>>().join(",");
@@ -420,7 +420,7 @@ fn branches_that_are_the_whole_schema_are_reported_in_few_words() {
 }
 
 #[test]
-fn a_choice_between_branches_is_reported() {
+fn ambiguous_branch_matching_is_flagged_as_nondeterministic() {
     let old = read(r#"{"oneOf":[{"type":"integer"},{"type":"integer","maximum":5}]}"#);
     let new = read(r#"{"oneOf":[{"type":"number"},{"type":"null"}]}"#);
     let found = compare(&new, &old, &rules(&CONFLUENT_8_3), Policy::Strict, &mut Budget::default()).unwrap();
@@ -429,7 +429,7 @@ fn a_choice_between_branches_is_reported() {
 }
 
 #[test]
-fn every_difference_has_a_sentence_and_what_fixes_it_does() {
+fn every_finding_has_a_message_and_its_fix_removes_it() {
     let tables = [SCALARS, OBJECTS, ARRAYS, COMBINATIONS, LATER_DRAFTS];
     let rules = rules(&CONFLUENT_8_3);
     let mut changes = 0;
@@ -458,7 +458,7 @@ fn every_difference_has_a_sentence_and_what_fixes_it_does() {
 
 /// The registry turns `enum` beside `type` into a synthetic allOf.
 #[test]
-fn values_that_an_enum_beside_a_type_lost_are_reported() {
+fn values_removed_from_a_typed_enum_are_named() {
     let old = r#"{"properties":{"a":{"type":"string","enum":["A","B","C"]}}}"#;
     let new = r#"{"properties":{"a":{"type":"string","enum":["A"]}}}"#;
     let rules = rules(&CONFLUENT_8_3);
@@ -491,7 +491,7 @@ fn mutual(count: usize, kind: &str) -> Schema {
 }
 
 #[test]
-fn what_is_reached_on_many_ways_is_compared_once_and_reported_in_part() {
+fn mutually_recursive_definitions_stay_within_the_work_and_size_limits() {
     for count in [30, 300, 2_000] {
         for profile in [CONFLUENT_8_3, CONFLUENT_NEXT] {
             let (old, new) = (mutual(count, "string"), mutual(count, "integer"));
@@ -508,7 +508,7 @@ fn what_is_reached_on_many_ways_is_compared_once_and_reported_in_part() {
 }
 
 #[test]
-fn the_nearest_that_breaks_is_reported_where_the_list_is_cut() {
+fn truncated_list_of_findings_still_contains_the_breaking_one() {
     let old = r#"{"properties":{"many":{"properties":{"X":{}}},"z":{"type":"string"}}}"#;
     let wide = |kind: &str, tag: &str| {
         let many = (0..25_000).map(|at| format!(r#""{tag}{at}":{{}}"#)).collect::<Vec<_>>().join(",");

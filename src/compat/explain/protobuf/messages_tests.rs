@@ -424,7 +424,7 @@ fn reported(old: &str, new: &str, direction: Direction, rule: &str) -> (Finding,
     "FIELD_MOVED_TO_EXISTING_ONEOF",
     r#"fields of several oneofs moved into oneof "A.q", so if data written with version 3 sets several of its fields, all but one are lost"#
 )]
-fn every_rule_is_reported(
+fn every_rule_has_the_expected_message(
     #[case] old: &str,
     #[case] new: &str,
     #[case] direction: Direction,
@@ -601,7 +601,7 @@ fn every_rule_is_reported(
     "FIELD_MOVED_TO_EXISTING_ONEOF",
     r#"move field "b" out of oneof "A.o""#
 )]
-fn what_a_hint_names_fixes(
+fn applying_the_hint_makes_the_schema_compatible(
     #[case] old: &str,
     #[case] new: &str,
     #[case] direction: Direction,
@@ -632,7 +632,12 @@ fn what_a_hint_names_fixes(
     Backward,
     "FIELD_MOVED_TO_EXISTING_ONEOF"
 )]
-fn some_have_no_hint(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[case] rule: &str) {
+fn no_hint_suggests_undoing_an_addition(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] direction: Direction,
+    #[case] rule: &str,
+) {
     let (difference, _) = reported(old, new, direction, rule);
     assert_eq!(fixes(new, &difference, direction), []);
 }

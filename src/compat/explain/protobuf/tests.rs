@@ -56,7 +56,7 @@ fn proto3(text: &str) -> String {
 
 /// The comparison by name does not search imports.
 #[test]
-fn a_message_that_is_imported_now_holds_the_same() {
+fn message_moved_unchanged_to_an_import_has_no_data_impact() {
     let old = read("package p; message M { optional N a = 1; } message N { optional int32 b = 1; }", &[]);
     let reference = Reference { name: "n.proto", text: "package q; message N { optional int32 b = 1; }" };
     let new = read("package p; import 'n.proto'; message M { optional q.N a = 1; }", &[reference]);
@@ -109,7 +109,12 @@ fn a_message_that_is_imported_now_holds_the_same() {
     "MESSAGE_REMOVED #/A, (ENUM_ADDED #/A)",
     "(MESSAGE_ADDED #/A), (ENUM_REMOVED #/A)"
 )]
-fn types(#[case] old: &str, #[case] new: &str, #[case] backward: &str, #[case] forward: &str) {
+fn package_message_and_enum_changes_get_the_expected_findings(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     assert_both(old, new, backward, forward);
 }
 
@@ -163,7 +168,7 @@ fn types(#[case] old: &str, #[case] new: &str, #[case] backward: &str, #[case] f
     "repeated int32 b = 1;",
     "(FIELD_NAME_CHANGED #/M/1), FIELD_NUMERIC_LABEL_CHANGED #/M/1"
 )]
-fn fields(#[case] old: &str, #[case] new: &str, #[case] both: &str) {
+fn field_changes_get_the_same_findings_in_both_directions(#[case] old: &str, #[case] new: &str, #[case] both: &str) {
     let text = |field: &str| {
         proto3(&format!(
             "message M {{ {field} }} message N {{}} message O {{}} enum E {{ X = 0; }} enum F {{ Y = 0; }}
@@ -224,7 +229,12 @@ fn fields(#[case] old: &str, #[case] new: &str, #[case] both: &str) {
     ""
 )]
 #[case::oneof_added("", "oneof o { int32 a = 1; }", "(ONEOF_ADDED #/M/o)", "(ONEOF_REMOVED #/M/o)")]
-fn bodies(#[case] old: &str, #[case] new: &str, #[case] backward: &str, #[case] forward: &str) {
+fn message_body_changes_get_the_expected_findings(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] backward: &str,
+    #[case] forward: &str,
+) {
     let text = |body: &str| format!("message M {{ {body} }}");
     let (old, new) = (text(old), text(new));
     let (backward, forward) = (backward.to_owned(), forward.to_owned());
@@ -313,7 +323,12 @@ fn bodies(#[case] old: &str, #[case] new: &str, #[case] backward: &str, #[case] 
     "(ONEOF_ADDED #/M/o)",
     "(ONEOF_ADDED #/M/o), FIELD_SCALAR_KIND_CHANGED #/M/o/1"
 )]
-fn oneofs(#[case] old: &str, #[case] new: &str, #[case] until_8_3: &str, #[case] after: &str) {
+fn oneof_changes_get_the_expected_findings_before_and_after_confluent_8_3_1(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] until_8_3: &str,
+    #[case] after: &str,
+) {
     let text = |body: &str| proto3(&format!("message M {{ {body} }}"));
     let (old, new) = (text(old), text(new));
     assert_eq!(both_ways(&old, &new, by_name()).0, until_8_3);
@@ -334,7 +349,7 @@ fn oneofs(#[case] old: &str, #[case] new: &str, #[case] until_8_3: &str, #[case]
     "message A { optional B b = 1; } message B {}",
     "message A { optional .B b = 1; } message B {}"
 )]
-fn is_not_looked_at(#[case] old: &str, #[case] new: &str) {
+fn changes_that_the_registry_ignores_have_no_findings(#[case] old: &str, #[case] new: &str) {
     assert_both(old, new, "", "");
 }
 
@@ -365,7 +380,11 @@ fn referring(text: &str, reference: &str, rules: ProtobufRules, old: (&str, &str
 #[case::what_is_not_used_is_not_compared("package p; message T {} message U {}", "package p; message T {}", "")]
 #[case::recursive("package p; message T { optional T t = 1; }", "package p; message T { repeated T t = 1; }", "")]
 #[case::of_another_package_name("package q.p; message T {}", "package p; message T {}", "")]
-fn references(#[case] old: &str, #[case] new: &str, #[case] backward: &str) {
+fn changes_in_imported_messages_get_the_expected_findings(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] backward: &str,
+) {
     let text = "package q; message M { optional p.T t = 1; }";
     for rules in [by_name(), by_origin()] {
         assert_eq!(referring(text, new, rules, (text, old)), backward);
@@ -374,7 +393,7 @@ fn references(#[case] old: &str, #[case] new: &str, #[case] backward: &str) {
 
 /// Both files stay, and the field changes from one to the other.
 #[test]
-fn messages_of_two_references_are_compared() {
+fn field_that_switches_between_imported_messages_compares_both() {
     let files = [
         Reference { name: "1.proto", text: "package c.v1; message T { optional int32 x = 1; }" },
         Reference { name: "2.proto", text: "package c.v2; message T { optional string x = 1; }" },
@@ -387,7 +406,7 @@ fn messages_of_two_references_are_compared() {
 }
 
 #[test]
-fn a_message_that_moves_into_a_reference_is_removed_here() {
+fn message_moved_to_an_import_is_reported_as_removed() {
     let old = ("message M { optional T t = 1; } message T { optional int32 x = 1; }", "");
     let moved = "message T { optional int32 x = 1; }";
     assert_eq!(referring("message M { optional T t = 1; }", moved, by_name(), old), "MESSAGE_REMOVED #/T");
@@ -395,7 +414,7 @@ fn a_message_that_moves_into_a_reference_is_removed_here() {
 
 /// A reference may bring its own file of a well-known name: then its content counts.
 #[test]
-fn a_well_known_type_may_come_from_a_reference() {
+fn reference_overrides_a_well_known_type() {
     let text = proto3("message M { google.protobuf.Api a = 1; } message Api {}");
     let own = proto3(
         "package google.protobuf; message Api { repeated Method methods = 2; } message Method { bytes name = 1; bool request_type_url = 2; }",
@@ -415,7 +434,7 @@ fn a_referenced_message_is_compared_for_each_field() {
 
 /// Each message refers twice to the next: 2^60 ways lead to the last one, which changed.
 #[test]
-fn work_does_not_grow_with_the_ways_that_lead_to_a_message() {
+fn exponentially_many_paths_to_a_message_stay_within_budget() {
     let chain = |last: &str| {
         let links = (0..60).map(|n| format!("message C{n} {{ C{0} a = 1; C{0} b = 2; }}", n + 1));
         proto3(&format!("{} message C60 {{ {last} x = 1; }}", links.collect::<String>()))
@@ -428,7 +447,7 @@ fn work_does_not_grow_with_the_ways_that_lead_to_a_message() {
 }
 
 #[test]
-fn messages_that_refer_to_each_other_are_compared_once_around() {
+fn comparison_of_mutually_recursive_messages_terminates() {
     let every = |kind: &str| {
         let fields = (0..40).map(|to| format!("C{to} f{to} = {};", to + 1)).collect::<String>();
         let messages = (0..40).map(|n| format!("message C{n} {{ {fields} {kind} x = 100; }}"));
@@ -441,7 +460,7 @@ fn messages_that_refer_to_each_other_are_compared_once_around() {
 #[rstest]
 #[case::fields("")]
 #[case::members("oneof o { ")]
-fn depth_is_bounded(#[case] oneof: &str) {
+fn very_long_chain_of_messages_is_reported_as_unsupported(#[case] oneof: &str) {
     let chain = |length: usize| {
         let end = if oneof.is_empty() { "}" } else { "} }" };
         let links = (0..length).map(|n| format!("message C{n} {{ {oneof} C{} c = 1; {end}", n + 1));
@@ -460,14 +479,14 @@ fn depth_is_bounded(#[case] oneof: &str) {
 }
 
 #[test]
-fn nested_messages_are_compared_as_deep_as_they_are_read() {
+fn messages_nested_to_the_parser_limit_are_compared() {
     let nested = format!("{}{}", "message A {".repeat(500), "}".repeat(500));
     assert_both(&nested, &nested, "", "");
 }
 
 /// Every difference names its message: a long name and many fields multiply.
 #[test]
-fn what_is_reported_is_bounded() {
+fn oversized_findings_are_reported_as_unsupported() {
     let name = "A".repeat(100_000);
     let fields = (1..20_000).map(|n| format!("optional int32 a{n} = {n};")).collect::<String>();
     let text = |fields: &str| format!("message {name} {{ {fields} }}");
@@ -512,6 +531,11 @@ fn verdict(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> 
 #[case::one_field_may_move_into_a_new_oneof("message A { optional int32 a = 1; }", "message A { oneof o { int32 a = 1; } }", Backward, [true, true])]
 #[case::a_new_message_is_not_forward("", "message A {}", Forward, [false, false])]
 #[case::a_new_member_is_not_forward("message A { oneof o { int32 a = 1; } }", "message A { oneof o { int32 a = 1; int32 b = 2; } }", Forward, [false, false])]
-fn reports(#[case] old: &str, #[case] new: &str, #[case] direction: Direction, #[case] passes: [bool; 2]) {
+fn cases_from_public_bug_reports_get_the_expected_verdicts(
+    #[case] old: &str,
+    #[case] new: &str,
+    #[case] direction: Direction,
+    #[case] passes: [bool; 2],
+) {
     assert_eq!([by_name(), by_origin()].map(|rules| verdict(old, new, direction, rules)), passes);
 }

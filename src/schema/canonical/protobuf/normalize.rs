@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn a_source_equals_what_confluent_stores() {
+    fn source_and_the_text_stored_by_confluent_have_the_same_canonical_form() {
         let lines = include_str!("../../../../tests/conformance/slice/confluent-protobuf-stored.jsonl").lines();
         assert_eq!(lines.clone().count(), 250);
         for line in lines {
@@ -185,7 +185,7 @@ mod tests {
     #[case::import("x.proto", "y.proto", false)]
     #[case::message_order("message N {} message P {}", "message P {} message N {}", false)]
     #[case::nested_order("message N {} message O {}", "message O {} message N {}", false)]
-    fn only_spelling_is_ignored(#[case] old: &str, #[case] new: &str, #[case] is_same: bool) {
+    fn fingerprint_ignores_notation_but_not_meaning(#[case] old: &str, #[case] new: &str, #[case] is_same: bool) {
         let edited = form(&FILE.replace(old, new));
         assert!(FILE.contains(old) && edited.canonical() != edited.text());
         assert_eq!(form(FILE).fingerprint() == edited.fingerprint(), is_same);
@@ -197,7 +197,7 @@ mod tests {
     #[case("// forwards\nimport public \"a.proto\";", false)]
     #[case("import public \"a.proto\";\n// message Moved {}", false)]
     #[case("message A {} // message B {}", false)]
-    fn a_folded_comment_is_detected(#[case] text: &str, #[case] expected: bool) {
+    fn detects_definitions_hidden_in_a_line_comment_by_yaml_folding(#[case] text: &str, #[case] expected: bool) {
         assert_eq!(comment_hides_definitions(text), expected);
     }
 }

@@ -249,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_found_is_what_java_finds() {
+    fn search_results_match_java_regex() {
         let rows: &[(&str, &[&str], &[&str])] = &[
             ("^[A-Z]{3}$", &["EUR", "USD\n"], &["EURO", "eur", ""]),
             ("[a-z]+@[a-z]+", &["a@b", "xx a@b"], &["a@", "@"]),
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn what_java_refuses_is_rejected() {
+    fn patterns_that_java_rejects_are_rejected() {
         let bad = ["[a", "(a", "a)", "*a", "a{", "{a}", "a{2,1}", "[b-a]", r"\", r"\i", r"\p{Foo}", "(?<1>a)", "a**"];
         for bad in bad.into_iter().chain([r"[a-\d]", r"[\1]", "[&&&]", "a{3}*"]) {
             assert!(check(bad).is_err(), "{bad}");
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bomb_is_given_up() {
+    fn catastrophic_patterns_are_abandoned() {
         let pattern = Pattern::new("^(a+)+$").unwrap();
         assert_eq!(pattern.search(&format!("{}b", "a".repeat(40))).0, None);
         assert!(Pattern::new("((((a{99}){99}){99}){99})").is_none());
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn sets_within_sets_are_work_too() {
+    fn nested_character_classes_count_towards_the_work_limit() {
         let pattern = Pattern::new(&format!("[[{}]]", "a".repeat(20_000))).unwrap();
         let (found, work) = pattern.search(&"b".repeat(9_000));
         assert_eq!(found, None);
