@@ -15,7 +15,7 @@ use super::verdicts::{Answer, Past, evaluate_lazily};
 use crate::api::{Level, SchemaType};
 use crate::schema::{Reading, Version};
 
-/// Each hint is verified by parsing the candidate again, so large candidates get fewer.
+/// The limit on bytes parsed to verify hints. Each hint needs another parse, so large schemas get fewer hints.
 const MAX_HINTED_BYTES: usize = 16 << 20;
 
 /// The versions to compare with. They are parsed on demand, because parsed schemas are large.
@@ -31,9 +31,9 @@ pub trait Versions {
 /// Which differences to report.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Detail {
-    /// Those that violate the level, in the whole history.
+    /// Only differences that violate the level, against any version.
     Violations,
-    /// All differences from the newest version, in both directions, and advice that no change caused.
+    /// All differences from the newest version, in both directions, and informational advice.
     Everything,
 }
 
@@ -49,9 +49,9 @@ pub struct Request<'a> {
 }
 
 pub struct Assessment {
-    /// At the requested level.
+    /// The verdict under the requested level.
     pub verdict: Verdict,
-    /// In the order of [`Level::ALL`].
+    /// The verdict under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// Why a direction could not be compared. Only with [`Detail::Everything`].
     pub failure: Option<String>,
@@ -83,11 +83,11 @@ pub fn assess(request: &Request<'_>) -> Assessment {
     let Advised { advice, order } = request.advice(&schema, newest);
     let mut known = HashSet::new();
     for one in differences {
-        // A difference cannot harm data that is proven to be readable.
+        // If all data is proven readable in this direction, mark the difference as harmless.
         let difference =
             one.difference.with_coverage(Coverage::by(order.filter(|_| Some(one.version) == newest), one.direction));
         let message = formats::render_against(&difference, one.direction, &request.history.name(one.version));
-        // The registry's checker repeats itself.
+        // The registry's checker can report the same difference several times.
         if known.insert((one.direction, difference.rule, difference.path.clone(), message.clone())) {
             assessment.findings.push(Assessed { violation: Violation { difference, ..one }, message, hint: None });
         }
@@ -143,7 +143,8 @@ impl Request<'_> {
         Some((assessment, all.collect(), Budget::default()))
     }
 
-    /// Under a transitive level, older versions restrict the order too. None if one of them could not be compared.
+    /// Restricts the upgrade order by the older versions that a transitive level checks. Returns `None` if one of them
+    /// could not be compared.
     fn order_over_history(&self, order: UpgradeOrder, assessment: &Assessment) -> Option<UpgradeOrder> {
         if self.detail == Detail::Everything {
             return Some(order);
@@ -173,7 +174,8 @@ impl Request<'_> {
         if breaking.is_empty() || budget.is_spent() {
             return;
         }
-        // Only some get a hint: first the root causes at the requested level, alternating between directions.
+        // Hints are limited, so rank the violations: root causes at the requested level first, alternating between
+        // directions.
         let mut ranks = [0, 0];
         breaking.sort_by_cached_key(|Assessed { violation, .. }| {
             let rank = &mut ranks[usize::from(violation.direction == Direction::Forward)];
@@ -198,7 +200,7 @@ impl Request<'_> {
         }
     }
 
-    /// The hint for a violation that the newest version has as well, and that the change did not cause.
+    /// Returns a hint if the newest version already has the same violation, so that this change did not cause it.
     fn breaks_before(&self, violation: &Violation, newest: Version) -> Option<String> {
         let of_latest = self.terms.level.of_latest();
         if violation.version == newest {
@@ -226,7 +228,7 @@ impl Request<'_> {
         let schema = self.parse(&CONFLUENT_8_3);
         let newest = newest.and_then(|newest| self.history.parse(newest, &CONFLUENT_8_3));
         let mut advised = self.advice_on(&schema, newest.as_ref());
-        // What the registry compares is not known.
+        // Drop "the registry does not compare this": this registry's rules are unknown.
         advised.advice.retain(|advice| advice.code != Code::NotCompared);
         if let (Ok(new), Some(Past { version, schema: Ok(old) })) = (&schema, &newest) {
             let is_reported = |one: &Advice| advised.advice.iter().any(|known| known.path == one.path);
@@ -237,7 +239,8 @@ impl Request<'_> {
         advised
     }
 
-    /// Reports data that new readers lose, by rules that may not be the registry's.
+    /// Reports old data that new readers cannot read. Uses Confluent's rules, for a registry whose own rules are
+    /// unknown.
     fn unread(&self, new: &Parsed, old: &Parsed, version: Version) -> Vec<Advice> {
         let profile = &CONFLUENT_8_3;
         let order = advice::of_change(&self.change(new, old, &format!("version {version}"), profile)).order;

@@ -107,7 +107,7 @@ fn unreadable(is_refusal: bool, is_undefined: bool, error: &impl std::fmt::Displ
     }
 }
 
-/// The engine never guesses at rules that it does not reproduce.
+/// Returns the error for a format whose rules the engine does not reproduce for this registry.
 fn not_reproduced(schema_type: SchemaType, profile: &Profile) -> Unreadable {
     let known = profile::ALL.into_iter().filter(|other| other.judges(schema_type)).map(|other| other.name);
     Unreadable::Unsupported(format!(
@@ -151,7 +151,7 @@ pub fn differences_within(
     }
 }
 
-/// Only NONE allows a subject to change its schema type.
+/// Builds the finding for a changed schema type, which only the level NONE allows.
 fn another_type(reader: &Parsed, writer: &Parsed) -> Finding {
     let spelled = |schema: &Parsed| schema.schema_type().to_string();
     let operands = Operands::new(Element::default(), spelled(reader), spelled(writer));
@@ -163,7 +163,7 @@ pub fn render(difference: &Finding, direction: Direction, version: Version) -> S
     render_against(difference, direction, &format!("version {version}"))
 }
 
-/// Like [`sentence`], with a name for the old schema.
+/// Like [`render`], with a name for the old schema.
 pub fn render_against(difference: &Finding, direction: Direction, old: &str) -> String {
     let sides = Sides::new(direction, old);
     match difference.rule {

@@ -15,7 +15,7 @@ use crate::schema::Version;
 /// One live version of a subject, read as a stored schema.
 #[derive(Debug)]
 pub struct Past {
-    /// Its number.
+    /// The version number.
     pub version: Version,
     /// The schema, or its parse error.
     pub schema: Result<Parsed, Unreadable>,
@@ -24,9 +24,9 @@ pub struct Past {
 /// The verdicts on a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Evaluation {
-    /// Under the requested level.
+    /// The verdict under the requested level.
     pub verdict: Verdict,
-    /// Under each level, in the order of [`Level::ALL`].
+    /// The verdict under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// The remaining work budget, for hints.
     pub budget: Budget,
@@ -35,11 +35,11 @@ pub struct Evaluation {
 /// A verdict without its reasons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// It passes.
+    /// The registry accepts the schema.
     Compatible,
-    /// It is rejected.
+    /// The registry rejects the schema.
     Incompatible,
-    /// The registry fails.
+    /// The registry returns an internal error.
     RegistryError,
     /// The engine cannot determine the verdict.
     Unknown,

@@ -1,4 +1,4 @@
-//! The released paths in `controller::subject_config`.
+//! Re-exports that keep the released public paths under `controller::subject_config` working.
 
 pub use crate::reconcile::subject_config::readiness::{
     declared_level as demanded_level, has_history_findings as tells_what_to_do, is_converged, is_unsettled,

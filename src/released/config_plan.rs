@@ -1,4 +1,5 @@
-//! The released planner of a `SubjectConfig`, which knew only its level. The operator does not use it.
+//! The `SubjectConfig` planner of release 0.1.0, which managed only the level. It is kept for API compatibility; the
+//! operator does not use it.
 
 use std::time::Duration;
 
@@ -13,7 +14,7 @@ use crate::reconcile::timing::{MISSING_TIMEOUT, READBACK_TIMEOUT};
 use crate::registry::LevelInForce;
 use crate::schema::{Subject, SubjectError};
 
-/// The number of restores in an hour after which the resource is Stalled.
+/// The resource becomes Stalled if its level had to be restored this many times within an hour.
 pub const PUT_BACKS_AN_HOUR: usize = 3;
 
 /// The input of the `SubjectConfig` planner.
@@ -60,7 +61,7 @@ pub struct Observed {
 /// The result of reading the registry.
 #[derive(Clone, Debug)]
 pub enum RegistryView {
-    /// Not read, because an earlier rule decides.
+    /// The registry was not read, because the plan does not depend on it.
     NotLooked,
     /// The registry resource does not exist or may not be used.
     NotFound {

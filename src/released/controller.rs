@@ -1,4 +1,4 @@
-//! The released paths in `controller`.
+//! Re-exports that keep the released public paths under `controller` working.
 
 /// Subject ownership.
 pub mod ownership {

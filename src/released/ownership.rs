@@ -1,4 +1,4 @@
-//! The released rule of ownership, which knew no access rules.
+//! Subject ownership as released in 0.1.0, which did not consider access rules.
 
 use crate::reconcile::common::object::ObjectKey;
 use crate::reconcile::index::ownership::{Claim, Claimant, Ownership, name_for};

@@ -1,4 +1,4 @@
-//! The released paths in `schema`.
+//! Re-exports that keep the released public paths under `schema` working.
 
 /// Sanitises text for messages.
 pub mod shown {

@@ -1,4 +1,4 @@
-//! The released paths in `controller::schema`.
+//! Re-exports that keep the released public paths under `controller::schema` working.
 
 pub use crate::reconcile::schema::report::status::is_converged;
 pub use crate::reconcile::schema::state::SchemaState as SchemaMemory;

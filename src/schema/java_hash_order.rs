@@ -25,14 +25,14 @@ pub fn capacity(made_for: usize, count: usize) -> usize {
     capacity
 }
 
-/// The capacity of `new HashSet<>(collection)`, after all of it and `more` were put in.
+/// The capacity of `new HashSet<>(collection)` for a collection of `size` keys, once the set has grown to `total` keys.
 pub fn capacity_of_copy(size: usize, total: usize) -> usize {
     capacity((size * 4 / 3 + 1).max(16), total)
 }
 
 /// Sorts keys from insertion order into iteration order. Does not reproduce treeified bins.
 pub fn iteration_order<T>(keys: &mut [T], capacity: usize, hash: impl Fn(&T) -> u32) {
-    keys.sort_by_key(|key| hash(key) as usize & (capacity - 1)); // stable, as a bin is
+    keys.sort_by_key(|key| hash(key) as usize & (capacity - 1)); // a stable sort, because bins keep insertion order
 }
 
 #[cfg(test)]

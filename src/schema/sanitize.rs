@@ -33,7 +33,7 @@ struct Line {
     text: String,
     limit: Limit,
     used: usize,
-    /// Where it is cut to make room for `…`.
+    /// The byte offset at which to truncate the line to make room for `…`.
     cut: usize,
 }
 
@@ -42,7 +42,7 @@ impl Line {
         Line { text: String::new(), limit, used: 0, cut: 0 }
     }
 
-    /// Adds a piece that is never split. False where the line is full, and ends with `…`.
+    /// Appends a piece without splitting it. If it does not fit, ends the line with `…` and returns false.
     fn push(&mut self, piece: &str) -> bool {
         self.used += self.limit.cost(piece);
         if self.used > self.limit.most() {
@@ -107,7 +107,7 @@ fn is_hidden(character: char) -> bool {
     if character.is_ascii() {
         return false;
     }
-    // Letters and marks that are drawn as nothing: fillers, the blank of Braille, joiners, selectors of variants.
+    // Letters and marks that render as nothing: fillers, the Braille blank, joiners and variation selectors.
     let is_drawn_as_nothing = matches!(character,
         '\u{34f}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180b}'..='\u{180f}' | '\u{2800}'
         | '\u{3164}' | '\u{fe00}'..='\u{fe0f}' | '\u{ffa0}' | '\u{e0100}'..='\u{e01ef}');

@@ -9,7 +9,7 @@ use super::sanitize;
 /// The maximum subject length in bytes. Apicurio accepts 255 characters and rejects 600.
 pub const MAX_SUBJECT_BYTES: usize = 1024;
 
-/// The name of a subject, as the registry spells it. [`Subject::parse`] is the only way in.
+/// A validated subject name. It can be created only through [`Subject::parse`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Subject(Arc<str>);
 
@@ -22,19 +22,20 @@ pub enum SubjectError {
     /// Longer than any registry accepts.
     #[error("the subject has {bytes} bytes; the limit is {MAX_SUBJECT_BYTES}")]
     TooLong {
-        /// Its length.
+        /// The length in bytes.
         bytes: usize,
     },
-    /// Confluent answers 42208, Karapace stores what it cannot read back.
+    /// A control character. Confluent rejects it with error 42208, and Karapace stores a subject that it cannot read
+    /// back.
     #[error("the subject has a control character at byte {at}; registries cannot address it")]
     ControlCharacter {
-        /// Where, in bytes.
+        /// The byte offset of the character.
         at: usize,
     },
-    /// Reserved by Confluent for the registry as a whole.
+    /// A name that Confluent reserves for the settings of a whole context or registry.
     #[error("{0:?} is reserved for the settings of a whole context or registry; name a single subject")]
     Reserved(String),
-    /// A path segment that every URL parser removes.
+    /// The name is `.` or `..`, which URL parsers remove from a path.
     #[error("the subject {0} cannot be addressed in a URL; choose another")]
     DotSegment(String),
 }

@@ -14,7 +14,7 @@ pub enum TextError {
     /// Nested deeper than any registry accepts.
     #[error("the schema nests deeper than {MAX_DEPTH} levels at line {line}; flatten it or name its parts")]
     TooDeep {
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
     },
     /// Not JSON, which Avro and JSON Schema are written in.
@@ -22,9 +22,9 @@ pub enum TextError {
     NotJson {
         /// The syntax error.
         what: String,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1.
+        /// The column, counting from 1.
         column: usize,
     },
     /// Clearly in another format than the declared one.
@@ -35,7 +35,7 @@ pub enum TextError {
     NotClosed {
         /// "string" or "comment".
         what: &'static str,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
     },
 }

@@ -35,7 +35,7 @@ pub(crate) struct Bomb {
     pub name: &'static str,
     pub old: String,
     pub new: String,
-    /// Shared by both versions.
+    /// The references, which both versions share.
     pub references: Vec<(String, String)>,
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn pair(name: &'static str, old: String, new: String) -> Bomb {
     Bomb { name, old, new, references: Vec::new() }
 }
 
-/// As many as a status lists.
+/// The maximum number of hints, equal to the number of violations that a status lists.
 const MAX_HINTS: usize = 20;
 
 const PROFILES: [&Profile; 2] = [&CONFLUENT_8_3, &CONFLUENT_NEXT];
@@ -62,7 +62,7 @@ fn pathological_schemas_stay_within_time_and_memory_limits() {
         (SchemaType::Protobuf, protobuf::bombs),
     ];
     let mut wrong = Vec::new();
-    // Without these, a broken fixture would pass with a quick parse error.
+    // Check each expected outcome. Otherwise a broken fixture would pass with a quick parse error.
     let mut outcomes = include_str!("outcomes.txt").lines();
     for (schema_type, bombs) in formats {
         for bomb in bombs() {

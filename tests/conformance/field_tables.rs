@@ -30,7 +30,7 @@ fn under(judgement: &Judgement, level: Level) -> Answer {
     judgement.levels[at]
 }
 
-/// BACKWARD, FORWARD and FULL.
+/// Returns the verdicts under BACKWARD, FORWARD and FULL.
 fn answers(schema_type: SchemaType, old: &str, new: &str) -> [Answer; 3] {
     let judgement = judge(schema_type, &[old], new);
     [Level::Backward, Level::Forward, Level::Full].map(|level| under(&judgement, level))
@@ -110,7 +110,7 @@ fn shown(text: &str) -> String {
     text.replace("syntax = \"proto3\"; ", "").replace("\"$schema\":\"http://json-schema.org/draft-07/schema#\",", "")
 }
 
-/// Columns: the level, who reads whose data, and the versions it is compared with, of three live ones.
+/// Columns: the level, the directions that it checks, and which of three live versions it compares with.
 #[rstest]
 #[case(Level::Backward, &[Direction::Backward], &[3])]
 #[case(Level::BackwardTransitive, &[Direction::Backward], &[3, 2, 1])]

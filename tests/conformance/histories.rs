@@ -23,7 +23,7 @@ struct History {
     observed: BTreeMap<String, Vec<Value>>,
 }
 
-/// Unknown operations do not parse: none is skipped.
+/// A recorded operation. An unknown one fails to deserialize, so that none is skipped silently.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "op", rename_all = "snake_case")]
 enum Operation {

@@ -54,7 +54,8 @@ fn json_schema_verdicts_match_confluent() {
 struct Tally {
     wrong: Vec<String>,
     is_unsettled: bool,
-    /// Whether results that depend on branch matching differ.
+    /// Whether the findings differ from the recording in a case where the registry's branch matching is
+    /// nondeterministic.
     differs: bool,
 }
 

@@ -28,7 +28,7 @@ struct Answers {
     by_registry: BTreeMap<String, Recorded>,
 }
 
-/// Each true, false or "error".
+/// One registry's verdict in each direction: true, false or "error".
 #[derive(Deserialize)]
 struct Recorded {
     backward: Value,

@@ -138,7 +138,7 @@ impl Subject {
         json!({ "status": 200, "value": number })
     }
 
-    /// The subject's level stays.
+    /// Deletes the versions, but keeps the subject's level.
     pub fn delete_subject(&mut self, permanent: bool) -> Value {
         let live: Vec<i64> = self.live().collect();
         if !permanent {

@@ -38,9 +38,9 @@ pub struct Reference {
 /// The result recorded from one release.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Recorded {
-    /// true, false or "error".
+    /// The BACKWARD verdict: true, false or "error".
     pub backward: serde_json::Value,
-    /// true, false or "error".
+    /// The FORWARD verdict: true, false or "error".
     pub forward: serde_json::Value,
     /// `TYPE path`, in the checker's order.
     #[serde(default)]

@@ -20,7 +20,7 @@ fn check(name: &str, content: &[u8], mode: u32) -> (Option<i32>, String) {
     set_mode(&file, mode);
     let mut command = Command::new("sh");
     let mut program = Path::new(env!("CARGO_BIN_EXE_schema-registrar"));
-    // The superuser can read any file, and nobody else may be able to reach the build directory.
+    // Root can read any file, so run as `nobody`. That user may not reach the build directory, so copy the binary.
     if mode == 0 && std::fs::File::open(&file).is_ok() {
         assert!(Command::new("cp").args([program, &binary]).status().expect("cp starts").success());
         command.uid(65534);

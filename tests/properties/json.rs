@@ -52,7 +52,7 @@ fn reordering_keys_and_unordered_lists_keeps_the_verdict() {
     });
 }
 
-/// Except where inlining changes how the registry combines branches.
+/// Skips schemas for which inlining changes how the registry combines branches.
 #[test]
 fn inlining_or_extracting_definitions_keeps_the_verdict() {
     let (inlined_count, external_count) = (std::cell::Cell::new(0), std::cell::Cell::new(0));
@@ -73,6 +73,6 @@ fn inlining_or_extracting_definitions_keeps_the_verdict() {
         };
         laws::have_equal_verdicts([&texts(old, *draft), &referring(old)], [&texts(new, *draft), &referring(new)])
     });
-    // The other cases compare a text with itself.
+    // Ensure that enough cases were really transformed. The others only compare a text with itself.
     assert!(inlined_count.get() >= 100 && external_count.get() >= 100, "{inlined_count:?}, {external_count:?}");
 }

@@ -113,7 +113,7 @@ fn seen_by(reader: &str, writer: &str) -> Json {
     writer
 }
 
-/// Whether two types have one name.
+/// Whether two types in the schema have the same name.
 fn has_namesakes<'n>(node: &'n Json, names: &mut HashSet<&'n str>) -> bool {
     let is_known = is_definition(node) && node["name"].as_str().is_some_and(|name| !names.insert(name));
     is_known || parts(node).any(|part| has_namesakes(part, names))
@@ -179,7 +179,7 @@ fn is_definition(node: &Json) -> bool {
     ["fields", "symbols", "size"].iter().any(|key| node.get(key).is_some())
 }
 
-/// The types that a type is made of.
+/// Iterates over a type's direct child types.
 fn parts(node: &Json) -> impl Iterator<Item = &Json> {
     let fields = node["fields"].as_array().into_iter().flatten().map(|field| &field["type"]);
     let inner = ["items", "values"].into_iter().filter_map(|key| node.get(key));

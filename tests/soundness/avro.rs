@@ -59,7 +59,7 @@ impl Side {
     }
 }
 
-/// Every value that the writer writes is read by the reader.
+/// Checks that the reader decodes random values of the writer, if the verdict is compatible.
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     match verdict::reads(SchemaType::Avro, reader, writer, PROFILE) {
         Some(true) => {}
@@ -153,9 +153,9 @@ pub fn decoded(new: &Side, old: &Side, bytes: &[u8]) -> Result<Value, String> {
 }
 
 const LOGICAL_TYPE: Spot = Spot::new("the logical type changed", &[Code::LogicalTypeChanged]);
-/// No logical type changed.
+/// A limitation of apache-avro, which causes a failure although no logical type changed.
 const DECIMAL: Spot = Spot::new("apache-avro does not tell a decimal in a union from bytes", &[]);
-/// Or Java does not find it by its alias either.
+/// Decoding needs an alias. Either only Java applies it (`NeedsAlias`), or Java fails too (`AcceptedThoughUnreadable`).
 const ALIAS: Spot = Spot::new(
     "an alias is needed, which apache-avro does not know",
     &[Code::NeedsAlias, Code::AcceptedThoughUnreadable],
@@ -166,8 +166,8 @@ const SEVERAL: Spot =
 const REMEMBERED: Spot = Spot::new("the library remembers what it assumed", &[Code::AcceptedThoughUnreadable]);
 const AMBIGUOUS: Spot = Spot::new("another branch of an ambiguous union is chosen", &[Code::AmbiguousUnion]);
 
-/// Known false accepts and apache-avro limitations, each with a reader rewrite that removes it. A failure is attributed
-/// to one if its rewrite makes the value readable. No rewrite changes the encoding.
+/// Known cases in which an accepted change fails to decode, each with a rewrite of the reader that removes the cause. A
+/// failure is attributed to a case if its rewrite makes the value readable. No rewrite changes the encoding.
 const BLIND_SPOTS: [(Spot, Rewrite); 3] = [
     (LOGICAL_TYPE, |node, _| drop(node.remove("logicalType"))),
     (ALIAS, |node, written| {
@@ -190,7 +190,7 @@ const BLIND_SPOTS: [(Spot, Rewrite); 3] = [
     }),
 ];
 
-/// The second argument has the writer's field names.
+/// Rewrites one JSON object of the reader's schema, given the writer's field names.
 type Rewrite = fn(&mut Map<String, Json>, &Written);
 
 /// Field names by record name, both as written and without the namespace.
@@ -355,7 +355,8 @@ impl Values<'_> {
                 let found = self.names.get(&full).copied().expect("its names are known");
                 self.of(found, full.namespace(), depth + 1)
             }
-            // As many bytes as any precision here may need: apache-avro does not read fewer.
+            // apache-avro rejects a decimal with fewer bytes than its precision needs. Four bytes cover every precision
+            // used here.
             Schema::Decimal(_) => Value::Decimal(Decimal::from(vec![0, 0, 1, 2])),
             Schema::BigDecimal => Value::BigDecimal(1.into()),
             Schema::Uuid(_) => Value::Uuid(Uuid::nil()),

@@ -1,4 +1,4 @@
-//! Instances of JSON Schemas.
+//! Generates random instances of JSON Schemas.
 
 use serde_json::{Map, Value, json};
 
@@ -69,7 +69,7 @@ impl Instances {
             {
                 let branch = branch.clone();
                 let made = self.of(&branch, root, depth + 1);
-                // The other keywords may ask for an object as well.
+                // If the schema also has `properties`, sometimes generate an object from those instead.
                 return if node.contains_key("properties") && self.rng.bool() {
                     self.object(node, root, depth)
                 } else {

@@ -45,7 +45,7 @@ fn data_stays_valid_if_recorded_schemas_are_judged_compatible() {
     tally.report("JSON Schema that registries judged", 500);
 }
 
-/// Every instance that is valid under the writer is valid under the reader.
+/// Checks that random instances of the writer are valid under the reader, if the verdict is compatible.
 fn proves(
     reader: &Texts,
     writer: &Texts,

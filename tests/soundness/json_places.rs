@@ -25,7 +25,7 @@ pub fn is_about(path: &str, place: &[Step]) -> bool {
     of_path(path).iter().zip(place).all(same)
 }
 
-/// The variant for recursive schemas, where a finding is reported only at its first occurrence.
+/// Like [`is_about`], for recursive schemas, where a finding is reported only at its first occurrence.
 pub fn is_about_what_recurs(path: &str, place: &[Step]) -> bool {
     is_about(path, place) || (1..place.len()).any(|from| !of_path(path).is_empty() && is_about(path, &place[from..]))
 }

@@ -116,7 +116,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
     }),
 ];
 
-/// Splits a translated branch: one piece per keyword class, and one per remaining keyword.
+/// Splits a branch as the registry does for newer drafts: one piece per keyword class, and one per remaining keyword.
 fn pieces(branch: &Value) -> Vec<Value> {
     let Some(node) = branch.as_object().filter(|node| !node.is_empty()) else { return vec![branch.clone()] };
     let mut left = node.clone();
@@ -149,7 +149,7 @@ struct Loose {
     is_closed_to_nothing: bool,
     /// A schema has `patternProperties`.
     had_patterns: bool,
-    /// The schemas are of a draft that the registry translates.
+    /// Whether the schemas use draft 2019-09 or later, which the registry translates to its older model.
     is_translated: bool,
 }
 
@@ -228,9 +228,9 @@ impl Rewritable {
         self.references.iter().map(|(_, schema)| schema.clone()).chain([self.schema.clone()]).collect()
     }
 
-    /// Whether an instance is valid once everything is rewritten, within `not` or outside it.
+    /// Whether an instance is valid after applying the rewrites, either inside or outside `not`.
     fn accepts_after(&self, instance: &Value, rewrites: &[Rewrite], loose: &Loose, within_not: bool) -> Option<bool> {
-        // A definition inherits the context of its references.
+        // Rewrite the definitions too if the rewritten region refers to any.
         let defined_is_here = self.all().iter().any(|schema| refers(schema, !within_not));
         let rewritten = |schema: &Value| {
             let mut schema = schema.clone();
@@ -246,7 +246,7 @@ impl Rewritable {
     }
 }
 
-/// The known gaps that each explain a false accept, or else their combination.
+/// Returns the known gaps in the registry's check that explain an invalid instance, each alone or else in combination.
 pub fn known_to_pass_wrongly(
     [new, old]: [&Value; 2],
     reader: &Texts,

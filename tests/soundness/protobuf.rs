@@ -159,7 +159,7 @@ pub struct Loss {
     /// The reader's field; None if the value was neither read nor preserved.
     is: Option<FieldDescriptor>,
     pub why: String,
-    /// Another field of its oneof came after it.
+    /// Whether a later field of the same oneof overwrote the value.
     is_replaced: bool,
 }
 
@@ -209,12 +209,12 @@ impl Loss {
 struct Side {
     is_many: bool,
     kind: String,
-    /// Scalars of one group can be read as each other; none for messages.
+    /// The scalar's wire compatibility group. `None` for messages.
     group: Option<u8>,
     is_group: bool,
 }
 
-/// Scalars of one group, but not the same.
+/// Whether the fields have different but wire-compatible scalar types.
 fn is_another_scalar(was: &FieldDescriptor, is: &FieldDescriptor) -> bool {
     let (was, is) = (side(was), side(is));
     was.group.is_some() && was.group == is.group && was.kind != is.kind

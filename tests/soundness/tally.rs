@@ -15,9 +15,9 @@ pub struct Tally {
 struct Counts {
     /// Pairs with a compatible verdict.
     readable: u32,
-    /// Values that were written with the old one.
+    /// The number of values that were written and read back.
     values: u32,
-    /// Known false accepts, by name.
+    /// Known cases of wrongly accepted changes, counted by name.
     excused: BTreeMap<&'static str, u32>,
     /// Skipped pairs, by reason.
     unused: BTreeMap<&'static str, u32>,
@@ -31,7 +31,7 @@ impl Tally {
         counts.values += values;
     }
 
-    /// Counts a known false accept that advice covers.
+    /// Counts a wrongly accepted change that has a known cause and is covered by advice.
     pub fn excused(&self, spot: Spot) {
         *self.counts.borrow_mut().excused.entry(spot.name).or_default() += 1;
     }
@@ -48,7 +48,7 @@ impl Tally {
         let Counts { readable, values, excused, unused } = &*counts;
         println!("{what}: {readable} pairs that read by verdict, {values} values; known to pass wrongly: {excused:?}");
         println!("{what}: pairs that prove nothing: {unused:?}");
-        // Mostly incompatible pairs: about three quarters of the recorded Avro cases.
+        // Most skipped pairs are simply incompatible, as are about three quarters of the recorded Avro cases.
         let skipped: u32 = unused.values().sum();
         assert!(skipped <= 4 * *readable, "{what}: {skipped} pairs were skipped and only {readable} tested");
         assert!(*values >= at_least, "{what}: only {values} values were tried");

@@ -70,8 +70,8 @@ fn change<'a>(new: &'a Parsed, old: &'a Parsed, profile: &'a Profile, policy: Po
     Change { old, new, old_name, level, profile, policy, is_key: false }
 }
 
-/// A known false accept and the advice codes that cover it, including the generic JSON Schema code. Failures that the
-/// registry does not cause have no codes.
+/// A known case in which the registry wrongly accepts a change, and the advice codes that cover it, including the
+/// generic JSON Schema code. Failures that the registry does not cause have no codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Spot {
     pub name: &'static str,

@@ -114,7 +114,8 @@ fn risky_avro_change_is_accepted_with_advice(
     is_covered(&avro(&old, &new, &CONFLUENT_8_3).at(level), advice);
 }
 
-/// The first field is read through b.L, after (M, M) was assumed compatible inside (a.L, x.L).
+/// Java caches `n.M` as compatible while it tries branch `a.L`. That branch fails and `b.L` is used, but the cached
+/// result remains and hides the break in field `q`.
 const MEMO_OLD: &str = r#"{"type":"record","name":"R","fields":[
   {"name":"u","type":[{"type":"record","name":"x.L","fields":[
     {"name":"m","type":{"type":"record","name":"n.M","fields":[{"name":"l","type":["null","x.L"]}]}},

@@ -14,9 +14,9 @@ pub(in crate::compat) struct Breaks {
 impl Breaks {
     pub(in crate::compat) const BOTH: Breaks = Breaks { backward: true, forward: true };
     pub(in crate::compat) const NOBODY: Breaks = Breaks { backward: false, forward: false };
-    /// The effect of adding a constraint.
+    /// Adding a constraint can break readers of the new schema.
     pub(in crate::compat) const ADDED: Breaks = Breaks { backward: true, forward: false };
-    /// The effect of removing a constraint.
+    /// Removing a constraint can break readers of the old schema.
     pub(in crate::compat) const REMOVED: Breaks = Breaks { backward: false, forward: true };
 
     pub(in crate::compat) fn has(self, direction: Direction) -> bool {

@@ -3,7 +3,7 @@
 use super::model::Advice;
 
 const MAX_ADVICE: usize = 1_000;
-/// Each entry repeats names, which may be long.
+/// The limit on the total size of the advice. Messages repeat user-supplied names, which may be very long.
 const MAX_BYTES: usize = 1 << 20;
 
 /// An entry with a known rendered size.

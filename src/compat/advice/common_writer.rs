@@ -22,7 +22,7 @@ pub(super) fn conflict(old: &Schema, new: &Schema) -> Option<Conflict> {
 /// Two types without a common writer.
 #[derive(Clone, Copy)]
 struct Why<'s> {
-    /// The enclosing field, if known.
+    /// The name of the field that has the conflicting types, if known.
     field: Option<&'s str>,
     old: TypeId,
     new: TypeId,
@@ -55,7 +55,7 @@ impl<'s> Search<'s> {
                 self.branch_shares(branches.iter().map(|&branch| (old, branch)), (old, new), depth)
             }
             (Kind::Primitive(old), Kind::Primitive(new)) if share_a_writer(*old, *new) => true,
-            // Both can read an empty collection.
+            // An empty array or map is readable whatever its item type.
             (Kind::Array(_), Kind::Array(_)) | (Kind::Map(_), Kind::Map(_)) => true,
             (Kind::Enum(_), Kind::Enum(_)) if names_share(kind, new_kind) => true,
             (Kind::Fixed(old), Kind::Fixed(new)) if old.size == new.size && names_share(kind, new_kind) => true,
@@ -127,12 +127,12 @@ fn names_share(old: &Kind, new: &Kind) -> bool {
         || new_aliases.iter().any(|alias| ends_in(alias, name.short()))
 }
 
-/// Whether every writer must have this field under this name.
+/// Whether every writer must have this field under this exact name, because it has no default and no alias.
 fn is_needed(field: &Field) -> bool {
     field.default.is_none() && field.aliases.is_empty()
 }
 
-/// Whether some primitive can be read as both.
+/// Whether some primitive type can be read both as `one` and as `other`.
 fn share_a_writer(one: Primitive, other: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     let is_number = |kind| matches!(kind, Int | Long | Float | Double);

@@ -15,7 +15,7 @@ use crate::compat::model::levels::directions;
 use crate::compat::model::profile::Oneof;
 use crate::compat::model::rule::protobuf::Rule;
 
-/// Both comparisons of a change.
+/// The checker's results for a change, backward and forward.
 pub(super) struct Compared {
     backward: Comparison,
     forward: Comparison,
@@ -23,7 +23,7 @@ pub(super) struct Compared {
     is_slow: bool,
     /// The work budget is spent.
     pub(super) is_exhausted: bool,
-    /// Directions that the registry accepts but advice has found to affect data.
+    /// Directions in which advice rules found data to be unreadable or misread, although the registry accepts them.
     denied: Breaks,
 }
 
@@ -33,7 +33,7 @@ struct Comparison {
     is_slow: bool,
     /// The checker skipped something, and may have missed a difference.
     took_shortcut: bool,
-    /// Whether readers accept all data, if the prover has decided that.
+    /// Whether readers accept all data, if the JSON Schema prover has decided that.
     is_read: Option<bool>,
 }
 
@@ -47,12 +47,13 @@ impl Compared {
         Compared { backward, forward, is_slow, is_exhausted: budget.is_spent(), denied: Breaks::NOBODY }
     }
 
-    /// Records that advice found data to be affected.
+    /// Records the directions in which an advice rule found data to be unreadable or misread.
     pub(super) fn deny(&mut self, breaks: Breaks) {
         self.denied.add(breaks);
     }
 
-    /// Records the prover's result, which overrides the registry's verdict for the upgrade order.
+    /// Records whether the JSON Schema prover found all data valid. For the upgrade order, this overrides the
+    /// registry's verdict.
     pub(super) fn record_proof(&mut self, direction: Direction, is_read: Option<bool>) {
         match direction {
             Direction::Backward => self.backward.is_read = is_read,

@@ -1,7 +1,7 @@
 //! A difference between two versions that no third schema can be compatible with.
 
 pub(super) struct Conflict {
-    /// The element.
+    /// The description of the schema element that differs.
     pub subject: String,
     /// Its definition in the older version; empty if absent.
     pub old: String,

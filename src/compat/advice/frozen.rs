@@ -1,5 +1,5 @@
-//! Detects a history in which no new version can pass a transitive level. It has no false positives, but may miss
-//! cases.
+//! Detects a frozen subject: one whose history lets no new version pass a transitive level. It has no false positives,
+//! but may miss cases.
 
 use super::code::Code;
 use super::common_writer;
@@ -56,7 +56,7 @@ fn conflict(level: Level, pairs: &mut Pairs<'_>, old: &Parsed, new: &Parsed) -> 
         .or_else(|| pairs.broken(old, new).find_map(|one| leaves_no_room(level, &one).map(|one| one.conflict_in_old())))
 }
 
-/// A difference of two versions that no third schema can bridge.
+/// A difference between two versions that prevents any schema from being compatible with both.
 struct NoRoom<'d> {
     subject: &'d Element,
     reader: &'d str,
@@ -77,7 +77,7 @@ fn leaves_no_room(level: Level, difference: &Finding) -> Option<NoRoom<'_>> {
     let (subject, reader, writer) = (&difference.facts.subject, &difference.facts.reader, &difference.facts.writer);
     let is_full = level == Level::FullTransitive;
     match difference.rule {
-        // A schema has one package.
+        // A schema has only one package, so it cannot match both versions.
         Rule::Protobuf(protobuf::Rule::PackageChanged) => {
             Some(NoRoom { subject, reader: package(reader.literal()), writer: package(writer.literal()) })
         }
@@ -85,7 +85,7 @@ fn leaves_no_room(level: Level, difference: &Finding) -> Option<NoRoom<'_>> {
         Rule::Protobuf(protobuf::Rule::MessageRemoved) if is_full => {
             Some(NoRoom { subject, reader: "", writer: "there" })
         }
-        // Under FULL, the root would have to be of both classes.
+        // Under FULL, the root would need two different types at once.
         Rule::Json(json::Rule::TypeChanged) if is_full && difference.path == "#/" => {
             Some(NoRoom { subject, reader: reader.json_type()?, writer: writer.json_type()? })
         }

@@ -104,7 +104,7 @@ fn harmless_protobuf_change_gets_no_advice(#[case] old: &str, #[case] new: &str)
 )]
 fn harmless_json_schema_change_gets_no_advice(#[case] old: &str, #[case] new: &str) {
     let mut collected = Case::of(SchemaType::Json, old, new).collected();
-    // Every change that is compatible in only one direction gets this.
+    // `LatestClients` is expected for every change that is compatible in only one direction.
     collected.retain(|advice| advice.code != crate::compat::advice::Code::LatestClients);
     assert_eq!(places(&collected), "", "{collected:#?}");
 }

@@ -1,11 +1,11 @@
-//! Standing advice on a compatibility level.
+//! Informational ("standing") advice on a compatibility level.
 
 use super::code::Code;
 use super::messages::advice;
 use super::model::Advice;
 use crate::api::Level;
 
-/// Returns the standing advice for a level.
+/// Returns the informational advice for a level, which does not depend on any change.
 pub fn of_level(level: Level) -> Vec<Advice> {
     [streams_state(level), Some(upgrade_order(level))].into_iter().flatten().collect()
 }

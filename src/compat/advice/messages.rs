@@ -9,12 +9,12 @@ pub(super) fn advice(code: Code, path: impl Into<String>, message: String, remed
     Advice { code, path: path.into(), message, remedy: Some(remedy.into()) }
 }
 
-/// How many names a sentence lists.
+/// The maximum number of names that a message lists.
 const MAX_LISTED: usize = 5;
 
 /// Joins names for a message: `a`, `a and b`, `a, b and c`, `a, b, c, d, e and 7 more`.
 pub(super) fn listed<S: AsRef<str>>(names: &[S]) -> String {
-    // One more name is no longer than "and 1 more".
+    // Never write "and 1 more": the name itself is about as short.
     let most = if names.len() > MAX_LISTED + 1 { MAX_LISTED } else { names.len() };
     lists::listed(&lists::cut(most, names.iter().map(|name| [name.as_ref().to_owned()])))
 }

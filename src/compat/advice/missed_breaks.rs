@@ -1,4 +1,4 @@
-//! Finds breaks that the registry's checker misses, by running the same rules without its shortcuts.
+//! Finds breaks that the registry's checker misses, by running the same rules without the registry's known bugs.
 
 use std::collections::HashSet;
 
@@ -17,10 +17,10 @@ use crate::compat::model::operands::Operand;
 use crate::compat::model::profile::{Oneof, ProtobufRules};
 use crate::compat::model::rule::protobuf::Rule;
 
-/// The number of reports per direction.
+/// The maximum number of breaks reported per direction.
 const MAX_REPORTED: usize = 5;
 
-/// Advice for guaranteed directions that the registry accepts although they break.
+/// Returns advice for changes that the registry accepts, although they break a direction that the level guarantees.
 pub(super) fn accepted(change: &Change<'_>, compared: &mut Compared) -> Vec<Advice> {
     let mut collected = Vec::new();
     for direction in BOTH {
@@ -53,7 +53,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
     };
     let mut broken: Vec<Finding> = broken.unwrap_or_default();
     broken.retain(|difference| difference.breaks && difference.harm != Impact::None);
-    // A recursive type repeats the finding; keep the outermost.
+    // A recursive type repeats the finding at each depth. Keep the one with the shortest path.
     broken.sort_by_key(|difference| difference.path.len());
     let mut reported = HashSet::new();
     broken.retain(|difference| reported.insert(what_differs(difference)));
@@ -61,7 +61,7 @@ fn unreadable(change: &Change<'_>, direction: Direction) -> Vec<Advice> {
     broken.into_iter().map(|difference| of_difference(change, direction, difference)).collect()
 }
 
-/// A key that is equal for one subschema reached by several paths.
+/// Returns a key that identifies a finding regardless of the path by which it was reached.
 fn what_differs(difference: &Finding) -> (crate::compat::model::rule::Rule, String, Operand, Operand) {
     let last = difference.path.rsplit('/').next().unwrap_or_default().to_owned();
     (difference.rule, last, difference.facts.reader.clone(), difference.facts.writer.clone())
@@ -73,7 +73,7 @@ const PLAIN_PROTOBUF: ProtobufRules = ProtobufRules { oneof: Oneof::ByOrigin };
 fn of_difference(change: &Change<'_>, direction: Direction, difference: Finding) -> Advice {
     let reported = formats::render_against(&difference, direction, change.old_name);
     let message = format!("the registry accepts this schema because its check misses this case, but {reported}");
-    // Only a revert is known to work here.
+    // The only remedy that is known to work is to revert the change.
     let keep = match difference.rule.of_protobuf().is_some_and(Rule::is_about_oneofs) {
         true => format!("keep the fields in or out of oneofs as they are in {}", change.old_name),
         false => format!("keep {} as it is in {}", &difference.facts.subject, change.old_name),

@@ -7,7 +7,7 @@ use super::of_change;
 use crate::api::{Level, SchemaType};
 use crate::compat::model::direction::UpgradeOrder::{self, AnyOrder, ConsumersFirst, Coordinated, ProducersFirst};
 
-/// The level changes nothing about it.
+/// Asserts that the change has this upgrade order under every level.
 fn is_upgraded(mut case: Case, order: UpgradeOrder) {
     for level in Level::ALL {
         case.level = level;

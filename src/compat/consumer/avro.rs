@@ -1,4 +1,4 @@
-//! Builds the graph for Avro from Java's read-time resolution.
+//! Builds the graph of how an Avro reader decodes a writer's data, from Java's read-time schema resolution.
 
 use std::collections::HashMap;
 
@@ -15,7 +15,7 @@ use crate::schema::avro::{Clash, DefaultFit, Field, Kind, Primitive, Record, Sch
 
 /// The work limit for validating the reader's defaults.
 const MAX_DEFAULT_STEPS: u32 = 100_000;
-/// How many levels of collections and unions a type's name shows.
+/// How many levels of nested collections and unions a type's description shows.
 const MAX_NAME_DEPTH: usize = 3;
 
 pub(super) fn resolve(reader: &Schema, writer: &Schema) -> Graph {
@@ -87,7 +87,7 @@ impl<'s> Builder<'s> {
                 let (reader, writer) = (describe(self.reader, action.reader), describe(self.writer, action.writer));
                 Some(Cause::Type { reader, writer: vec![writer], is_branch })
             }
-            // Records report a capture through their missing fields.
+            // For a record, the wrong match shows up as missing fields instead.
             (ReadProblemKind::TypeCaptured { by }, kind) if !matches!(kind, Kind::Record(_)) => {
                 let writer = quoted(self.writer.kind(action.writer).branch_name());
                 Some(Cause::AliasCapture { writer, reader: quoted(by.full()) })
@@ -96,7 +96,8 @@ impl<'s> Builder<'s> {
         }
     }
 
-    /// Java pairs records by their fields. The specification, and other libraries, require the same name.
+    /// Reports records with different names. Java matches records by their fields, but the specification and other
+    /// libraries require the same name.
     fn other_record_name(&self, action: &Action, is_branch: bool) -> Option<Cause> {
         let (Kind::Record(reader), Kind::Record(writer)) =
             (self.reader.kind(action.reader), self.aliased.kind(action.writer))
@@ -215,7 +216,8 @@ impl<'s> Builder<'s> {
     }
 }
 
-/// A logical type without its precision, which does not change what a value means.
+/// Describes a logical type and, for a decimal, its scale. The precision is omitted, because it does not change what a
+/// value means.
 fn implied_meaning(schema: &Schema, id: TypeId) -> Option<String> {
     let logical = plain(schema.property(id, "logicalType")?.trim_matches('"'));
     let scale = plain(schema.property(id, "scale").unwrap_or("0"));

@@ -1,4 +1,4 @@
-//! Avro rules and messages.
+//! Tests which Avro changes break a consumer, and the messages for them.
 
 use rstest::rstest;
 use serde_json::{Value, json};

@@ -49,7 +49,8 @@ fn schema(format: SchemaType, types: usize, members: impl Fn(usize) -> Vec<(Stri
     parsed(format, &text)
 }
 
-/// Each type uses itself, and the next one twice. The last has the field `leaf`, if asked.
+/// Builds a schema in which each type uses itself once and the next type twice. With `has_leaf`, the last type has a
+/// field `leaf`.
 fn doubling(format: SchemaType, types: usize, has_leaf: bool) -> Parsed {
     schema(format, types, |at| match at + 1 < types {
         true => vec![("a".to_owned(), Some(at + 1)), ("b".to_owned(), Some(at + 1)), ("c".to_owned(), Some(at))],

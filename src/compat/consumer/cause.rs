@@ -1,4 +1,4 @@
-//! The typed causes of problems, their effects, and when one is new.
+//! The typed causes of consumer problems, their effects, and the rules for whether a change made one worse.
 
 use std::collections::HashSet;
 
@@ -40,7 +40,7 @@ pub(super) enum Cause {
     Meaning { reader: String, writer: String },
     /// The writer's logical type changed, and the reader declares none.
     MeaningChanged { before: String, after: String },
-    /// Some values do not fit the reader's type. A greater `width` loses more.
+    /// Some values do not fit the reader's type. `width` ranks the loss, to detect a change that makes it worse.
     Lossy { reader: String, writer: String, loss: String, width: u32 },
     /// The reader expects one value of a repeated field.
     Repeated { is_packed: bool },
@@ -71,7 +71,7 @@ pub(super) enum Cause {
     TooComplex,
 }
 
-/// Whether a reader can do without a field. The cases with defaults are Avro's.
+/// Whether a reader can decode data that lacks a field. Only Avro has the variants about defaults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Need {
     Optional,
@@ -123,7 +123,7 @@ impl Cause {
         }
     }
 
-    /// Whether no value at this place decodes, so that no change can make it worse.
+    /// Whether the reader can decode no value at this location, so that no change can make it worse.
     pub(super) fn rejects_all(&self) -> bool {
         match self {
             Cause::Missing { .. } => self.effect() == Effect::Undecodable,
@@ -137,7 +137,8 @@ impl Cause {
         }
     }
 
-    /// The part of this cause that is new, given the causes that the latest version has at the same place.
+    /// Returns the part of this cause that is new, given the causes that the latest version already has at the same
+    /// location.
     pub(super) fn beyond(&self, before: &[Cause]) -> Option<Cause> {
         if before.iter().any(|before| before.covers(self)) {
             return None;
@@ -165,7 +166,7 @@ impl Cause {
                 Cause::Keyword { keyword, value, unproven: None },
                 Cause::Keyword { keyword: later, value: limit, .. },
             ) => (keyword, value) == (later, limit),
-            // The latest version could write any value.
+            // The latest version could already write any value, so a list of rejected values is nothing new.
             (Cause::Keyword { keyword, unproven: None, .. }, Cause::Values { .. }) => {
                 matches!(keyword.as_str(), "enum" | "const")
             }
@@ -176,7 +177,7 @@ impl Cause {
         }
     }
 
-    /// The bytes that it holds, for the size limit.
+    /// Returns the bytes of text in this cause, for the size limit.
     pub(super) fn size(&self) -> usize {
         let values = if let Cause::Values { values, .. } = self { values.as_slice() } else { &[] };
         2 * size_of::<Cause>() + values.iter().map(|value| size_of::<String>() + value.len()).sum::<usize>()

@@ -1,7 +1,7 @@
-//! Collects the problems of a graph, or those that the latest version's graph lacks.
+//! Collects a reader's problems with a schema, or only those that it does not have with the latest version.
 //!
-//! Both graphs are walked together, so a problem is compared with the same place in the data. Comparing two lists of
-//! problems would go wrong for shared types, and for lists that are cut.
+//! The graphs of both versions are walked together, so that each problem is compared with the same location in the
+//! data. Comparing two finished lists of problems would go wrong for shared types and truncated lists.
 
 use std::collections::HashMap;
 
@@ -28,18 +28,18 @@ pub(super) fn new_problems(latest: Option<&Graph>, candidate: &Graph) -> Vec<Pro
     Walk::new(latest, candidate).run(if latest.is_some() { Scope::Existing } else { Scope::Added })
 }
 
-/// What the reader received at a place before, which decides the effects that count there.
+/// How a location in the data relates to the latest version. This decides which problems count as new there.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Scope {
     /// There is no comparison, so all problems count.
     Everything,
-    /// The latest version writes this place.
+    /// The latest version writes this location too.
     Existing,
-    /// A new branch or a first version, where nothing can become unfilled.
+    /// A new union branch or a first version. A missing field is no loss here, because it was never written.
     Added,
-    /// A field that the latest version does not fill.
+    /// A field that the reader declares and the latest version does not write.
     Unfilled,
-    /// Below such a field, only failures to decode count.
+    /// Inside a field that the latest version does not write. Only decoding failures count here.
     BelowUnfilled,
 }
 
@@ -63,9 +63,9 @@ struct Walk<'g> {
     visits: Vec<Visit<'g>>,
     /// The index of each state's first visit, and the number of its visits.
     counts: HashMap<State, (usize, u8)>,
-    /// Whether some branch of the writer fills a path.
+    /// Caches whether any branch of the writer writes the field at a path.
     filled: HashMap<Vec<&'g str>, bool>,
-    /// The problems by effect, so that mild ones cannot crowd out the worst.
+    /// The problems grouped by effect, so that mild ones cannot displace severe ones at the limit.
     found: [Vec<Problem>; 4],
     work: usize,
 }
@@ -134,7 +134,7 @@ impl<'g> Walk<'g> {
         }
         let mut causes: Vec<Cause> = node.causes.iter().filter_map(|cause| cause.beyond(&before.causes)).collect();
         for cause in &mut causes {
-            // It cannot be a rename, because the latest version does not use the number.
+            // The latest version does not use this field number, so a different name is a reuse and not a rename.
             if let (Cause::FieldName { is_reuse, .. }, Scope::Unfilled) = (cause, scope) {
                 *is_reuse = true;
             }
@@ -163,7 +163,8 @@ impl<'g> Walk<'g> {
         }
     }
 
-    /// Whether a state is on the path to `next`. No visit before `first` has it.
+    /// Whether `state` occurs among the ancestors of visit `next`. The search stops at `first`, the state's first
+    /// visit.
     fn is_ancestor(&mut self, state: State, first: usize, mut next: Option<usize>) -> bool {
         while let Some(at) = next.filter(|at| *at >= first) {
             self.work += 1;
@@ -176,7 +177,7 @@ impl<'g> Walk<'g> {
     }
 
     fn report(&mut self, at: usize, cause: Cause) {
-        // A limit is about the whole schema, so it is reported once, at the root.
+        // An exceeded limit concerns the whole schema, so report it once, at the root.
         let at = if cause == Cause::TooComplex { 0 } else { at };
         let (effect, scope) = (cause.effect(), self.visits[at].state.scope);
         if self.found[effect as usize].len() == MAX_PROBLEMS || self.work > MAX_WORK && at != 0 {
@@ -198,7 +199,8 @@ impl<'g> Walk<'g> {
         }
     }
 
-    /// The reader's names from the root to a visit, and the part of the last field.
+    /// Returns the reader's field names from the root to a visit, and which part of the last field it is in, such as
+    /// the items.
     fn path(&mut self, mut at: usize) -> (Vec<&'g str>, Part) {
         let (mut names, mut part) = (Vec::new(), Part::Whole);
         while let Some((parent, step)) = self.visits[at].from {
@@ -216,7 +218,7 @@ impl<'g> Walk<'g> {
         (names, part)
     }
 
-    /// Whether any branch of the writer fills a path.
+    /// Whether any branch of the writer writes the field at this path.
     fn is_filled(&mut self, names: &[&'g str]) -> bool {
         if let Some(known) = self.filled.get(names) {
             return *known;

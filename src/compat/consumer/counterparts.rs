@@ -1,4 +1,4 @@
-//! Pairs the edges of a candidate's node with those of the latest version's node at the same place.
+//! Matches the fields and branches of a candidate's graph node with those of the latest version at the same location.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
@@ -47,7 +47,7 @@ pub(super) fn counterparts(
         (0..paired.len()).filter(|at| paired[*at].is_none() && target(&after.edges[*at]).is_some()).collect();
     for (at, removed) in before.edges.iter().enumerate().filter(|(at, _)| !taken.contains(at)) {
         let Some(removed_target) = target(removed) else { continue };
-        // Whatever replaces an undecodable branch is no worse.
+        // If the reader could not decode the removed branch, any added branch may count as its replacement.
         let replaces = |added: &Edge| removed_target.is_none() || target(added) == Some(removed_target);
         let options = (0..added.len()).take(MAX_COMPARED).filter(|option| replaces(&after.edges[added[*option]]));
         let written = written_names(latest, removed.to, work);

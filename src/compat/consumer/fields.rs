@@ -34,12 +34,12 @@ pub struct Field {
     pub type_name: String,
 }
 
-/// Lists the fields of an outline, which is a graph whose reader receives everything.
+/// Lists a writer's fields. `outline` is the graph for a reader that reads all of them.
 pub(super) fn list(outline: &Graph) -> Fields {
     Lister::run(outline, None).fields
 }
 
-/// The paths of an outline's fields that the reader of `graph` receives.
+/// Returns the paths of the writer's fields (`outline`) that the reader of `graph` reads.
 pub(super) fn received(outline: &Graph, graph: &Graph) -> BTreeSet<String> {
     Lister::run(outline, Some(graph)).received
 }
@@ -47,12 +47,13 @@ pub(super) fn received(outline: &Graph, graph: &Graph) -> BTreeSet<String> {
 struct Lister<'g> {
     outline: &'g Graph,
     graph: Option<&'g Graph>,
-    /// The outline's nodes around the current field.
+    /// The nodes that enclose the current field, to stop at recursive types.
     ancestors: HashSet<NodeId>,
     fields: Fields,
     received: BTreeSet<String>,
     work: usize,
-    /// The work in `graph`, counted apart so that the list does not depend on the reader.
+    /// The work spent in the reader's graph. It is counted separately, so that the list of fields does not depend on
+    /// the reader.
     reader_work: usize,
 }
 

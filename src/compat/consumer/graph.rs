@@ -1,7 +1,7 @@
-//! How a reader decodes a writer's data, in the same form for all formats.
+//! A graph of how a reader decodes a writer's data, in the same form for all formats.
 //!
-//! A node is a place in the data. Named types are shared, so the graph may have cycles, and stays small where the
-//! number of paths is exponential.
+//! A node is a location in the data, such as a field. Named types are shared, so the graph may have cycles, and stays
+//! small even if the number of paths is exponential.
 
 use std::collections::HashSet;
 
@@ -124,7 +124,8 @@ impl Graph {
         is_rejected(id) || !edges.is_empty() && edges.iter().all(is_rejected_branch)
     }
 
-    /// The edges with a name below some nodes, looking through unnamed ones. Also returns the nodes that it entered.
+    /// Returns the named edges (fields) below some nodes, passing through branches and collections, and the nodes that
+    /// it visited.
     pub(super) fn named_edges<'g>(
         &'g self,
         from: &[NodeId],
@@ -149,7 +150,7 @@ impl Graph {
 }
 
 impl Node {
-    /// Whether the reader does without this field, because the writer lacks it.
+    /// Whether the reader declares this field and the writer never writes it.
     pub(super) fn is_unfilled(&self) -> bool {
         self.causes.iter().any(|cause| cause.effect() == Effect::Unfilled)
     }
@@ -164,7 +165,7 @@ impl Step {
         Step::Inside { part, slot: String::new() }
     }
 
-    /// Its segment of a path in the reader's names.
+    /// Returns this step's path segment as the reader names it.
     pub(super) fn reader_name(&self) -> Option<&str> {
         match self {
             Step::Field { name, .. } | Step::Message { name, is_in_path: true, .. } => Some(name),
@@ -172,7 +173,7 @@ impl Step {
         }
     }
 
-    /// Its segment of a path in the writer's names.
+    /// Returns this step's path segment as the writer names it.
     pub(super) fn writer_name(&self) -> Option<&str> {
         self.source().map(|source| source.name.as_str())
     }
@@ -184,7 +185,7 @@ impl Step {
         }
     }
 
-    /// The bytes of its names.
+    /// Returns the total length of this step's names, in bytes.
     pub(super) fn size(&self) -> usize {
         let (Step::Field { name, .. }
         | Step::Message { name, .. }

@@ -1,4 +1,4 @@
-//! JSON Schema rules and messages.
+//! Tests which JSON Schema changes break a consumer, and the messages for them.
 
 use rstest::rstest;
 

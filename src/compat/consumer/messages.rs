@@ -138,7 +138,8 @@ pub(super) fn producer_fix(cause: &Cause) -> String {
     }
 }
 
-/// `is_filled`: the latest version fills the field, so that a default would only hide the loss.
+/// Describes what the consumer can do. `is_filled` means that the latest version writes the field, so that a default
+/// would only hide the loss.
 pub(super) fn consumer_fix(cause: &Cause, is_filled: bool) -> String {
     match cause {
         Cause::Format { writer, .. } => format!("read the subject as {writer}"),

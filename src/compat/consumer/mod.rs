@@ -44,9 +44,10 @@ pub fn problems(reader: &Parsed, writer: &Parsed) -> Vec<Problem> {
     compare::all_problems(&resolve(reader, writer))
 }
 
-/// The problems with `candidate` that the reader does not have with `latest`, worst first. At most 100.
+/// Returns the problems that the reader has with `candidate` but not with `latest`, worst first. At most 100.
 ///
-/// Those with [`Effect::Unknown`] are warnings. Without `latest` no field was ever filled, so none becomes unfilled.
+/// Those with [`Effect::Unknown`] are warnings. Without `latest`, a missing field with a default is no break, because
+/// it was never written.
 pub fn breaks(reader: &Parsed, latest: Option<&Parsed>, candidate: &Parsed) -> Vec<Problem> {
     let latest = latest.map(|latest| resolve(reader, latest));
     compare::new_problems(latest.as_ref(), &resolve(reader, candidate))
@@ -57,7 +58,7 @@ pub fn fields(writer: &Parsed) -> Fields {
     fields::list(&outline(writer))
 }
 
-/// The paths of [`fields`] that `reader` receives.
+/// Returns the paths of [`fields`] that `reader` reads.
 pub fn fields_read(reader: &Parsed, writer: &Parsed) -> BTreeSet<String> {
     fields::received(&outline(writer), &resolve(reader, writer))
 }
@@ -71,7 +72,7 @@ fn resolve(reader: &Parsed, writer: &Parsed) -> Graph {
     }
 }
 
-/// The graph of a reader that receives every field.
+/// Builds the graph for a reader that reads every field of `writer`.
 fn outline(writer: &Parsed) -> Graph {
     match writer {
         Parsed::Json(_) => json::resolve(None, writer),

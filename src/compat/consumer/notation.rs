@@ -19,8 +19,8 @@ pub(super) fn broken(read: fn(&str) -> Parsed, [reader, latest, candidate]: [&st
     summary(&breaks(&read(reader), Some(&read(latest)), &read(candidate)))
 }
 
-/// The description and both fixes of the only problem that a writer causes a reader, and
-/// checks that it is gone from `fixed`, the reader after the consumer's fix.
+/// Returns the description and both fixes of the reader's only problem with the writer. Asserts that the `fixed` reader
+/// does not have it.
 pub(super) fn explained(read: fn(&str) -> Parsed, [reader, writer, fixed]: [&str; 3]) -> [String; 3] {
     let found = problems(&read(reader), &read(writer));
     let [problem] = found.as_slice() else { panic!("{found:#?}") };

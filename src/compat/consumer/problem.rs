@@ -7,20 +7,22 @@ use super::messages;
 /// A problem that a reader has with a writer's data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// What it does to the consumer.
+    /// The effect on the consumer.
     pub effect: Effect,
     /// The dotted path in the reader's names, such as `customer.address.zip`. Empty for the root.
     pub field: String,
     pub(super) part: Part,
     pub(super) cause: Cause,
-    /// Whether it is about a change, and the latest version fills the field.
+    /// Whether the latest version writes this field. A default would then only hide the loss.
     pub(super) is_filled: bool,
 }
 
 impl Problem {
-    /// A predicate whose subject is the consumer: `reads field "user_id", which this version no longer writes`.
+    /// Describes the problem, to follow the consumer's name:
+    /// `reads field "user_id", which this version no longer writes`.
     ///
-    /// `writer` names the writer's schema, such as `version 3`. `is_change` says that an earlier one had no problem.
+    /// `writer` names the writer's schema, such as `version 3`. `is_change` means that an earlier version did not have
+    /// the problem.
     pub fn describe(&self, writer: &str, is_change: bool) -> String {
         messages::describe(&self.cause, &messages::place(&self.field, self.part), writer, is_change)
     }

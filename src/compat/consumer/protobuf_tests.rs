@@ -1,4 +1,4 @@
-//! Protobuf rules and messages.
+//! Tests which Protobuf changes break a consumer, and the messages for them.
 
 use rstest::rstest;
 

@@ -25,7 +25,7 @@ impl ElementCollector<'_> {
     /// Extracts each nested definition and replaces it with its name. Recursion is bounded by the JSON depth.
     fn definitions(&mut self, schema: &mut Value, enclosing: &str) {
         match schema {
-            // A use is spelled like the definition that it could replace.
+            // Shorten a type reference like its definition, so that moving the definition is no difference.
             Value::String(name) => {
                 if let Some((_, short)) = name.rsplit_once('.').filter(|(own, _)| *own == self.root_namespace) {
                     *name = short.to_owned();

@@ -11,9 +11,9 @@ use crate::compat::source::spans::Spans;
 /// Which of the two texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Side {
-    /// The older schema's.
+    /// The text of the older schema.
     Old,
-    /// The newer schema's.
+    /// The text of the newer schema.
     New,
 }
 
@@ -22,7 +22,7 @@ pub enum Side {
 pub struct Located {
     /// The new text, unless only the old one has the element.
     pub side: Side,
-    /// The part of that text, in bytes.
+    /// The byte range in that text.
     pub span: Range<usize>,
     /// The corresponding span in the old text, if `side` is the new one.
     pub before: Option<Range<usize>>,

@@ -18,7 +18,7 @@ fn marked(text: &str, span: Option<Range<usize>>) -> String {
     format!("{}«{}»{}", &text[..span.start], &text[span.clone()], &text[span.end..])
 }
 
-/// Both texts with their marks, for the first difference of a rule whose path ends so.
+/// Finds the first difference with this rule and path suffix, and returns both texts with its spans marked.
 fn found(
     schema_type: SchemaType,
     (old, old_reference): (&str, &str),
@@ -193,7 +193,7 @@ fn avro_1_11_finding_inside_a_union_is_located_in_that_branch() {
     assert!(at.span.start > new.find("\"S\"").unwrap(), "the field of S, not the one of R");
 }
 
-/// The reader's own type has the name of one that a reference holds, in another namespace.
+/// The schema has its own type with the same short name as the referenced one, which must not be mistaken for it.
 #[rstest]
 #[case::avro(
     Avro,
@@ -337,7 +337,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     #[case] direction: Direction,
     #[case] rule: &str,
 ) {
-    // No schema is blank, but a semicolon changes nothing.
+    // The added semicolon lets a case use an empty schema, which the parser would reject as blank.
     check(Protobuf, &format!("{old};"), &format!("{new};"), direction, rule);
 }
 

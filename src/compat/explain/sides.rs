@@ -22,12 +22,13 @@ impl<'a> Sides<'a> {
         Sides { reader, writer, direction }
     }
 
-    /// For the released functions that take no direction: the reader is new, unless the writer has the new schema's name.
+    /// Infers the direction from the names, for released functions that do not take one. The reader is the new schema
+    /// unless the writer is named [`NEW`].
     pub fn named(reader: &'a str, writer: &'a str) -> Sides<'a> {
         Sides { reader, writer, direction: if writer == NEW { Direction::Forward } else { Direction::Backward } }
     }
 
-    /// Chooses by direction.
+    /// Returns the argument for this comparison's direction.
     pub fn pick<T>(self, backward: T, forward: T) -> T {
         if self.direction == Direction::Backward { backward } else { forward }
     }
@@ -38,12 +39,12 @@ impl<'a> Sides<'a> {
         format!("from {old} to {new}")
     }
 
-    /// The participle for an element that only the reader has.
+    /// Returns "added" or "removed", for an element that only the reader has.
     pub fn reader_only(self) -> &'static str {
         self.pick("added", "removed")
     }
 
-    /// The participle for an element that only the writer has.
+    /// Returns "added" or "removed", for an element that only the writer has.
     pub fn writer_only(self) -> &'static str {
         self.pick("removed", "added")
     }

@@ -7,7 +7,8 @@ pub struct Budget {
     left: usize,
 }
 
-/// A fraction of a second. A comparison has its own limit, and may overrun this once.
+/// The initial budget, worth a fraction of a second. It is checked between comparisons, which have their own limits, so
+/// the last one may overrun it.
 const UNITS: usize = 10_000_000;
 
 impl Default for Budget {
@@ -17,7 +18,7 @@ impl Default for Budget {
 }
 
 impl Budget {
-    /// Charges work.
+    /// Subtracts work from the budget.
     pub fn spend(&mut self, units: usize) {
         self.left = self.left.saturating_sub(units);
     }

@@ -28,11 +28,11 @@ pub enum Segment {
     OtherProperties,
     /// A JSON property, as a dotted path.
     Property(Box<str>),
-    /// A branch of a JSON combination, described for the reader.
+    /// A branch of an allOf, anyOf or oneOf, with its description for messages.
     Branch(Box<str>),
     /// The root of a JSON Schema, before a `Branch` or an `IfSet`.
     Schema,
-    /// Applies only if this JSON property is present.
+    /// A dependent schema, which applies only if this JSON property is present.
     IfSet(Box<str>),
 }
 

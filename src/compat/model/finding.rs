@@ -18,7 +18,8 @@ pub struct Finding {
     pub facts: Operands,
     /// The root cause, for a mismatch of unions or combinations.
     pub because: Option<Box<Finding>>,
-    /// The replacement of unrelated types that this belongs to, which is reported instead.
+    /// If this finding results from replacing a type with an unrelated one, the finding for that replacement, which is
+    /// reported instead.
     pub whole: Option<Box<Finding>>,
     /// The effect on data, if it is breaking.
     pub harm: Impact,
@@ -41,16 +42,17 @@ pub struct Finding {
 /// The reader's or the writer's schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whose {
-    /// The reader's.
+    /// The reader's schema.
     Reader,
-    /// The writer's.
+    /// The writer's schema.
     Writer,
 }
 
-/// A member that one side does not declare, and that was compared with that side's catch-all.
+/// A property or item that one side does not declare, and that was compared with that side's schema for undeclared
+/// ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unlisted {
-    /// That side.
+    /// The side that does not declare it.
     pub by: Whose,
     /// The kind of member.
     pub others: Others,
@@ -59,9 +61,9 @@ pub struct Unlisted {
 /// The kind of undeclared member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Others {
-    /// Of an object.
+    /// Properties of an object.
     Properties,
-    /// Of an array.
+    /// Items of an array.
     Items,
 }
 
@@ -126,7 +128,7 @@ impl Finding {
         Finding { harm: Impact::None, because: cause, ..self }
     }
 
-    /// Adjusts a cause whose enclosing mismatch is harmless.
+    /// Marks a root cause as harmless because the mismatch that contains it is, unless its message would then be wrong.
     pub(crate) fn within_harmless(self) -> Finding {
         let impact = if self.holds_without_harm { Impact::None } else { self.harm };
         Finding { harm: impact, ..self }

@@ -21,14 +21,14 @@ pub fn write_name(name: &str, path: &mut String) {
     }
 }
 
-/// A name as a segment.
+/// Escapes a name as a JSON pointer segment.
 pub fn as_segment(name: &str) -> String {
     let mut segment = String::with_capacity(name.len());
     write_name(name, &mut segment);
     segment
 }
 
-/// Unescapes a segment or a whole path.
+/// Unescapes a JSON pointer segment, or a whole path.
 pub fn name(segment: &str) -> Cow<'_, str> {
     if segment.contains('~') { segment.replace("~1", "/").replace("~0", "~").into() } else { segment.into() }
 }
@@ -46,10 +46,11 @@ pub fn is_in_branch(path: &str) -> bool {
     false
 }
 
-/// The part that a path leads to: `property order.lines[].price`, `items of property tags`. Empty for the root.
+/// Returns the element that a path leads to, such as `property order.lines[].price` or `items of property tags`. Empty
+/// for the root.
 pub fn subject(path: &str) -> Element {
     let (mut place, mut last, mut condition) = (String::new(), None, None);
-    // The leading segments for a root array.
+    // The item segments that precede the first property, if the root is an array.
     let mut list = Vec::new();
     let mut segments = path.split('/').filter(|segment| !segment.is_empty()).peekable();
     while let Some(segment) = segments.next() {
@@ -65,7 +66,7 @@ pub fn subject(path: &str) -> Element {
                 if segments.peek().is_none() {
                     (place, last) = (property, Some(Last::Property));
                 } else {
-                    // The rest of the path concerns the object that has this property.
+                    // A dependent schema constrains the enclosing object, so the property is only a condition.
                     condition = Some(property);
                 }
             }

@@ -23,7 +23,7 @@ pub enum Verdict {
     Compatible,
     /// The violations against all versions, newest first.
     Incompatible(Vec<Violation>),
-    /// It would fail (HTTP 500).
+    /// The registry would fail with HTTP 500.
     RegistryError(String),
     /// The engine cannot determine the verdict.
     Unsupported(String),
@@ -65,7 +65,8 @@ pub fn evaluate<F: AsRef<[Finding]>>(
         for &direction in directions(level) {
             match differences(direction, version) {
                 Ok(all) => violations.extend(broken(all.as_ref(), version, direction)),
-                // It checks both directions before it responds.
+                // The registry checks both directions before it responds, so an error outranks a violation of the same
+                // version.
                 Err(Failure::RegistryError(why)) if comes_here => return Verdict::RegistryError(why),
                 Err(Failure::RegistryError(_)) => {}
                 Err(Failure::Unsupported(why)) => unsupported = unsupported.or(Some(why)),

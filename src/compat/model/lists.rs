@@ -1,4 +1,4 @@
-//! Lists in sentences.
+//! Joins and truncates lists for messages.
 
 /// Joins names for a message: `a`, `a and b`, `a, b and c`.
 pub(crate) fn listed<S: AsRef<str>>(items: &[S]) -> String {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::element::{Element, Segment};
 
-/// Names and values are the user's own, in full. Whoever displays them truncates them.
+/// The arguments of a finding's message. Names and values come from the user and are not truncated here.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Operands {
     pub subject: Element,
@@ -44,7 +44,7 @@ pub enum Description {
     /// One of JSON Schema's seven types.
     JsonType(&'static str),
     Anything,
-    /// No type, but these constraints.
+    /// A subschema without a type, described by its constraints.
     AnythingWith(String),
     AnythingBut(String),
     /// A single value.

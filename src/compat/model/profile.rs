@@ -6,13 +6,13 @@ use crate::schema::avro::{Checks, Letters, Library, ParsingRules};
 /// The rules of one registry, by release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Profile {
-    /// Its name on the command line.
+    /// The profile's name on the command line.
     pub name: &'static str,
-    /// Avro.
+    /// The Avro rules. `None` if the registry's checker is not reproduced.
     pub avro: Option<AvroRules>,
-    /// JSON Schema; none where the registry's own checker is not reproduced.
+    /// The JSON Schema rules. `None` if the registry's checker is not reproduced.
     pub json: Option<JsonRules>,
-    /// Protobuf; none where the registry's own checker is not reproduced.
+    /// The Protobuf rules. `None` if the registry's checker is not reproduced.
     pub protobuf: Option<ProtobufRules>,
 }
 
@@ -25,7 +25,7 @@ pub struct AvroRules {
     pub paths_tell_branches: bool,
     /// The handling of a reader's field that matches several writer's fields.
     pub ambiguous_field: AmbiguousField,
-    /// An error type is treated as a record. Python cannot read with one.
+    /// Whether an Avro `error` type is treated as a record. Python's checker throws if the reader has one.
     pub errors_are_records: bool,
     /// A stored schema is read with the references of the candidate that it is compared with instead of its own.
     pub lends_references: bool,
@@ -99,7 +99,7 @@ const JAVA_1_12: AvroRules = AvroRules {
     ..JAVA_1_11
 };
 
-/// Java 1.12.2 with its own defaults, for old schemas as for new ones.
+/// Apicurio uses Java Avro 1.12.2 with its default validation, for both stored and new schemas.
 const APICURIO_AVRO: AvroRules = AvroRules {
     parsing: ParsingRules {
         library: Library::Java1_12,
@@ -173,7 +173,7 @@ pub enum Policy {
 }
 
 impl Policy {
-    /// Both, the default first.
+    /// Both policies, the default first.
     pub const ALL: [Policy; 2] = [Policy::Strict, Policy::Lenient];
 
     /// The registry's spelling.

@@ -5,7 +5,7 @@ use crate::compat::model::finding::Finding;
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::json_text::{Json, Value};
 
-/// A schema's text, read.
+/// A schema's text, parsed with source spans.
 pub(crate) struct Source<'t> {
     pub(crate) json: Json<'t>,
 }
@@ -53,7 +53,7 @@ impl<'t> Source<'t> {
         }
     }
 
-    /// The one definition with this name, in full or without its namespace; none where there are several.
+    /// Finds the definition with this full or short name. Returns `None` if the name is ambiguous.
     pub(crate) fn definition(&self, name: &str) -> Option<&Json<'t>> {
         let (namespace, short) = split(name);
         let is_it = |&(json, enclosing): &(&Json, &str)| {

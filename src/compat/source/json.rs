@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use crate::compat::model::json_path::name;
 
-/// How many `$ref`s are followed to one part.
+/// The longest `$ref` chain that is followed.
 pub(crate) const MAX_REFERENCES: usize = 100;
 
 /// The path of the object that a property belongs to, and the property's name.

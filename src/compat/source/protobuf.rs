@@ -54,14 +54,14 @@ impl<'a> Place<'a> {
         self.message()?.oneofs.iter().find(|oneof| *oneof.name == **name)
     }
 
-    /// The end of the message or, where there is none, of the text.
+    /// Returns the insertion point at the end of the message or, if there is no message, of the text.
     pub fn end(&self, schema: &Schema) -> Range<usize> {
         let end = schema.main().text.len();
         self.definition.map_or(end..end, |definition| before_brace(&definition.span))
     }
 }
 
-/// The place before the brace that ends a declaration.
+/// Returns the insertion point before a declaration's closing brace.
 pub(crate) fn before_brace(span: &Range<usize>) -> Range<usize> {
     let brace = span.end.saturating_sub(1);
     brace..brace

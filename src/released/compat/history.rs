@@ -15,9 +15,9 @@ pub use crate::compat::verdicts::{Answer, Past};
 /// The verdicts on a candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
-    /// Under the requested level.
+    /// The verdict under the requested level.
     pub verdict: Verdict,
-    /// Under each level, in the order of [`Level::ALL`].
+    /// The verdict under each level, in the order of [`Level::ALL`].
     pub levels: [Answer; 7],
     /// The remaining work budget, for hints.
     pub effort: Budget,

@@ -1,4 +1,4 @@
-//! The released paths in `compat`.
+//! Re-exports that keep the released public paths under `compat` working.
 
 pub mod avro;
 pub mod engine;

@@ -31,7 +31,7 @@ pub fn restored(new: &str, old: &str, old_name: &str, difference: &Difference) -
     revert::reverts(new, old, old_name, &difference.finding())
 }
 
-/// Messages.
+/// Renders messages for Protobuf differences.
 pub mod words {
     use super::*;
 

@@ -27,7 +27,8 @@ pub(super) fn write(Operands { subject, reader, writer }: Operands) -> Facts {
     Facts { subject: write_element(&subject), reader: write_operand(reader), writer: write_operand(writer) }
 }
 
-/// Text that would not survive the round trip is kept as it is, for display only.
+/// Parses released strings into typed operands. Text that would not convert back unchanged is kept verbatim, for
+/// display only.
 pub(super) fn read(operands: &Facts, rule: Rule, path: &str) -> Operands {
     let operand = |text: &str| {
         let typed = read_operand(text, rule).filter(|it| !text.is_empty() && write_operand(it.clone()) == text);
@@ -77,7 +78,7 @@ fn read_element(text: &str) -> Element {
     Element(segments)
 }
 
-/// Property names may contain anything, so they come from the path.
+/// Parses a JSON Schema element. Property names may contain any character, so they are taken from the path.
 fn read_json_element(text: &str, path: &str) -> Element {
     let element = json_path::subject(path);
     match text.strip_prefix(&write_element(&element.clone().within(Segment::Branch("".into())))) {
@@ -105,7 +106,7 @@ fn write_operand(operand: Operand) -> String {
     }
 }
 
-/// None for a literal.
+/// Parses a typed operand. Returns `None` for plain literal text.
 fn read_operand(text: &str, rule: Rule) -> Option<Operand> {
     use avro::Rule as A;
     use json::Rule as J;
@@ -147,7 +148,7 @@ fn read_operand(text: &str, rule: Rule) -> Option<Operand> {
     })
 }
 
-/// A string loses its quotes unless it could be mistaken for another value.
+/// Renders a JSON value. A string is written without quotes unless it could be mistaken for another value.
 fn write_value(json: &str) -> &str {
     let is_plain =
         |it: &&str| !it.is_empty() && !it.contains([' ', ',', '\\']) && serde_json::from_str::<IgnoredAny>(it).is_err();

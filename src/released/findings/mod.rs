@@ -23,7 +23,8 @@ pub struct Difference {
     pub facts: Facts,
     /// The root cause, for a mismatch of unions or combinations.
     pub because: Option<Box<Difference>>,
-    /// The replacement of unrelated types that this belongs to, which is reported instead.
+    /// If this difference results from replacing a type with an unrelated one, the difference for that replacement,
+    /// which is reported instead.
     pub whole: Option<Box<Difference>>,
     /// The effect on data, if it is breaking.
     pub harm: Impact,
@@ -35,7 +36,7 @@ pub struct Difference {
     pub writer_path: Option<Box<str>>,
     /// The number of occurrences. Zero if another difference with the same cause is reported instead.
     pub places: u32,
-    /// The side that does not list the part (JSON Schema).
+    /// JSON Schema: the side that does not declare the property or item.
     pub unlisted: Option<Unlisted>,
     /// Whether the writer's type is one branch of a union.
     pub is_one_of_several: bool,
@@ -61,7 +62,7 @@ pub enum Verdict {
     Compatible,
     /// Rejected, with the violations against all versions, newest first.
     Incompatible(Vec<Violation>),
-    /// It would fail (HTTP 500).
+    /// The registry would fail with HTTP 500.
     RegistryError(String),
     /// The engine cannot determine the verdict.
     Unsupported(String),

@@ -1,5 +1,5 @@
-//! Applies a reader's aliases to a writer's schema, as Java's `Schema.applyAliases` does: everywhere, even if the
-//! reader also has the old name, and twice.
+//! Applies a reader's aliases to a writer's schema, as Java's `Schema.applyAliases` does. Java renames every matching
+//! type and field, even if the reader also has the old name, and applies the aliases twice.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::OnceLock;
@@ -41,7 +41,7 @@ impl Schema {
         Ok(twice.or(once))
     }
 
-    /// All types in traversal order. A shared type is yielded again but not entered.
+    /// Iterates over all types in traversal order. A record that is used again is yielded again, without its fields.
     fn met(&self) -> impl Iterator<Item = TypeId> {
         let (mut next, mut seen) = (vec![self.root], HashSet::new());
         std::iter::from_fn(move || {
@@ -60,16 +60,16 @@ impl Schema {
 }
 
 impl<'r> Aliases<'r> {
-    /// The last definition of an alias wins.
+    /// Collects a reader's aliases. If several types have the same alias, the last one wins.
     fn of(reader: &'r Schema) -> Aliases<'r> {
         let (mut types, mut fields) = (HashMap::new(), HashMap::new());
         let (met, mut seen): (Vec<TypeId>, _) = (reader.met().collect(), HashSet::new());
-        // In reverse, so that each type is visited once.
+        // Iterate in reverse, so that the last occurrence wins and each type is visited once.
         for id in met.into_iter().rev().filter(|id| seen.insert(*id)) {
             let kind = reader.kind(id);
             if let Some((name, aliases)) = kind.names() {
                 for alias in aliases.iter() {
-                    // One without a namespace is marked for the checker.
+                    // The parser prefixes an alias without a namespace with a dot. Only the checker needs that.
                     types.entry(alias.strip_prefix('.').unwrap_or(alias)).or_insert(name);
                 }
             }
@@ -85,7 +85,8 @@ impl<'r> Aliases<'r> {
         Aliases { types, fields }
     }
 
-    /// None if the schemas are equal, in which case the library ignores aliases.
+    /// Returns the writer's schema with the aliases applied. `None` if the schemas are equal, in which case the library
+    /// ignores aliases.
     fn applied(&self, writer: &Schema, reader: &Schema, any_branch: bool) -> Result<Option<Schema>, Clash> {
         if repeated::equal((&writer.types, writer.root), (&reader.types, reader.root)) {
             return Ok(None);

@@ -10,12 +10,12 @@ use super::parse::Parser;
 use super::types::bad_default;
 use crate::schema::json_text::Json;
 
-/// The copies that are made after one text.
+/// The state of the copy pass that follows the parsing of one text.
 pub(super) struct Copies<'p> {
     pub(super) parser: &'p Parser,
     /// The targets of forward references.
     target_of: &'p HashMap<TypeId, TypeId>,
-    /// The records whose copy is begun, and whether it has its fields.
+    /// The records whose copy has started, and whether each copy has its fields yet.
     begun: HashMap<TypeId, bool>,
     pub(super) steps_left: u32,
 }
@@ -23,17 +23,18 @@ pub(super) struct Copies<'p> {
 /// One traversal of a type.
 struct Walk {
     met: HashSet<TypeId>,
-    /// A stack.
+    /// The stack of remaining steps.
     left: Vec<Step>,
 }
 
 enum Step {
     Begin(TypeId),
-    /// Gives a record's copy its fields: their types are copied by then.
+    /// Adds the fields to a record's copy, after their types have been copied.
     Fill(TypeId),
 }
 
-/// Copies all known types if the text defined one, and an unnamed root. Returns the remaining steps.
+/// Runs the copy pass: over all known types if the text defined a new one, and over the root if it is unnamed. Returns
+/// the remaining work budget.
 pub(super) fn check(
     parser: &Parser,
     root: TypeId,
@@ -42,7 +43,7 @@ pub(super) fn check(
 ) -> Result<u32, ParseError> {
     let mut copies = Copies { parser, target_of, begun: HashMap::new(), steps_left: parser.steps_left };
     let mut starts: Vec<TypeId> = if has_new { parser.known.values().copied().collect() } else { Vec::new() };
-    // As they were defined.
+    // Ids are assigned in definition order, so this restores that order.
     starts.sort_unstable();
     starts.extend(parser.kind(root).names().is_none().then_some(root));
     for start in starts {

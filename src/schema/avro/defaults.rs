@@ -6,16 +6,16 @@ use super::error::ParseError;
 use super::graph::{Field, Kind, Primitive, Record, Schema, Type, TypeId};
 use crate::schema::json_text::{Json, Value};
 
-/// How many values are compared with types for all defaults of a schema. Unions of similar records make this
-/// exponential in the library.
+/// The limit on value checks for all defaults of a schema. Unions of similar records make validation exponential in the
+/// library.
 pub(super) const MAX_STEPS: u32 = 1_000_000;
 
 /// Checks one default.
 pub(super) struct Defaults<'s> {
     types: &'s [Type],
-    /// 1.12: a union's default fits any branch; 1.11: its first.
+    /// Whether a union's default may match any branch (Avro 1.12), rather than only the first (1.11).
     any_branch: bool,
-    /// Where the types are copied.
+    /// The state of Avro 1.12's copy pass, if the default is validated during that pass.
     copies: Option<&'s Copies<'s>>,
     pub(super) steps_left: u32,
     /// Whether an object was checked against a record or an unresolved type.
@@ -24,9 +24,9 @@ pub(super) struct Defaults<'s> {
 
 /// Why a default could not be checked.
 pub(super) enum Failure {
-    /// See [`MAX_STEPS`].
+    /// Validation exceeded [`MAX_STEPS`].
     TooCostly,
-    /// The default holds a record that has no fields yet.
+    /// The default contains a value of a record whose fields are not parsed yet.
     WithinItself,
 }
 
@@ -40,12 +40,12 @@ impl Failure {
 }
 
 impl<'s> Defaults<'s> {
-    /// A validator of default values for a field that is just being read.
+    /// Creates a validator for use during parsing, while some types are still incomplete.
     pub(super) fn partial(types: &'s [Type], any_branch: bool, steps_left: u32) -> Defaults<'s> {
         Defaults { types, any_branch, copies: None, steps_left, met_record: false }
     }
 
-    /// A validator of default values for a field whose record is copied.
+    /// Creates a validator for use during Avro 1.12's copy pass.
     pub(super) fn of_copies(copies: &'s Copies<'s>) -> Defaults<'s> {
         let (types, steps_left) = (&copies.parser.types, copies.steps_left);
         Defaults { types, any_branch: true, copies: Some(copies), steps_left, met_record: false }
@@ -63,7 +63,7 @@ impl<'s> Defaults<'s> {
             (Kind::Map(part), Value::Object(_)) => self.all_fit(*part, json.by_key().into_values()),
             (Kind::Union(branches), _) => self.branch_fits(branches, json),
             (Kind::Record(record), Value::Object(_)) => self.record_fits(id, record, json),
-            // With 1.11 that is a record that is just being read.
+            // Avro 1.11 has no forward references, so this is an enclosing record that is still being parsed.
             (Kind::Unresolved(_), Value::Object(_)) if !self.any_branch => Err(Failure::WithinItself),
             (Kind::Unresolved(_), Value::Object(_)) => {
                 self.met_record = true;

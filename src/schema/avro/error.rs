@@ -10,9 +10,9 @@ pub enum ParseError {
     NotJson {
         /// The syntax error.
         what: &'static str,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1, in characters.
+        /// The column, in characters and counting from 1.
         column: usize,
     },
     /// Nothing but white space and comments.
@@ -36,7 +36,7 @@ pub enum ParseError {
     /// The full names exceed the size limit. A registry may accept them.
     #[error("the names of the schema's types are too long to be compared; shorten their namespace")]
     NamesTooLong,
-    /// Neither a name, nor a definition, nor a union.
+    /// A JSON value that is not a type name, a definition or a union.
     #[error("expected a type, found {found}")]
     NotAType {
         /// The text found.
@@ -77,13 +77,13 @@ pub enum ParseError {
     /// A record, enum or fixed without a name.
     #[error("{kind} without a name")]
     NoName {
-        /// "a record", "an enum", "a fixed", "a field".
+        /// The kind of element, such as "a record" or "a field".
         kind: &'static str,
     },
     /// A name with an invalid character.
     #[error("invalid {what} {name:?}; use letters, digits and underscores, and do not start with a digit")]
     BadName {
-        /// "name", "symbol", "namespace", "namespace part".
+        /// The kind of name, such as "symbol" or "namespace".
         what: &'static str,
         /// The name.
         name: String,
@@ -99,7 +99,7 @@ pub enum ParseError {
     Missing {
         /// "record", "array" and so on.
         kind: &'static str,
-        /// The full name, or nothing.
+        /// The full name, or empty for an unnamed type.
         name: String,
         /// The key that is missing or has the wrong type.
         key: &'static str,
@@ -118,7 +118,7 @@ pub enum ParseError {
         /// The field.
         field: String,
     },
-    /// Two symbols of one spelling.
+    /// An enum has the same symbol twice.
     #[error("enum \"{name}\" has symbol \"{symbol}\" twice")]
     DuplicateSymbol {
         /// The enum's full name.
@@ -157,7 +157,7 @@ pub enum ParseError {
         /// The text found.
         found: String,
     },
-    /// None of ascending, descending, ignore.
+    /// A field's `order` is not `ascending`, `descending` or `ignore`.
     #[error("the order of field \"{field}\" must be ascending, descending or ignore")]
     BadOrder {
         /// The field.
@@ -169,7 +169,7 @@ pub enum ParseError {
          quotes"
     )]
     HugeNumber {
-        /// Its key.
+        /// The attribute's key.
         attribute: String,
     },
     /// A default that is invalid for the field's type.
@@ -199,7 +199,7 @@ pub enum ParseError {
     /// An error in the type of a field.
     #[error("in field \"{field}\", {error}")]
     InField {
-        /// The innermost one.
+        /// The name of the innermost field that contains the error.
         field: String,
         /// The nested error.
         error: Box<ParseError>,

@@ -48,7 +48,8 @@ pub enum Kind {
     Enum(Box<Enum>),
     /// A fixed number of bytes.
     Fixed(Box<Fixed>),
-    /// A full name that nothing has defined yet. No schema that [`crate::schema::avro::parse`] returns has one.
+    /// A forward reference, by full name. It occurs only during parsing, never in the result of
+    /// [`crate::schema::avro::parse`].
     #[doc(hidden)]
     Unresolved(Box<str>),
 }
@@ -56,21 +57,21 @@ pub enum Kind {
 /// A primitive type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Primitive {
-    /// Nothing.
+    /// `null`.
     Null,
-    /// True or false.
+    /// `boolean`.
     Boolean,
-    /// 32 bits.
+    /// `int`, a 32-bit integer.
     Int,
-    /// 64 bits.
+    /// `long`, a 64-bit integer.
     Long,
-    /// 32 bits.
+    /// `float`, a 32-bit floating-point number.
     Float,
-    /// 64 bits.
+    /// `double`, a 64-bit floating-point number.
     Double,
-    /// Bytes.
+    /// `bytes`.
     Bytes,
-    /// Text.
+    /// `string`.
     String,
 }
 
@@ -81,9 +82,9 @@ pub struct Record {
     pub name: Name,
     /// Its aliases, as the library lists them.
     pub aliases: Aliases,
-    /// In the order of the text.
+    /// The fields, in source order.
     pub fields: Box<[Field]>,
-    /// Written as an error, which is a record to Java's library.
+    /// Whether it is declared with the type `error`, which Java's library treats as a record.
     pub is_error: bool,
     pub(super) index: Index,
 }
@@ -97,7 +98,7 @@ pub struct Field {
     pub aliases: Box<[Box<str>]>,
     /// Its type.
     pub kind: TypeId,
-    /// Its default as JSON text; `null` is one.
+    /// The default as JSON text. A default of `null` is `Some("null")`.
     pub default: Option<Box<str>>,
     pub(super) order: Order,
     pub(super) properties: Box<[Property]>,
@@ -118,7 +119,7 @@ pub struct Enum {
     pub name: Name,
     /// Its aliases, as the library lists them.
     pub aliases: Aliases,
-    /// In the order of the text.
+    /// The symbols, in source order.
     pub symbols: Box<[Box<str>]>,
     /// The symbol that replaces unknown ones.
     pub default: Option<Box<str>>,
@@ -132,7 +133,7 @@ pub struct Fixed {
     pub name: Name,
     /// Its aliases, as the library lists them.
     pub aliases: Aliases,
-    /// In bytes, not negative.
+    /// The size in bytes. Never negative.
     pub size: i32,
 }
 
@@ -195,7 +196,7 @@ impl Schema {
         self.has_field_aliases
     }
 
-    /// Whether any record is an error.
+    /// Whether any record is declared with the type `error`.
     pub fn has_errors(&self) -> bool {
         self.has_errors
     }
@@ -346,7 +347,7 @@ impl Index {
             let twice = (1..length).find(|&at| (0..at).any(|before| names(before) == names(at)));
             return twice.map_or_else(|| Ok(Index(Box::default())), Err);
         }
-        // The reader rejects texts of 4 GiB.
+        // The length fits in 32 bits, because the JSON reader rejects texts of 4 GiB or more.
         let mut order: Vec<u32> = (0..length as u32).collect();
         order.sort_unstable_by(|&a, &b| names(a as usize).cmp(names(b as usize)).then(a.cmp(&b)));
         let twice = order.windows(2).filter(|pair| names(pair[0] as usize) == names(pair[1] as usize));

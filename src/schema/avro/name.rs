@@ -11,7 +11,7 @@ use super::rules::Letters;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Name {
     full: Box<str>,
-    /// Where the short name begins.
+    /// The byte offset of the short name within the full name.
     short: usize,
 }
 

@@ -17,7 +17,7 @@ use crate::schema::reference::{Reading, Reference};
 
 /// The size limit for full names and aliases, each of which repeats its namespace. Real schemas have a few hundred KiB.
 const MAX_NAME_BYTES: usize = 4 << 20;
-/// How many bytes of full names are looked up, at most.
+/// The limit on the total bytes of full names that are looked up.
 const MAX_LOOKED_UP: usize = 64 << 20;
 
 /// Parses a schema after its references, each of which may use earlier ones. A new schema gets the registry's stricter
@@ -48,12 +48,12 @@ pub(super) struct Parser {
     pub(super) has_errors: bool,
     /// The remaining budget for validating defaults.
     pub(super) steps_left: u32,
-    /// How many bytes of names are kept and were looked up.
+    /// The total bytes of stored names. The next field counts those that were looked up.
     name_bytes: usize,
     looked_up: usize,
     /// The forward references of the current text.
     pub(super) unresolved: Vec<TypeId>,
-    /// The defaults that hold a record, by record and place of their field.
+    /// The fields whose default contains a record, as record and field index.
     pub(super) record_defaults: HashSet<(TypeId, usize)>,
 }
 
@@ -78,7 +78,7 @@ impl Parser {
         }
     }
 
-    /// Reads one text to its end; all names in it are resolved after that.
+    /// Parses one text completely, and resolves all names in it.
     fn read(&mut self, text: &str) -> Result<TypeId, ParseError> {
         let json = match self.library {
             Library::Java1_11 | Library::Java1_12 => Json::read(text),
@@ -107,17 +107,17 @@ impl Parser {
 
     pub(super) fn add(&mut self, kind: Kind, properties: Box<[Property]>) -> TypeId {
         self.types.push(Type { kind, properties, shared: false });
-        // The reader rejects texts of 4 GiB.
+        // The count fits in 32 bits, because the JSON reader rejects texts of 4 GiB or more.
         TypeId(self.types.len() as u32 - 1)
     }
 
-    /// Counts a name that is kept, whole.
+    /// Counts a stored full name towards [`MAX_NAME_BYTES`].
     pub(super) fn count_name(&mut self, full: &str) -> Result<(), ParseError> {
         self.name_bytes += full.len();
         if self.name_bytes > MAX_NAME_BYTES { Err(ParseError::NamesTooLong) } else { Ok(()) }
     }
 
-    /// Counts a name that is looked up.
+    /// Counts a name lookup towards [`MAX_LOOKED_UP`].
     pub(super) fn count_use(&mut self, full: &str) -> Result<(), ParseError> {
         self.looked_up += full.len();
         if self.looked_up > MAX_LOOKED_UP { Err(ParseError::NamesTooLong) } else { Ok(()) }
@@ -173,7 +173,7 @@ impl Parser {
             return Err(ParseError::NestedUnion);
         }
         let name = |at: usize| match self.kind(branches[at]) {
-            // Checked again once it is resolved.
+            // A forward reference is checked for duplicates later, once it is resolved.
             Kind::Unresolved(_) if self.library == Library::Java1_12 => None,
             // Python accepts a duplicate named type.
             Kind::Record(_) | Kind::Enum(_) | Kind::Fixed(_) | Kind::Unresolved(_)
@@ -231,7 +231,7 @@ impl Parser {
     }
 }
 
-/// The types that a type is made of.
+/// Calls `see` for each direct child type: items, values, branches or field types.
 fn each_part(kind: &mut Kind, mut see: impl FnMut(&mut TypeId)) {
     match kind {
         Kind::Array(part) | Kind::Map(part) => see(part),

@@ -142,7 +142,7 @@ fn unusual_valid_schema_is_accepted_by_every_avro_release(#[case] text: &str) {
 fn avro_1_12_validates_names_and_defaults_only_in_new_schemas(#[case] text: &str) {
     assert!(refused(text, Reading::New, new_rules()), "{text}");
     read(text, Reading::Stored, new_rules()).unwrap();
-    // 7.9 checks neither names beyond their letters, nor defaults.
+    // Confluent 7.9 validates neither namespaces nor defaults, and allows letters of any script.
     read(text, Reading::New, old_rules()).unwrap();
 }
 
@@ -379,7 +379,7 @@ fn avro_1_11_and_1_12_suggest_the_same_correction() {
     assert_eq!(said(old_rules()), said(new_rules()));
 }
 
-/// A record in a namespace of so many bytes, with so many fields of a type.
+/// Builds a record with `fields` fields, in a namespace that is `bytes` long.
 fn in_namespace(bytes: usize, fields: usize, kind: impl Fn(usize) -> String) -> String {
     let fields: Vec<String> = (0..fields).map(|at| format!(r#"{{"name":"f{at}","type":{}}}"#, kind(at))).collect();
     let namespace = format!("{}b", "a.".repeat(bytes / 2));

@@ -37,7 +37,7 @@ pub(super) fn aliases(json: &Json, name: &Name) -> Result<Aliases, ParseError> {
         Some(Value::Object(members)) => {
             Ok(Aliases::of(members.iter().map(|member| member.key.as_ref().into()).collect()))
         }
-        // Any substring would count as an alias.
+        // Python would treat every substring of this string as an alias.
         Some(Value::Text(_)) => Err(accident(format!("the aliases of \"{name}\" are a string instead of a list"))),
         _ => Ok(Aliases::default()),
     }
@@ -53,13 +53,13 @@ pub(super) fn field_aliases(json: &Json, field: &str) -> Result<Vec<Box<str>>, P
         }
         Some(Value::List(items)) => Ok(items.iter().filter_map(Json::as_text).map(Into::into).collect()),
         Some(Value::Object(members)) => Ok(members.iter().map(|member| member.key.as_ref().into()).collect()),
-        // Each of its characters is one.
+        // Python iterates over the string, so each character becomes an alias.
         Some(Value::Text(text)) => Ok(text.chars().map(|character| character.to_string().into()).collect()),
         _ => Ok(Vec::new()),
     }
 }
 
-/// Validates only the part after the last dot.
+/// Whether Python accepts an enum symbol. It validates only the part after the last dot.
 pub(super) fn is_good_symbol(symbol: &str, letters: Letters) -> bool {
     letters.make(symbol.rsplit('.').next().unwrap_or_default())
 }

@@ -82,7 +82,7 @@ fn full_names(text: &str) -> Vec<String> {
 fn empty_namespace_applies_to_nested_types_but_not_to_the_type_itself() {
     let inner = r#"{"type":"record","name":"T","namespace":"","fields":[{"name":"x","type":"n.R"}]}"#;
     assert_eq!(full_names(&fields(&[&format!(r#""type":{inner}"#), r#""type":"T""#])), ["n.T", "n.T"]);
-    // Within it, R is not n.R.
+    // Inside the record with the empty namespace, `R` does not resolve to `n.R`.
     let inner = inner.replace("\"n.R\"", "\"R\"");
     assert!(read(&fields(&[&format!(r#""type":{inner}"#)]), &[]).is_err());
 }

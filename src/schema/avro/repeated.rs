@@ -6,8 +6,8 @@ use std::collections::{HashMap, HashSet};
 use super::graph::{Field, Kind, Primitive, Property, Type, TypeId};
 use crate::schema::json_text::{Json, Value, same_value};
 
-/// Whether two definitions are equal to the library. Names that are not known yet equal nothing, so a record that
-/// refers to itself can only be repeated in another text.
+/// Whether the library considers two definitions equal. An unresolved name equals nothing, so a recursive record can be
+/// redefined only in another text.
 pub(super) fn equal((types, one): (&[Type], TypeId), (others, other): (&[Type], TypeId)) -> bool {
     let is_one_schema = std::ptr::eq(types, others);
     let mut pairs = vec![(one, other)];
@@ -64,8 +64,8 @@ fn fields_equal(types: &[Type], one: &Field, other: &Field) -> bool {
         && properties_equal(&one.properties, &other.properties)
 }
 
-/// The bits of a float's or double's default, which may be written as a text; none where it is a whole number, which is
-/// never equal to these, or in hexadecimal.
+/// Parses a float or double default, which may be a string, and returns its bits. `None` for an integer, which Java
+/// never considers equal to a fraction, and for hexadecimal notation.
 fn fraction(default: &str) -> Option<u64> {
     let json = Json::read(default).ok()?;
     let number = match &json.value {

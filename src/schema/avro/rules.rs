@@ -39,7 +39,7 @@ pub struct Checks {
 }
 
 impl Checks {
-    /// Validates only names, in any script.
+    /// The most lenient checks: only names are validated, and they may use letters of any script.
     pub const FEWEST: Checks = Checks { letters: Letters::Any, aliases: false, namespaces: false, defaults: false };
     /// All validations.
     pub const ALL: Checks = Checks { letters: Letters::Ascii, aliases: true, namespaces: true, defaults: true };
@@ -50,6 +50,6 @@ impl Checks {
 pub enum Letters {
     /// A to Z, as the specification says.
     Ascii,
-    /// Those of any script, as Java's `char` knows them: none beyond the first 65,536 characters.
+    /// Letters of any script within the Basic Multilingual Plane, which is what Java's `char` can hold.
     Any,
 }

@@ -11,14 +11,14 @@ use super::rules::Library;
 use super::{misnamed, python};
 use crate::schema::json_text::{Json, Member, Value, compact};
 
-/// Keys that Avro defines for types; all others are properties. `default` is one of enums only.
+/// The keys that Avro defines for types. All others are custom properties, except `default` on an enum.
 const TYPE_KEYS: [&str; 10] =
     ["doc", "fields", "items", "name", "namespace", "size", "symbols", "values", "type", "aliases"];
 /// Keys that Avro defines for fields.
 const FIELD_KEYS: [&str; 6] = ["default", "doc", "name", "order", "type", "aliases"];
 /// The largest array that the library allocates.
 const MAX_SIZE: i32 = i32::MAX - 8;
-/// How much of a text is shown in an error.
+/// The maximum length of schema text quoted in an error.
 const SHOWN: usize = 80;
 
 /// Reads the types of one text.
@@ -28,7 +28,7 @@ pub(super) struct Reader<'p, 't> {
 }
 
 impl Reader<'_, '_> {
-    /// Parses the root. Python resolves no name here.
+    /// Parses the root type. Python rejects a root that is only the name of a referenced type.
     pub(super) fn root(&mut self, json: &Json) -> Result<TypeId, ParseError> {
         match json.as_text() {
             Some(name) if self.is_python() && Primitive::from_word(name).is_none() => Err(misnamed::undefined(name)),
@@ -36,7 +36,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// A name, a definition or a union, inside a namespace.
+    /// Parses a type name, a definition or a union. `enclosing` is the current namespace.
     fn any(&mut self, json: &Json, enclosing: &str) -> Result<TypeId, ParseError> {
         match &json.value {
             Value::Text(name) => self.named(name, enclosing, true),
@@ -69,10 +69,10 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// Resolves a primitive or a name, first in the enclosing namespace and then in none.
+    /// Resolves a primitive or a type name: first in the enclosing namespace, and then without a namespace.
     fn named(&mut self, name: &str, enclosing: &str, or_without_namespace: bool) -> Result<TypeId, ParseError> {
         let primitive = Primitive::from_word(name);
-        // Inside a namespace Python has types of a primitive's name.
+        // Python looks for a named type first, because a namespaced type may have a primitive's name.
         if let (Some(primitive), false) = (primitive, self.is_python()) {
             return Ok(self.parser.add(Kind::Primitive(primitive), Box::default()));
         }
@@ -97,7 +97,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The full name that a name means inside a namespace. Only Java 1.11 folds a leading dot.
+    /// Returns the full name that `name` means in the enclosing namespace. Only Java 1.11 strips a leading dot.
     fn full_name(&self, name: &str, enclosing: &str) -> String {
         if self.parser.library == Library::Java1_11 {
             return Name::resolve(name, enclosing).to_string();
@@ -175,7 +175,7 @@ impl Reader<'_, '_> {
         Ok(id)
     }
 
-    /// A field inside a namespace, and whether its default holds a record.
+    /// Parses a field. Also returns whether its default contains a record.
     fn field(&mut self, json: &Json, enclosing: &str) -> Result<(Field, bool), ParseError> {
         let name = json.get_text("name").ok_or(ParseError::NoName { kind: "a field" })?;
         let written = json.get("type").ok_or_else(|| ParseError::NoFieldType { field: name.to_owned() })?;
@@ -325,8 +325,8 @@ impl Reader<'_, '_> {
         Ok(name)
     }
 
-    /// The aliases of a definition as the library lists them for its checker: full names, each once. 1.12 marks one
-    /// without namespace by a dot where the type has a namespace, and no writer's name begins with a dot.
+    /// Parses a definition's aliases into distinct full names. If the type has a namespace and the alias has none, Java
+    /// 1.12 prefixes the alias with a dot, so that it never matches a writer's name.
     fn aliases(&mut self, json: &Json, name: &Name) -> Result<Aliases, ParseError> {
         if self.is_python() {
             return python::aliases(json, name);
@@ -381,7 +381,7 @@ fn list_of_texts<'j>(json: Option<&'j Json>, text: &str) -> Result<Vec<&'j str>,
     items.iter().map(|item| item.as_text().ok_or_else(|| bad(item))).collect()
 }
 
-/// Each of them once, in their order.
+/// Removes duplicates.
 fn unique(mut texts: Vec<&str>) -> Vec<Box<str>> {
     if texts.len() > 1 {
         let mut seen = HashSet::new();
@@ -400,7 +400,7 @@ pub(super) fn bad_default(field: &str, default: &str, kind: &Kind, any_branch: b
     ParseError::BadDefault { field: field.to_owned(), default: shown(default), kind }
 }
 
-/// The beginning of a text, for an error.
+/// Truncates a text for an error message.
 fn shown(text: &str) -> String {
     match text.char_indices().nth(SHOWN) {
         Some((end, _)) => format!("{}…", &text[..end]),

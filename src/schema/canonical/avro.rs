@@ -1,11 +1,11 @@
-//! Folds the spellings of one Avro schema that registries store as the same: redundant namespaces, and
-//! `{"type": "string"}` around a primitive. All else (doc, defaults, order of fields, aliases) is kept.
+//! Normalizes the Avro notations that registries store as the same schema: redundant namespaces, and
+//! `{"type": "string"}` around a primitive. Everything else (doc, defaults, field order, aliases) is kept.
 
 use serde_json::{Map, Value};
 
 pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-/// Folds a whole schema.
+/// Normalizes a whole schema.
 pub(crate) fn fold(schema: Value) -> Value {
     fold_in(schema, "")
 }
@@ -55,8 +55,8 @@ fn names_a_type(object: &Map<String, Value>) -> bool {
     matches!(kind, Some("record" | "error" | "enum" | "fixed")) && object.get("name").is_some_and(Value::is_string)
 }
 
-/// Splits the full name, and keeps the namespace only where it differs from the enclosing one. A dot in the name
-/// overrides the namespace attribute (Avro specification, Names). Gives a namespace that differs.
+/// Splits a full name, and keeps the namespace only if it differs from the enclosing one, in which case it is also
+/// returned. A dot in the name overrides the namespace attribute (Avro specification, Names).
 fn fold_name(object: &mut Map<String, Value>, enclosing: &str) -> Option<String> {
     let name = object.get("name").and_then(Value::as_str).unwrap_or_default().to_owned();
     let attribute = object.get("namespace").and_then(Value::as_str);

@@ -1,5 +1,5 @@
-//! Writes a folded Avro schema in one spelling: full names for uses and aliases, and no attribute at its default.
-//! Confluent parses a schema and prints it again, which changes these.
+//! Normalizes the output of `avro::fold` further: full names for type references and aliases, and no attribute at its
+//! default value. Confluent changes these when it parses and prints a schema.
 
 use std::collections::BTreeSet;
 
@@ -7,10 +7,10 @@ use serde_json::{Map, Value};
 
 use super::avro::PRIMITIVES;
 
-/// A namespace is repeated in every use, so a longer one is left out instead.
+/// A longer namespace is omitted from type references instead of being repeated in each, to bound the output size.
 const MAX_NAMESPACE_BYTES: usize = 256;
 
-/// Respells the output of `avro::fold`.
+/// Rewrites the output of `avro::fold` in the normalized notation.
 pub(super) fn respell(schema: &mut Value) {
     respell_in(schema, "");
 }
@@ -74,7 +74,8 @@ fn respell_attributes(object: &mut Map<String, Value>, namespace: &str) {
     });
 }
 
-/// `1`, `1.0` and `"1.0"` are one default of a floating-point type. Follows only types that are defined in place.
+/// Normalizes floating-point defaults, so that `1`, `1.0` and `"1.0"` are equal. Follows only types that are defined
+/// inline.
 fn respell_default(default: &mut Value, of: &Value) {
     let of = of.get(0).unwrap_or(of);
     match (of.get("type").unwrap_or(of).as_str(), default) {

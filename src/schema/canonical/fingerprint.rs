@@ -46,12 +46,14 @@ impl Fingerprint {
         Fingerprint(written)
     }
 
-    /// The same hash, marked as one that names references by their texts.
+    /// Returns the same hash with the prefix of a content fingerprint, which identifies references by their texts
+    /// instead of their version numbers.
     pub(super) fn by_content(self) -> Fingerprint {
         Fingerprint(format!("{BY_CONTENT}{}", self.0.split_once(':').unwrap_or_default().1))
     }
 
-    /// Whether a fingerprint in `spec.override` names references by their texts.
+    /// Whether a fingerprint from `spec.override` identifies references by their texts instead of their version
+    /// numbers.
     pub(crate) fn is_by_content(written: &str) -> bool {
         written.starts_with(BY_CONTENT)
     }
@@ -70,7 +72,8 @@ impl Fingerprint {
         self.0.split_once(':')?.0.parse().ok()
     }
 
-    /// Whether both hash the same input. Algorithms 2 and 3 do for a text that needs no respelling.
+    /// Whether both fingerprints have the same hash, ignoring the algorithm number. Algorithms 2 and 3 agree on texts
+    /// that are already in normalized notation.
     pub(crate) fn has_same_hash(&self, other: &str) -> bool {
         self.0.split_once(':').zip(other.split_once(':')).is_some_and(|(own, other)| own.1 == other.1)
     }

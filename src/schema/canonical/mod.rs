@@ -30,11 +30,12 @@ pub use fingerprint::Fingerprint;
 #[derive(Clone, Debug, Eq)]
 pub struct CanonicalForm {
     schema_type: SchemaType,
-    /// The text without formatting, in the author's spelling.
+    /// The text without formatting, otherwise in the author's notation.
     text: String,
-    /// The text in one spelling, if that differs. Imported Protobuf names are guessed.
+    /// The text in normalized notation, if that differs. The full names of imported Protobuf types are guessed.
     respelled: Option<String>,
-    /// Protobuf with references: replaces `respelled`, and guesses no name.
+    /// For Protobuf with references, the normalized text with imported names resolved exactly. Takes precedence over
+    /// `respelled`.
     linked: Option<String>,
     references: References,
     /// The context of the subject that has these references.
@@ -67,7 +68,7 @@ impl CanonicalForm {
         Ok(CanonicalForm { schema_type, text, respelled, linked, references, context, contract })
     }
 
-    /// The same text as a version of `subject` with these references: name, subject and version.
+    /// Returns the form for a version of `subject` with these references, each given as name, subject and version.
     pub(crate) fn with_references<'a>(
         self,
         subject: &Subject,
@@ -79,8 +80,8 @@ impl CanonicalForm {
         if form.references.is_empty() { form } else { form.linked_with(&[]) }
     }
 
-    /// Writes in full the Protobuf names that these texts declare. Other imported names stay as they are written.
-    /// Avro needs no such step, because the enclosing namespace alone gives a name its meaning.
+    /// Resolves imported Protobuf type names to the full names that the referenced texts declare. Other names stay as
+    /// written. Avro needs no such step, because the enclosing namespace alone determines a name's meaning.
     pub(crate) fn linked_with(self, referenced: &[Reference<'_>]) -> CanonicalForm {
         let is_protobuf = self.schema_type == SchemaType::Protobuf;
         let linked = is_protobuf.then(|| protobuf::canonical(&self.text, Some(referenced))).flatten();
@@ -116,12 +117,12 @@ impl CanonicalForm {
         self.schema_type
     }
 
-    /// The text in this form, which reads as the same schema.
+    /// The text without formatting. It parses to the same schema as the original.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// The text as JSON, where the format is written in it.
+    /// Parses the text as JSON. `None` for Protobuf.
     pub fn json(&self) -> Option<Value> {
         if self.schema_type == SchemaType::Protobuf { None } else { parse_json(&self.text, false).ok() }
     }
@@ -155,7 +156,7 @@ impl CanonicalForm {
         self.linked.as_deref().unwrap_or(self.unlinked())
     }
 
-    /// That text as JSON, where the format is written in it.
+    /// Parses the text that decides equality as JSON. `None` for Protobuf.
     pub(crate) fn canonical_json(&self) -> Option<Value> {
         if self.schema_type == SchemaType::Protobuf { None } else { parse_json(self.canonical(), false).ok() }
     }
@@ -164,7 +165,7 @@ impl CanonicalForm {
         self.respelled.as_deref().unwrap_or(&self.text)
     }
 
-    /// The fingerprint under algorithm 2, which printed `override` blocks may still name.
+    /// The fingerprint under algorithm 2, which `override` blocks suggested by earlier releases may still contain.
     pub(crate) fn former_fingerprint(&self) -> Fingerprint {
         self.hashed(2, self.former_text(), &self.references)
     }
@@ -183,7 +184,8 @@ impl CanonicalForm {
         }
     }
 
-    /// Algorithm 2 placed an unqualified reference in the subject's context, even on a registry without contexts.
+    /// Returns the references as algorithm 2 hashed them: an unqualified one is in the subject's context, even on a
+    /// registry without contexts.
     fn in_own_context(&self) -> References {
         let place = |(name, subject, version): (String, String, i64)| match &self.context {
             Some(context) if !subject.starts_with(":.") => (name, format!(":.{context}:{subject}"), version),
@@ -205,7 +207,7 @@ impl PartialEq for CanonicalForm {
     }
 }
 
-/// The value with keys in order, whatever order the parser keeps.
+/// Serializes a value with its keys sorted.
 fn written(value: &Value) -> String {
     let mut out = String::new();
     write_value(value, &mut out);

@@ -4,12 +4,13 @@ use serde_json::Value;
 
 /// The significant digits that a double preserves.
 const EXACT_DIGITS: usize = 15;
-/// Integers with so many digits fit into 64 bits.
+/// Integers with up to this many digits fit into 64 bits.
 const SHORT_INTEGER: usize = 18;
 /// Exponents below this are well within the range of 64-bit floating-point numbers.
 const SHORT_EXPONENT: u64 = 200;
 
-/// A marked string that stands in for the number, equal for all its spellings. None if the number fits.
+/// Returns a marked string that replaces a number which would lose precision, and is equal for all its notations.
+/// `None` if the number needs no replacement.
 pub(super) fn as_string(token: &str) -> Option<String> {
     let number = Number::read(token)?;
     (!number.fits()).then(|| {
@@ -36,9 +37,9 @@ pub(super) fn drop_zero_fractions(value: &mut Value) {
 /// `digits` times ten to the power of `exponent`.
 struct Number {
     is_negative: bool,
-    /// Written without a point or an exponent. 1 and 1.0 are two values to a schema.
+    /// Whether it is written without a point or an exponent. Schemas distinguish 1 from 1.0.
     is_integer: bool,
-    /// Without zeros at either end.
+    /// The significant digits, without leading or trailing zeros.
     digits: String,
     exponent: i64,
 }

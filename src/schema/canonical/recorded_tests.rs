@@ -15,7 +15,7 @@ struct Case {
     id: String,
     format: SchemaType,
     source: String,
-    /// Name and text.
+    /// The name and text of each reference.
     references: Vec<(String, String)>,
     stored: Vec<String>,
     edited: Option<String>,

@@ -10,10 +10,10 @@ use super::uri;
 use super::value::{Object, Value};
 use crate::schema::reference::Reference;
 
-/// The URI of a schema that has none.
+/// The base URI of a schema without an `$id`.
 const NAMELESS: &str = "mem://input";
 
-/// The base for resolving references.
+/// The base URI against which `$ref`s in a subschema resolve, as an index into [`Bases`].
 #[derive(Clone, Copy, Debug)]
 pub struct Place {
     base: u32,
@@ -21,15 +21,15 @@ pub struct Place {
 
 /// The schema's text and the texts that it refers to.
 pub struct Resources<'v> {
-    /// References by the keys of their URIs.
+    /// The referenced schemas, by normalized URI.
     mapped: HashMap<String, &'v Value<'v>>,
     bases: Bases,
-    /// `$id`s, anchors and opened documents, by the same.
+    /// The `$id`s, anchors and opened documents, by normalized URI.
     known: HashMap<String, (&'v Value<'v>, Place)>,
 }
 
 impl<'v> Resources<'v> {
-    /// The references are known by their names: as written, in any document, and resolved against the outermost `$id`.
+    /// Registers each reference under two names: as written, and resolved against the root's `$id`.
     pub fn new(
         root_id: Option<&str>,
         references: &[Reference<'v>],
@@ -40,7 +40,7 @@ impl<'v> Resources<'v> {
         }
         let mut bases = Bases::new(Some(root_id.unwrap_or(NAMELESS)));
         let (mut mapped, mut by_text) = (HashMap::new(), HashMap::new());
-        // One document under two names is not two schemas with one `$id`.
+        // Share the value of references with identical text, so that their `$id` does not count as a duplicate.
         let values: Vec<_> =
             references.iter().zip(values).map(|(it, value)| *by_text.entry(it.text).or_insert(value)).collect();
         for (reference, &value) in references.iter().zip(&values) {
@@ -79,7 +79,7 @@ impl<'v> Resources<'v> {
     }
 
     fn resolved(&mut self, place: Place, name: &str) -> Result<String, ParseError> {
-        // The loader reads a pointer within the schema as one, too.
+        // json-sKema parses even a local JSON pointer as a URI.
         if !uri::is_uri(name) {
             return Err(wrong(&format!("{name} is not a URI; write a space as %20, < as %3C, and the like")));
         }
@@ -202,7 +202,7 @@ impl<'v> Resources<'v> {
     }
 }
 
-/// A name is appended to an opaque base.
+/// Resolves a name against a base URI. With a `urn:` or `tag:` base, the name is appended instead.
 fn resolved_here(bases: &mut Bases, base: u32, name: &str) -> Result<String, ParseError> {
     match bases.get(base).and_then(uri::scheme) {
         Some("urn" | "tag") => bases.appended(base, name),

@@ -12,7 +12,7 @@ use super::uri;
 /// The limit on bytes resolved. An ordinary 1 MB schema needs half of it.
 const MAX_RESOLVED: usize = 4 << 20;
 
-/// The bases of one schema and of what it refers to.
+/// The base URIs of one schema and its references.
 pub struct Bases {
     kept: Vec<Option<Rc<str>>>,
     numbers: HashMap<Rc<str>, u32>,
@@ -36,12 +36,12 @@ impl Bases {
         bases
     }
 
-    /// The base of that number.
+    /// Returns the base URI at this index.
     pub fn get(&self, number: u32) -> Option<&str> {
         self.kept[number as usize].as_deref()
     }
 
-    /// The number of a base.
+    /// Interns a base URI and returns its index.
     pub fn number(&mut self, base: &str) -> u32 {
         if let Some(&number) = self.numbers.get(base) {
             return number;
@@ -52,7 +52,7 @@ impl Bases {
         number
     }
 
-    /// The base inside a subschema with this `$id`.
+    /// Returns the index of the base URI inside a subschema with this `$id`.
     pub fn entered(
         &mut self,
         around: u32,
@@ -69,19 +69,19 @@ impl Bases {
         Ok(number)
     }
 
-    /// A name, made absolute by the base of that number.
+    /// Resolves a name against the base URI at this index.
     pub fn resolved(&mut self, base: u32, name: &str) -> Result<String, ParseError> {
         let base = self.kept[base as usize].clone();
         self.resolved_by(base.as_deref(), name)
     }
 
-    /// A name, made absolute by a base.
+    /// Resolves a name against a base URI.
     pub fn resolved_by(&mut self, base: Option<&str>, name: &str) -> Result<String, ParseError> {
         self.spend(base, name)?;
         uri::resolve(base, name).ok_or_else(|| wrong(&format!("{name} is not a URI")))
     }
 
-    /// A name, written behind the base of that number.
+    /// Appends a name to the base URI at this index.
     pub fn appended(&mut self, base: u32, name: &str) -> Result<String, ParseError> {
         let base = self.kept[base as usize].clone();
         self.spend(base.as_deref(), name)?;

@@ -11,7 +11,7 @@ use crate::schema::reference::Reference;
 /// A `$ref` that does not resolve within its schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dangling {
-    /// As it is written.
+    /// The `$ref` as written.
     pub reference: String,
     /// Whether it is a URL, which someone may be able to fetch.
     pub is_url: bool,
@@ -61,11 +61,11 @@ pub(super) fn references<'s>(schema: &'s Value, found: &mut Vec<&'s str>) {
 /// The `$id`s and anchors of a schema.
 #[derive(Default)]
 struct Named<'s> {
-    /// The last segments of every `$id`: how the rest is resolved is left to loaders.
+    /// The last path segment of every `$id`. Loaders resolve the rest differently, so it is ignored.
     documents: HashSet<&'s str>,
-    /// With the `#`.
+    /// The anchors, each with its leading `#`.
     anchors: HashSet<String>,
-    /// Whether a part is a document of its own, in which `#` means that part.
+    /// Whether a subschema has its own `$id`, inside which `#` means that subschema.
     has_inner: bool,
     /// Whether the root `$id` is a URL, which makes relative references URLs too.
     is_at_url: bool,

@@ -14,9 +14,9 @@ pub enum ParseError {
     NotJson {
         /// The syntax error, such as `expected a colon`.
         expected: String,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1, in characters.
+        /// The column, in characters and counting from 1.
         column: usize,
     },
     /// JSON, but the registry cannot load it as a schema.

@@ -1,5 +1,5 @@
-//! Loads drafts 4, 6 and 7 as the registry's everit loader does. Each keyword group becomes a node, and several become
-//! a synthetic `allOf`.
+//! Loads drafts 4, 6 and 7 as the registry does with the everit library. Each group of keywords (string, object and so
+//! on) becomes a node, and several groups are combined in a synthetic `allOf`.
 
 use super::error::{ParseError, wrong};
 use super::keys::rest;
@@ -69,12 +69,13 @@ struct Loader<'d, 'v> {
     nodes: Vec<Node>,
     documents: &'d mut Documents<'v>,
     pending: Vec<Target<'v>>,
-    /// Whether to keep unknown keywords, which distinguish branches at any depth.
+    /// Whether to keep unknown keywords. They matter inside branches, where the registry uses them to tell duplicates
+    /// apart.
     keeps_rest: bool,
     depth_left: usize,
 }
 
-/// Keywords by the object that they become part of.
+/// A set of keyword groups. Each group becomes one node.
 #[derive(Clone, Copy, Default)]
 struct Groups {
     array: bool,
@@ -220,7 +221,7 @@ impl<'v> Loader<'_, 'v> {
         }
         let mut annotations = annotations(object, place.draft)?;
         if let Some(annotations) = &mut annotations {
-            // The loader creates the reference before it reads these, unless it is recursive.
+            // everit loses a default beside a `$ref`, unless the reference is recursive.
             if !found.is_in_progress {
                 annotations.default = None;
             }
@@ -270,7 +271,7 @@ impl<'v> Loader<'_, 'v> {
         loaded
     }
 
-    /// A list of types is an `anyOf` of parts that are all built from the same keywords.
+    /// Loads `type`. A list of types becomes an `anyOf` whose branches are all built from the same sibling keywords.
     fn typed(
         &mut self,
         place: Place,
@@ -429,7 +430,7 @@ impl<'v> Loader<'_, 'v> {
         Ok(Box::new(node))
     }
 
-    /// The properties in the order of the registry's map, which went through several maps before.
+    /// Loads the properties in the registry's order, which results from copying them through three Java hash maps.
     fn properties(&mut self, place: Place, object: &'v Object<'v>) -> Result<Vec<Property>, ParseError> {
         let place = self.documents.entered_object(place, object)?;
         let mut properties = Vec::with_capacity(object.len());

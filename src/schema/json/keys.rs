@@ -1,4 +1,4 @@
-//! String keys that are equal exactly when the registry's Java values are.
+//! Comparison keys for JSON values: strings that are equal exactly when the registry's Java values are.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -9,14 +9,14 @@ use super::value::{Object, Value};
 /// The key of null.
 pub const NULL: &str = "n";
 
-/// A text that is equal for equal values; numbers as the loader holds them.
+/// Returns the comparison key of a value. `number` parses numbers as the loader does.
 pub fn key(value: &Value, number: fn(&str) -> Number) -> Box<str> {
     let mut text = String::new();
     write_value(&mut text, value, number);
     text.into()
 }
 
-/// The keywords that the loader did not use, with the keys of their values.
+/// Returns the keywords that the loader did not use, each with the comparison key of its value.
 pub fn rest<'v>(object: &'v Object<'v>, is_used: impl Fn(&str) -> bool) -> Box<[(Box<str>, Box<str>)]> {
     let mut rest: Vec<(&str, &Value)> = object.iter().filter(|(name, _)| !is_used(name)).collect();
     rest.sort_unstable_by_key(|(name, _)| *name);
@@ -51,7 +51,7 @@ fn write_value(text: &mut String, value: &Value, number: fn(&str) -> Number) {
     }
 }
 
-/// Length-prefixed, so that concatenation is unambiguous.
+/// Appends a string with its length as a prefix, so that concatenation is unambiguous.
 fn write_text(text: &mut String, string: &str) {
     // Writing to a String cannot fail.
     let _ = write!(text, "s{}:", string.len());
@@ -70,7 +70,7 @@ pub fn shown(key: &str) -> String {
     }
 }
 
-/// Writes the value that a key begins with, and gives what comes after it.
+/// Writes the first value in a comparison key as JSON, and returns the rest of the key.
 fn write_json<'k>(json: &mut String, key: &'k str) -> &'k str {
     let (kind, rest) = key.split_at_checked(1).unwrap_or((key, ""));
     let word = match kind {
@@ -121,7 +121,8 @@ fn write_quoted<'k>(json: &mut String, key: &'k str) -> &'k str {
     rest
 }
 
-/// A letter for its class comes first, with a digit where it is an integer.
+/// Writes the number at the start of a key, and returns the rest. Skips its class prefix: one letter, plus a digit for
+/// integers.
 fn write_number<'k>(json: &mut String, key: &'k str) -> &'k str {
     let (number, rest) = key.split_at(key.find(',').unwrap_or(key.len()));
     let class = if number.starts_with('i') { 2 } else { 1 };

@@ -41,12 +41,12 @@ pub(super) fn is_connect_bytes(object: &Object) -> bool {
     object.get("connect.type").and_then(Value::as_str) == Some("bytes")
 }
 
-/// The possible values of an enum.
+/// Builds the node for an `enum`.
 pub(super) fn enum_node(values: &[Value], number: fn(&str) -> Number) -> EnumNode {
     EnumNode { keys: values.iter().map(|value| key(value, number)).collect() }
 }
 
-/// The one possible value.
+/// Builds the node for a `const`.
 pub(super) fn const_node(value: &Value, number: fn(&str) -> Number) -> ConstNode {
     let is_null = matches!(value, Value::Null);
     ConstNode { key: (!is_null).then(|| key(value, number)) }
@@ -142,7 +142,7 @@ pub(super) fn strings(value: Option<&Value>, key: &str) -> Result<Vec<Text>, Par
     }
 }
 
-/// Keywords that json-sKema knows, used or not.
+/// Whether json-sKema recognises a keyword, even if the registry ignores it.
 pub(crate) fn is_known(name: &str) -> bool {
     matches!(
         name,

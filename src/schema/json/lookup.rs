@@ -15,17 +15,17 @@ use crate::schema::reference::Reference;
 pub struct Place {
     /// The document, in [`Documents::opened`].
     document: u32,
-    /// Names are resolved against this one.
+    /// The index of the base URI against which names resolve.
     base: u32,
     pub draft: Draft,
 }
 
-/// A `$ref` that was found.
+/// A resolved `$ref`.
 pub struct Found<'v> {
     pub node: NodeId,
-    /// To be loaded into that node; none where it was found before.
+    /// The target, if it still has to be loaded into its node. `None` if an earlier `$ref` had the same target.
     pub to_load: Option<(Place, &'v Value<'v>)>,
-    /// The name that the loader keeps.
+    /// The `$ref` text as everit stores it.
     pub reference: Text,
     /// The reference is recursive.
     pub is_in_progress: bool,
@@ -33,9 +33,9 @@ pub struct Found<'v> {
 
 /// The schema's text and the texts that it refers to.
 pub struct Documents<'v> {
-    /// By the key of their absolute names.
+    /// The referenced schemas, by normalized absolute URI.
     named: HashMap<String, &'v Value<'v>>,
-    /// Each document as often as it was opened: its draft depends on where it is referred to.
+    /// The opened documents. One can occur several times, because its draft depends on the schema that refers to it.
     opened: Vec<(&'v Value<'v>, Place)>,
     bases: Bases,
     /// Resolved targets by absolute name.
@@ -45,13 +45,13 @@ pub struct Documents<'v> {
     ids: HashMap<*const Value<'v>, HashMap<&'v str, (Place, &'v Value<'v>)>>,
 }
 
-/// Reads the texts of references; each must be an object, as the registry makes one of it.
+/// Parses the texts of references. The registry requires each to be a JSON object.
 pub fn parse_references<'v>(references: &[Reference<'v>]) -> Result<Vec<Value<'v>>, ParseError> {
     references.iter().map(|reference| Value::parse(reference.text)).collect()
 }
 
 impl<'v> Documents<'v> {
-    /// The references are known by their names, resolved against the outermost schema's own.
+    /// Registers each reference under its name, resolved against the root's id.
     pub fn new(
         root_id: Option<&str>,
         references: &[Reference<'v>],
@@ -86,7 +86,7 @@ impl<'v> Documents<'v> {
         }
     }
 
-    /// The same for an object.
+    /// Like `entered`, for a value that is known to be an object.
     pub fn entered_object(&mut self, place: Place, object: &Object) -> Result<Place, ParseError> {
         let Some(id) = object.get(place.draft.id_keyword()).and_then(Value::as_str) else { return Ok(place) };
         let base = self.bases.entered(place.base, id, Bases::resolved)?;
@@ -145,7 +145,7 @@ impl<'v> Documents<'v> {
         self.opened.push((document, opened));
 
         let (_, value) = if fragment.is_empty() { (opened, document) } else { self.by_pointer(number, fragment)? };
-        // The loader restarts with the document's own draft.
+        // A referenced document is loaded under its own `$schema`, if it declares a known one.
         let draft = match declared_draft(document)? {
             Some(Some(draft)) => draft,
             Some(None) if from.draft == Draft::Four => return Err(wrong("$schema of a reference is not known")),
@@ -155,7 +155,7 @@ impl<'v> Documents<'v> {
         Ok((self.entered(place, value)?, value))
     }
 
-    /// A fragment of a document: the `id` of a part, or a pointer.
+    /// Resolves a URI fragment within a document, as the `id` of a subschema or else as a JSON pointer.
     fn by_pointer(&mut self, document: u32, fragment: &str) -> Result<(Place, &'v Value<'v>), ParseError> {
         if let Some(found) = self.by_id(document, fragment)? {
             return Ok(found);
@@ -214,7 +214,7 @@ impl<'v> Documents<'v> {
     }
 }
 
-/// The draft of `$schema`: none without it, `Some(None)` for one that this loader does not know.
+/// Returns the draft that `$schema` declares: `None` without `$schema`, and `Some(None)` for an unknown draft.
 fn declared_draft(value: &Value) -> Result<Option<Option<Draft>>, ParseError> {
     match value.as_object().and_then(|object| object.get("$schema")) {
         None => Ok(None),
@@ -223,7 +223,7 @@ fn declared_draft(value: &Value) -> Result<Option<Option<Draft>>, ParseError> {
     }
 }
 
-/// A token of a pointer in a fragment: `+` and `%` as in forms, then the pointer's own escapes.
+/// Decodes one token of a JSON pointer in a URI fragment: first URL form encoding, then the pointer's own escapes.
 pub fn unescaped(token: &str) -> String {
     if !token.contains(['%', '+', '~', '\\']) {
         return token.to_owned();

@@ -40,16 +40,17 @@ pub(crate) use pattern::Patterns;
 pub(crate) use raw::{Dialect, RawSchema, Subschema};
 pub(crate) use value::{Object, Value};
 
-/// The depth that is loaded on the caller's stack.
+/// Schemas up to this depth are loaded on the caller's stack. Deeper ones are loaded again on a larger stack.
 const SHALLOW: usize = 50;
 
-/// Reads a schema with what it refers to. The registry reads new schemas and stored ones alike.
+/// Parses a schema with its references. The registry parses new and stored schemas in the same way.
 pub fn parse(text: &str, references: &[Reference], _reading: Reading) -> Result<Schema, ParseError> {
     let schema = read(text, references, true)?;
     Ok(Schema { source: Source::of(text, references), ..schema })
 }
 
-/// Reads a schema. `splits_branches`: as the registry does, see [`skema`].
+/// Parses a schema. With `splits_branches`, a branch with keywords of several types is split into several branches, as
+/// the registry does (see [`skema`]).
 fn read(text: &str, references: &[Reference], splits_branches: bool) -> Result<Schema, ParseError> {
     let root = Value::parse(text)?;
     let values = lookup::parse_references(references)?;

@@ -29,7 +29,7 @@ pub(crate) struct NodeId(pub(super) u32);
 pub(crate) struct Node {
     /// The annotations, if any.
     pub annotations: Option<Box<Annotations>>,
-    /// Unknown keywords and their value keys, sorted. Kept only inside branches.
+    /// Unknown keywords with the comparison keys of their values, sorted. Kept only inside branches.
     pub unprocessed: Box<[(Text, Text)]>,
     /// `connect.type` is `bytes`.
     pub is_connect_bytes: bool,
@@ -53,7 +53,7 @@ pub(crate) struct Annotations {
 /// A default value.
 #[derive(Clone, Debug)]
 pub(crate) struct Default_ {
-    /// Equal for equal values. Objects and arrays never equal another in the registry: they have none.
+    /// The comparison key of the value. `None` for objects and arrays, which the registry never considers equal.
     pub key: Option<Text>,
 }
 
@@ -110,11 +110,11 @@ pub(crate) struct NumberNode {
 #[derive(Clone, Debug)]
 pub(crate) struct ObjectNode {
     pub requires_object: bool,
-    /// In the order of the registry's map.
+    /// The properties, in the iteration order of the registry's hash map.
     pub properties: Vec<Property>,
-    /// Places in `properties` by hash and name, where there are many.
+    /// Indexes into `properties`, sorted by hash and name. Empty for small objects.
     pub(super) index: Vec<u32>,
-    /// As written; also names that are no property.
+    /// The `required` list as written, including names that are not declared properties.
     pub required: Vec<Text>,
     pub permits_additional: bool,
     pub additional: Option<NodeId>,
@@ -131,7 +131,7 @@ pub(crate) struct ObjectNode {
 #[derive(Clone, Debug)]
 pub(crate) struct Property {
     pub name: Text,
-    /// As Java's maps spread it.
+    /// The name's hash, as Java's `HashMap` computes it.
     pub hash: u32,
     pub schema: NodeId,
     pub required: bool,
@@ -157,13 +157,14 @@ pub(crate) struct ArrayNode {
 pub(crate) struct CombinedNode {
     pub criterion: Criterion,
     pub branches: Vec<NodeId>,
-    /// Created by the loader from sibling keywords or a list of types. Keyword branches have no defined order.
+    /// Whether the loader built this node from sibling keywords or a list of types. Branches built from keywords have
+    /// no defined order.
     pub is_synthetic: bool,
-    /// The source index of each branch, if some were split.
+    /// If the loader split a branch into several, the index in the source text of each resulting branch.
     pub pieces_of: Option<Box<[u32]>>,
 }
 
-/// How many branches must hold.
+/// The combinator: allOf, anyOf or oneOf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Criterion {
     All,
@@ -173,20 +174,20 @@ pub(crate) enum Criterion {
 
 #[derive(Clone, Debug)]
 pub(crate) struct EnumNode {
-    /// In the order of the text: equal for values that Java calls equal.
+    /// The comparison keys of the values, in source order.
     pub keys: Vec<Text>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct ConstNode {
-    /// None for null; equal for values that Java calls equal.
+    /// The comparison key of the value. `None` for null.
     pub key: Option<Text>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct ReferenceNode {
     pub target: NodeId,
-    /// As the loader keeps it.
+    /// The `$ref` text as the registry's loader stores it.
     pub reference: Text,
 }
 
@@ -216,7 +217,7 @@ impl Schema {
         self.nodes.iter()
     }
 
-    /// The schema object of that number.
+    /// Returns the node with this id.
     pub(crate) fn node(&self, id: NodeId) -> &Node {
         &self.nodes[id.0 as usize]
     }
@@ -226,7 +227,7 @@ impl Schema {
         self.has_split
     }
 
-    /// Where a chain of `$ref`s leads. One that leads back to itself ends anywhere.
+    /// Follows a chain of `$ref`s to its end. For a cycle, returns one of the nodes in it.
     pub(crate) fn end_of_chain(&self, from: NodeId) -> NodeId {
         let mut at = from;
         for _ in 0..MAX_CHAIN {
@@ -248,7 +249,7 @@ impl Schema {
 }
 
 impl NodeId {
-    /// The node of that number.
+    /// Converts an index to a node id.
     pub fn of(index: u32) -> NodeId {
         NodeId(index)
     }
@@ -260,12 +261,12 @@ impl NodeId {
 }
 
 impl CombinedNode {
-    /// A combination from the source.
+    /// Creates an allOf, anyOf or oneOf that appears in the source text.
     pub(super) fn written(criterion: Criterion, branches: Vec<NodeId>) -> CombinedNode {
         CombinedNode { criterion, branches, is_synthetic: false, pieces_of: None }
     }
 
-    /// A synthetic combination.
+    /// Creates a synthetic combination, which the loader builds from sibling keywords or a list of types.
     pub(super) fn made(criterion: Criterion, branches: Vec<NodeId>) -> CombinedNode {
         CombinedNode { criterion, branches, is_synthetic: true, pieces_of: None }
     }
@@ -292,7 +293,7 @@ impl Criterion {
 }
 
 impl Node {
-    /// Bytes of names and values in it.
+    /// Returns the total bytes of names and values in this node.
     pub(super) fn text(&self) -> usize {
         let annotations = self.annotations.as_deref().map_or(0, |annotations| {
             let default = annotations.default.as_ref().and_then(|default| default.key.as_ref());
@@ -318,7 +319,7 @@ impl Node {
         own + annotations + self.unprocessed.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>()
     }
 
-    /// Whether a default is given, be it null.
+    /// Whether the node has a default, even a null one.
     pub fn has_default(&self) -> bool {
         self.annotations.as_ref().is_some_and(|annotations| annotations.default.is_some())
     }
@@ -330,7 +331,7 @@ impl From<Kind> for Node {
     }
 }
 
-/// More `$ref`s in a row than anyone writes.
+/// The longest `$ref` chain that is followed.
 const MAX_CHAIN: usize = 64;
 
 /// Objects with more properties than this get an index of them.
@@ -372,7 +373,7 @@ impl ObjectNode {
         self.index.binary_search_by(order).ok().map(|at| self.index[at] as usize)
     }
 
-    /// Marks the required properties and makes the index; once all properties and required names are there.
+    /// Builds the index and marks the required properties. Call it after adding all properties and required names.
     pub(super) fn finish(&mut self) {
         if self.properties.len() > INDEXED_FROM {
             let mut index: Vec<u32> = (0..self.properties.len() as u32).collect();
@@ -392,7 +393,7 @@ impl ObjectNode {
 }
 
 impl ArrayNode {
-    /// An unconstrained object.
+    /// An unconstrained array.
     pub fn open() -> ArrayNode {
         ArrayNode {
             requires_array: true,
@@ -411,5 +412,5 @@ impl ArrayNode {
     }
 }
 
-/// More objects than any schema of at most half a million characters has, unless its references multiply.
+/// The limit on nodes. A schema of up to 500,000 characters exceeds it only if its references expand repeatedly.
 pub(super) const MAX_NODES: usize = 1_000_000;

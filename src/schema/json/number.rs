@@ -20,7 +20,7 @@ pub(crate) enum Class {
     Long,
     BigInteger,
     BigDecimal,
-    /// Becomes a BigDecimal of the shortest text that means this double.
+    /// A Java `Double`. The registry converts it to a `BigDecimal` through its shortest decimal text.
     Double,
 }
 
@@ -74,8 +74,7 @@ impl Number {
         self.double
     }
 
-    /// Reproduces Java's `Number.intValue()`: whole numbers keep their low 32 bits, a double is cut off at the ends of
-    /// the range.
+    /// Reproduces Java's `Number.intValue()`: integers keep their low 32 bits, and doubles saturate.
     pub fn int(&self) -> i32 {
         match self.class {
             Class::Double => self.double as i32,
@@ -83,7 +82,7 @@ impl Number {
         }
     }
 
-    /// The number where it is an `Integer`, which some keywords insist on.
+    /// Returns the value if its Java class is `Integer`, which some keywords require.
     pub fn integer(&self) -> Option<i32> {
         (self.class == Class::Integer).then(|| self.int())
     }
@@ -151,7 +150,7 @@ fn low_bits(text: &str) -> i32 {
     bits as i32
 }
 
-/// A decimal number: digits without zeros in front, times ten to the exponent.
+/// A decimal number: `digits`, without leading zeros, times ten to the power of `exponent`.
 struct Decimal {
     negative: bool,
     digits: String,
@@ -194,7 +193,7 @@ impl fmt::Display for Decimal {
     }
 }
 
-/// Divides two decimal integers. None if they are too long to divide quickly.
+/// Whether decimal integer `a` is divisible by `b`. `None` if they are too long to divide quickly.
 fn remainder_is_zero(a: &str, b: &str) -> Option<bool> {
     if a.len().saturating_mul(b.len()) > 4_000_000 || a.len().max(b.len()) > 20_000 {
         return None;

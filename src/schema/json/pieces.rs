@@ -1,13 +1,13 @@
-//! The pieces that keywords of 2019-09 and 2020-12 become, and how those of one class are merged.
+//! Merges the partial nodes ("pieces") that the loader for drafts 2019-09 and 2020-12 creates from individual keywords.
 
 use super::model::{ArrayNode, Kind, Node, NumberNode, ObjectNode, StringNode};
 
-/// The pieces of one schema object: one a class.
+/// The partial nodes of one schema object, with at most one of each kind (string, object and so on).
 #[derive(Default)]
 pub struct Pieces(pub Vec<Kind>);
 
 impl Pieces {
-    /// Merges a piece with one of its class.
+    /// Merges a partial node into an existing one of the same kind, or else appends it.
     pub fn add(&mut self, mut piece: Kind) {
         for known in &mut self.0 {
             match merge(known, piece) {
@@ -18,8 +18,8 @@ impl Pieces {
         self.0.push(piece);
     }
 
-    /// Merges pieces into their types of a type list, if all belong to one. Unconstrained pieces count only beside such
-    /// a list.
+    /// If the schema has a list of types and every other piece belongs to one of them, merges the pieces into those
+    /// types. Without such a list, drops unconstrained pieces.
     pub fn settle(&mut self, nodes: &mut [Node]) {
         let is_list = |piece: &Kind| matches!(piece, Kind::Combined(types) if types.is_synthetic);
         let Some(at) = self.0.iter().position(is_list) else {
@@ -55,7 +55,7 @@ fn can_merge(known: &Kind, piece: &Kind) -> bool {
     )
 }
 
-/// Gives back a piece that is of another class.
+/// Merges `piece` into `known`. Returns the piece unchanged if the two are of different kinds.
 fn merge(known: &mut Kind, piece: Kind) -> Option<Kind> {
     match (known, piece) {
         (Kind::Empty, Kind::Empty) => {}

@@ -97,7 +97,7 @@ impl<'v> RawSchema<'v> {
         self.root
     }
 
-    /// A schema within a part.
+    /// Wraps a JSON value inside the subschema `of` as a subschema of its own.
     pub(crate) fn child(&mut self, of: Subschema<'v>, value: &'v Value<'v>) -> Subschema<'v> {
         let place = match (&mut self.finder, of.place) {
             (Finder::Documents(documents), Place::Document(place)) => {

@@ -6,7 +6,7 @@ use crate::schema::reference::Reference;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Source {
     pub(super) text: Box<str>,
-    /// Name and text.
+    /// The name and text of each reference.
     pub(super) references: Box<[(Box<str>, Box<str>)]>,
 }
 

@@ -13,7 +13,7 @@ fn read(text: &str) -> Result<Schema, ParseError> {
     parse(text, &[], Reading::New)
 }
 
-/// What the property `a` of the outermost schema is, references followed.
+/// Returns the kind of the root's property `a`, following `$ref`s.
 fn property_a(schema: &Schema) -> &Kind {
     let Kind::Object(object) = &schema.node(schema.root()).kind else { panic!("the root is not an object") };
     let a = object.properties.iter().find(|property| &*property.name == "a").expect("there is a");
@@ -138,7 +138,7 @@ fn ref_to_a_remote_url_is_reported_as_external() {
         let text = format!(r#"{{"$schema":"{draft}","$ref":"https://elsewhere.example/a.json"}}"#);
         assert!(matches!(read(&text), Err(ParseError::Elsewhere(_))), "{draft}");
     }
-    // The loader of earlier drafts looks for a schema's own name elsewhere, too.
+    // Up to draft 7, the loader treats even a reference to the schema's own file name as remote.
     let text = r#"{"$id":"http://x/y.json","properties":{"a":{"$ref":"y.json#/definitions/A"}}}"#;
     assert!(matches!(read(text), Err(ParseError::Elsewhere(_))));
 }
@@ -178,7 +178,8 @@ fn exponentially_expanding_refs_load_in_bounded_size() {
     assert!(read(&text).is_ok_and(|schema| schema.size() < 50_000));
 }
 
-/// One part that many refer to, or many parts that are named, under an `$id` of so many letters.
+/// Builds a schema with an `$id` path of `id` letters, and `count` copies of `property` in which `AT` is replaced by
+/// the index.
 fn named(id: usize, property: &str, count: usize) -> String {
     let properties: Vec<String> =
         (0..count).map(|at| format!(r#""p{at}":{}"#, property.replace("AT", &at.to_string()))).collect();

@@ -67,7 +67,7 @@ pub fn scheme(uri: &str) -> Option<&str> {
     Uri::parse(uri).and_then(|uri| uri.scheme)
 }
 
-/// A relative path in place of the base path's last segment.
+/// Replaces the last segment of the base URI's path with a relative path.
 fn beside(base: &Uri, path: &str) -> String {
     match base.path.rfind('/') {
         Some(slash) => format!("{}{path}", &base.path[..=slash]),

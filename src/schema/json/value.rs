@@ -16,7 +16,7 @@ const INDEXED_FROM: usize = 12;
 pub enum Value<'a> {
     Null,
     Bool(bool),
-    /// As written.
+    /// A number, as written.
     Number(&'a str),
     String(Cow<'a, str>),
     Array(Vec<Value<'a>>),
@@ -27,7 +27,7 @@ pub enum Value<'a> {
 #[derive(Clone, Debug, Default)]
 pub struct Object<'a> {
     members: Vec<(Cow<'a, str>, Value<'a>)>,
-    /// Places in `members` by key, where there are many.
+    /// Indexes into `members`, sorted by key. Empty for small objects.
     index: Vec<u32>,
 }
 
@@ -115,7 +115,7 @@ impl<'a> Object<'a> {
             return Object { members, index: Vec::new() };
         }
         let mut index: Vec<u32> = (0..members.len() as u32).collect();
-        index.sort_by(|&a, &b| members[a as usize].0.cmp(&members[b as usize].0)); // stable: the first comes first
+        index.sort_by(|&a, &b| members[a as usize].0.cmp(&members[b as usize].0)); // stable, so duplicates keep their order
         if index.windows(2).any(|pair| members[pair[0] as usize].0 == members[pair[1] as usize].0) {
             return Object::of(without_repeats(members, &index));
         }
@@ -123,7 +123,7 @@ impl<'a> Object<'a> {
     }
 }
 
-/// The members with each repeated key once: the first one's place, the last one's value.
+/// Removes duplicate keys. Each key keeps its first position and its last value.
 fn without_repeats<'a>(members: Vec<(Cow<'a, str>, Value<'a>)>, index: &[u32]) -> Vec<(Cow<'a, str>, Value<'a>)> {
     let mut place_of_value: Vec<Option<u32>> = (0..members.len() as u32).map(Some).collect();
     for run in index.chunk_by(|&a, &b| members[a as usize].0 == members[b as usize].0) {

@@ -25,7 +25,7 @@ pub(crate) struct Json<'t> {
 pub(crate) enum Value<'t> {
     Null,
     Bool(bool),
-    /// As spelled.
+    /// A number, as written.
     Number(&'t str),
     Text(Cow<'t, str>),
     List(Vec<Json<'t>>),
@@ -45,7 +45,7 @@ impl<'t> Json<'t> {
         reader::read(text, Syntax::JAVA_AVRO)
     }
 
-    /// Reads a whole text without comments, so many levels deep.
+    /// Parses a whole text as standard JSON, without comments, up to a depth of `levels`.
     pub(crate) fn read_strictly(text: &'t str, levels: usize) -> Result<Json<'t>, JsonError> {
         reader::read(text, Syntax { max_depth: levels, ..Syntax::STRICT })
     }
@@ -66,7 +66,7 @@ impl<'t> Json<'t> {
         members.get(key)
     }
 
-    /// The text of a key, where it has one.
+    /// Returns the value of a key, if it is a string.
     pub(crate) fn get_text(&self, key: &str) -> Option<&str> {
         self.get(key).and_then(Json::as_text)
     }
@@ -91,7 +91,7 @@ impl<'t> Json<'t> {
         }
     }
 
-    /// The number, where it is spelled as a whole one; beyond 128 bits it is cut to the largest.
+    /// Returns the number if it is written as an integer. Values beyond 128 bits saturate.
     pub(crate) fn as_whole_number(&self) -> Option<i128> {
         let Value::Number(spelled) = &self.value else { return None };
         let whole = !spelled.contains(['.', 'e', 'E']);
@@ -99,7 +99,7 @@ impl<'t> Json<'t> {
         whole.then(|| spelled.parse().unwrap_or(cut))
     }
 
-    /// Whether a whole number in it, at any depth, is beyond 64 bits.
+    /// Whether this value contains an integer beyond 64 bits, at any depth.
     pub(crate) fn has_huge_number(&self) -> bool {
         match &self.value {
             Value::Number(_) => self.as_whole_number().is_some_and(|number| i64::try_from(number).is_err()),
@@ -109,12 +109,12 @@ impl<'t> Json<'t> {
         }
     }
 
-    /// Whether it is the same value: keys in any order, whole numbers apart from fractions, 0.0 from -0.0.
+    /// Whether two values are equal. Key order is ignored, but 1 differs from 1.0, and 0.0 from -0.0.
     pub(crate) fn is_same(&self, other: &Json) -> bool {
         self.is_same_if(other, true)
     }
 
-    /// The same, and a whole number equals a fraction of its value if `whole_apart` is false.
+    /// Like `is_same`, but if `whole_apart` is false, 1 equals 1.0.
     fn is_same_if(&self, other: &Json, whole_apart: bool) -> bool {
         match (&self.value, &other.value) {
             (Value::Null, Value::Null) => true,

@@ -40,7 +40,7 @@ impl Syntax {
         trailing: Trailing::Layout,
         max_depth: MAX_DEPTH,
     };
-    /// As Java's Avro library reads it.
+    /// The dialect of Java's Avro library.
     pub const JAVA_AVRO: Syntax = Syntax {
         comments: true,
         java_limits: true,
@@ -48,7 +48,7 @@ impl Syntax {
         trailing: Trailing::Blanks,
         ..Syntax::STRICT
     };
-    /// As Confluent reads a JSON Schema.
+    /// The dialect in which Confluent parses a JSON Schema.
     pub const JSON_SCHEMA: Syntax = Syntax { lone_surrogates: true, trailing: Trailing::Anything, ..Syntax::STRICT };
 }
 
@@ -56,11 +56,11 @@ impl Syntax {
 pub(crate) enum Node<'t, T: Tree<'t>> {
     Null,
     Bool(bool),
-    /// As spelled in the text.
+    /// A number, as written.
     Number(&'t str),
     Text(Cow<'t, str>),
     List(Vec<T>),
-    /// In text order, with repeated keys.
+    /// The members in source order, including duplicate keys.
     Object(Vec<T::Member>),
 }
 
@@ -116,7 +116,7 @@ pub(super) fn compact(text: &str) -> String {
         if is_text && reader.string().is_err() {
             break;
         }
-        // All else is ASCII.
+        // Outside strings, valid JSON is ASCII, so advance by one byte.
         reader.at += usize::from(!is_text);
         compact.push_str(&text[start..reader.at]);
     }
@@ -307,7 +307,7 @@ impl<'t> Reader<'t> {
         if self.at == start { self.malformed("expected a digit") } else { Ok(()) }
     }
 
-    /// A string, without a copy where nothing is escaped.
+    /// Parses a string. It is borrowed from the text unless it has escapes.
     fn string(&mut self) -> Result<Cow<'t, str>, JsonError> {
         self.at += 1;
         let start = self.at;
@@ -329,7 +329,7 @@ impl<'t> Reader<'t> {
         }
     }
 
-    /// How far the next quote or backslash is.
+    /// Returns the number of bytes before the next quote or backslash.
     fn plain_length(&self) -> Result<usize, JsonError> {
         let rest = &self.text.as_bytes()[self.at..];
         match rest.iter().position(|&byte| byte == b'"' || byte == b'\\' || byte < b' ') {
@@ -392,8 +392,8 @@ impl<'t> Reader<'t> {
     }
 }
 
-/// The digits of a number as Java's parser counts them: one less where it begins with 0 and has a fraction or an exponent
-/// alone.
+/// Counts a number's digits as Jackson does. A leading 0 is not counted, unless the number has both a fraction and an
+/// exponent.
 fn counted_digits(number: &str) -> usize {
     let digits = number.bytes().filter(u8::is_ascii_digit).count();
     let begins_with_zero = number.trim_start_matches('-').starts_with('0');

@@ -14,7 +14,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
         .with_decode_allow_trailing_bits(true),
 );
 
-/// The error that the text has, unless it is a descriptor.
+/// Returns an "unsupported" error if the text is a base64 descriptor, and otherwise `error`.
 pub(super) fn or_descriptor(text: &str, error: ParseError) -> ParseError {
     if BASE64.decode(text).is_ok_and(|bytes| is_message(&bytes)) {
         let what = "the operator cannot check a base64 descriptor".to_owned();

@@ -34,7 +34,7 @@ pub struct File {
 pub struct Definition {
     /// Its name.
     pub name: Box<str>,
-    /// Its name and those of the messages around it, with dots, without the package.
+    /// The dotted name including enclosing messages, without the package.
     pub local_name: Box<str>,
     /// Which file declares it: 0 is the schema itself.
     pub file: usize,
@@ -56,7 +56,7 @@ pub enum Body {
 /// A field that a file adds to a message declared elsewhere.
 #[derive(Debug)]
 pub struct Extension {
-    /// The message, as written.
+    /// The name of the extended message, as written.
     pub extended: Box<str>,
     /// The field.
     pub field: Field,
@@ -65,7 +65,7 @@ pub struct Extension {
 /// Numbers and names that are not to be used again.
 #[derive(Debug, Default)]
 pub struct Reserved {
-    /// First and last of each range, in order of the text.
+    /// The first and last number of each range, in source order.
     pub numbers: Vec<(i32, i32)>,
     /// The names.
     pub names: Vec<Box<str>>,
@@ -88,7 +88,7 @@ impl Reserved {
 pub struct Group {
     /// The name of the message.
     pub name: Box<str>,
-    /// The name of the field: the same in lowercase.
+    /// The field's name, which is the message's name in lower case.
     pub field_name: Box<str>,
     /// Its number.
     pub number: i32,
@@ -179,7 +179,7 @@ pub struct Field {
     pub label: Option<Label>,
     /// Its type.
     pub field_type: FieldType,
-    /// Its options that matter to readers; none where none is set.
+    /// The options that affect readers. `None` if there are none.
     pub options: Option<Box<FieldOptions>>,
     /// Whether repeated values are packed, by option or by the proto3 default.
     pub is_packed: bool,
@@ -189,7 +189,7 @@ pub struct Field {
     pub span: Range<usize>,
 }
 
-/// Options of a field that matter to readers, as written, without quotes.
+/// The field options that affect readers, with values as written but without quotes.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct FieldOptions {
     /// Its name in JSON.

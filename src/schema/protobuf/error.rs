@@ -10,19 +10,19 @@ pub enum ParseError {
     Invalid {
         /// The problem.
         what: String,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1.
+        /// The column, counting from 1.
         column: usize,
     },
     /// A type that neither the text nor its references define. The registry rejects it too.
     #[error("unknown type {name:?} at line {line}, column {column}")]
     Undefined {
-        /// As it is written.
+        /// The type name as written.
         name: String,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1.
+        /// The column, counting from 1.
         column: usize,
     },
     /// Unsupported by this parser. The registry may accept it.
@@ -30,9 +30,9 @@ pub enum ParseError {
     Unsupported {
         /// The unsupported construct.
         what: String,
-        /// From 1.
+        /// The line, counting from 1.
         line: usize,
-        /// From 1.
+        /// The column, counting from 1.
         column: usize,
     },
     /// An error in a referenced schema.

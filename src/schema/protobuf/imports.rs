@@ -10,12 +10,12 @@ use super::elements::Target;
 pub struct Import {
     /// The file, as written.
     pub path: Box<str>,
-    /// Whether those who import this file see that one as well.
+    /// Whether it is a public import, which files that import this one can use too.
     pub is_public: bool,
 }
 
 impl Schema {
-    /// The files whose types the schema sees.
+    /// Returns the paths of the files whose types the schema may use.
     pub fn imported(&self) -> HashSet<&str> {
         let mut seen = HashSet::new();
         let mut next: Vec<&str> = self.main().imports.iter().map(|import| &*import.path).collect();
@@ -46,7 +46,7 @@ impl Schema {
         found
     }
 
-    /// The file that has to be imported for a type; none for the schema's own.
+    /// Returns the file that must be imported to use a type. `None` for the schema's own types.
     pub fn path_of(&self, target: Target) -> Option<String> {
         let (declaring, id) = self.target(target);
         let definition = declaring.get(id);

@@ -10,7 +10,7 @@ impl<'a> Parser<'a> {
         self.scanner.skip_layout().map_err(|open| ParseError::not_closed(&self.scanner, open))
     }
 
-    /// The next byte after blanks and comments, which stays unread.
+    /// Skips whitespace and comments, and returns the next byte without consuming it.
     pub(super) fn peek(&mut self) -> Result<u8, ParseError> {
         self.skip_layout()?;
         self.scanner.byte().ok_or_else(|| self.invalid_here("the text ends too early"))
@@ -48,7 +48,7 @@ impl<'a> Parser<'a> {
         Ok((at, self.word()?))
     }
 
-    /// A word, which may stand in parentheses or brackets.
+    /// Parses a word, which may be enclosed in parentheses or brackets.
     pub(super) fn name(&mut self) -> Result<&'a str, ParseError> {
         let closing = match self.peek()? {
             b'(' => b')',
@@ -94,7 +94,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// The rest of `reserved 1, 3 to 5, "name";`, added to what was reserved before.
+    /// Parses the rest of `reserved 1, 3 to 5, "name";` and adds it to `reserved`.
     pub(super) fn reserved(&mut self, reserved: &mut Reserved) -> Result<(), ParseError> {
         loop {
             if self.starts_string()? {
@@ -109,7 +109,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// The rest of `extensions 100 to 199, 500 [OPTIONS];`.
+    /// Parses the rest of `extensions 100 to 199, 500 [OPTIONS];`.
     pub(super) fn extensions(&mut self, ranges: &mut Vec<(i32, i32)>) -> Result<(), ParseError> {
         ranges.push(self.range()?);
         while self.consume(b',')? {
@@ -157,7 +157,7 @@ impl<'a> Parser<'a> {
         Err(self.invalid_at(at, "expected a line feed after the comment"))
     }
 
-    /// Names of fields and constants do not start with a digit; all others may.
+    /// Rejects a field or enum value name that starts with a digit. Confluent allows that in all other names.
     pub(super) fn reject_digit(&self, at: usize, name: &str) -> Result<(), ParseError> {
         match name.as_bytes() {
             [b'0'..=b'9', ..] => Err(self.invalid_at(at, format!("the name {name} cannot start with a digit"))),

@@ -30,7 +30,7 @@ pub use elements::{
 pub use error::ParseError;
 pub use imports::Import;
 
-/// A schema and all that it refers to.
+/// A Protobuf schema and its references.
 #[derive(Debug, Default)]
 pub struct Schema {
     files: Vec<File>,
@@ -110,7 +110,7 @@ impl Schema {
         definition.file == 0
     }
 
-    /// Whether both refer to the same texts.
+    /// Whether both schemas have references with identical texts.
     pub fn refers_to_the_same(&self, other: &Schema) -> bool {
         self.files.len() == other.files.len()
             && self.files.iter().zip(&other.files).skip(1).all(|(file, other)| file.text == other.text)

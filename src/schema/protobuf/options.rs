@@ -5,7 +5,7 @@ use super::error::ParseError;
 use super::parser::Parser;
 
 impl<'a> Parser<'a> {
-    /// The rest of `option NAME = VALUE;`. Gives the name and the value as written.
+    /// Parses the rest of `option NAME = VALUE;`, and returns the name and the value as written.
     pub(super) fn option_statement(&mut self) -> Result<(&'a str, &'a str), ParseError> {
         let option = self.option(b'=')?;
         self.require(b';')?;
@@ -42,7 +42,8 @@ impl<'a> Parser<'a> {
         Ok((name, rest[..length].trim_end()))
     }
 
-    /// The name and the separator after it. In braces, the separator may be left out before another brace.
+    /// Parses an option's name and the separator after it. Inside braces, the separator is optional before another
+    /// brace.
     fn option_name(&mut self, separator: u8) -> Result<&'a str, ParseError> {
         let name = self.name()?;
         while self.consume(b'.')? {
@@ -54,7 +55,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// A value. Braces and brackets nest by a stack of their own, so that depth costs nothing.
+    /// Skips an option's value. Uses an explicit stack for braces and brackets, so that deep nesting cannot overflow.
     fn option_value(&mut self) -> Result<(), ParseError> {
         let mut open = Vec::new();
         loop {
@@ -74,7 +75,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Closes what ends here and reads up to the next value. Says whether the outermost value is complete.
+    /// Consumes closing brackets and separators up to the next value. Returns whether the outermost value is complete.
     fn close_values(&mut self, open: &mut Vec<u8>, mut complete: bool) -> Result<bool, ParseError> {
         loop {
             match open.last() {

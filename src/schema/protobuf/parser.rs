@@ -12,7 +12,7 @@ use super::imports::Import;
 use super::scanner::Scanner;
 use crate::schema::text::MAX_DEPTH;
 
-/// Names of nested types repeat those around them; real schemas stay far below.
+/// The limit on the total length of type names. Nested names repeat their parents, but real schemas stay far below it.
 pub(super) const MAX_NAME_BYTES: usize = 4 << 20;
 
 /// Reads one file. Types are appended to those of the files before it.
@@ -22,14 +22,14 @@ pub(super) struct Parser<'a> {
     declarations: usize,
     /// The parser is inside a group.
     pub(super) is_in_group: bool,
-    /// How long the names of all types of this file are, together.
+    /// The total length of this file's type names, in bytes.
     name_bytes: usize,
     file: usize,
     /// All types so far.
     pub types: Vec<Definition>,
     /// The package of this file; empty for none.
     pub package: &'a str,
-    /// Where it is declared or could be.
+    /// The span of the package declaration, or the position for inserting one.
     pub package_span: Range<usize>,
     /// Names of the top-level types and of the services of this file, each with "type" or "service".
     taken_names: HashSet<(&'static str, &'a str)>,
@@ -38,7 +38,7 @@ pub(super) struct Parser<'a> {
     pub top: Vec<TypeId>,
     /// The fields that this file adds to messages declared elsewhere.
     pub extensions: Vec<Extension>,
-    /// Names of types that are used other than by compared fields: in groups, extensions and services.
+    /// The type names used in groups, extensions and services. They must resolve, although they are not compared.
     pub other_uses: Vec<Use>,
 }
 
@@ -54,7 +54,7 @@ fn is_no_key(scalar: Scalar) -> bool {
     matches!(scalar, Scalar::Bytes | Scalar::Double | Scalar::Float)
 }
 
-/// A message whose end was not read yet.
+/// A message whose closing brace has not been reached yet.
 pub(super) struct Open {
     pub id: TypeId,
     pub message: Message,
@@ -85,7 +85,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads the whole file. Messages nest by a stack of their own.
+    /// Parses the whole file. Uses an explicit stack for nested messages, so that deep nesting cannot overflow.
     pub fn read(&mut self) -> Result<(), ParseError> {
         let mut open: Vec<Open> = Vec::new();
         loop {
@@ -223,7 +223,7 @@ impl<'a> Parser<'a> {
         Ok(Constant { name: name.into(), number, span })
     }
 
-    /// Names a type, so that its number follows those declared before it.
+    /// Parses a type's name and assigns its id, so that ids follow declaration order.
     fn define(&mut self, at: usize, around: Option<&Open>, body: Body) -> Result<TypeId, ParseError> {
         let name = self.name()?;
         let local_name: Box<str> = match around {

@@ -28,7 +28,7 @@ pub(super) struct Unknown {
 pub(super) struct TooMuch;
 
 impl Names {
-    /// All types, by full name; one that is declared several times means the last one.
+    /// Indexes all types by full name. If a name is declared several times, the last declaration wins.
     pub fn of(schema: &Schema, of_well_known: bool) -> Names {
         let mut declared = HashMap::with_capacity(schema.types.len());
         for (id, definition) in (0..).map(TypeId).zip(&schema.types) {
@@ -71,7 +71,7 @@ impl Names {
                     *first = Some(Unknown { written: named.written.clone(), file: definition.file, at });
                 }
             }
-            // Unknown types in groups are reported through the other uses.
+            // Do not report unknown types in groups here: `other_uses` covers them.
             for field in message.groups.iter_mut().flat_map(|group| &mut group.fields) {
                 let Some(named) = named_type(&mut field.field_type) else { continue };
                 named.target = search.find(self, &named.written, package, &definition.local_name);
@@ -91,7 +91,7 @@ impl Names {
     }
 }
 
-/// The only type of a field that can be a name: its own, or that of a map's values.
+/// Returns the named type of a field, or of a map's values, if there is one.
 fn named_type(field_type: &mut FieldType) -> Option<&mut Named> {
     match field_type {
         FieldType::Named(named) => Some(named),
@@ -103,7 +103,7 @@ fn named_type(field_type: &mut FieldType) -> Option<&mut Named> {
 /// The limit on name bytes examined, which nested scopes multiply.
 const MAX_WORK: usize = 64 << 20;
 
-/// Looks for names; its buffers are used again from one to the next.
+/// The state of name resolution. Its buffers are reused between lookups.
 #[derive(Default)]
 struct Search {
     /// The enclosing scope.

@@ -43,7 +43,7 @@ impl<'a> Scanner<'a> {
         &self.text[start..self.at]
     }
 
-    /// Skips blanks and comments. Form feeds and vertical tabs are no blanks here.
+    /// Skips whitespace and comments. Form feeds and vertical tabs do not count as whitespace.
     pub fn skip_layout(&mut self) -> Result<(), NotClosed> {
         loop {
             match self.byte() {
@@ -75,12 +75,12 @@ impl<'a> Scanner<'a> {
         Err(NotClosed { what: "string", at: self.at })
     }
 
-    /// The line of a place, from 1.
+    /// Returns the line of a byte offset, counting from 1.
     pub fn line(&self, at: usize) -> usize {
         1 + self.before(at).matches('\n').count()
     }
 
-    /// The column of a place, from 1, in characters.
+    /// Returns the column of a byte offset, in characters and counting from 1.
     pub fn column(&self, at: usize) -> usize {
         let before = self.before(at);
         1 + before[before.rfind('\n').map_or(0, |end| end + 1)..].chars().count()

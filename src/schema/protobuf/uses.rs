@@ -6,13 +6,13 @@ use super::error::ParseError;
 use super::parser::{Declared, Open, Parser, Use};
 
 impl Parser<'_> {
-    /// The rest of a group.
+    /// Parses a group, after its keyword.
     pub(super) fn group(&mut self, label: Option<Label>, inside: Option<TypeId>) -> Result<Group, ParseError> {
         let name = self.word()?;
         self.require(b'=')?;
         let number = self.integer()?;
         self.require(b'{')?;
-        // Nothing nests in it, so that no text is read deeper than messages nest.
+        // The flag rejects nested groups, as the registry does. That also bounds this recursion.
         self.is_in_group = true;
         let mut fields = Vec::new();
         while !self.consume(b'}')? {

@@ -6,7 +6,7 @@ use super::Schema;
 use super::elements::TypeId;
 use super::resolve::Names;
 
-/// Each with its file, or the folder of its files.
+/// The bundled sources, each with its import path, or the folder if it combines several files.
 const TEXTS: [(&str, &str); 5] = [
     ("google/protobuf/", include_str!("well_known/google_protobuf.proto")),
     ("google/protobuf/descriptor.proto", include_str!("well_known/descriptor.proto")),
@@ -23,7 +23,7 @@ struct WellKnown {
 static WELL_KNOWN: LazyLock<WellKnown> = LazyLock::new(|| {
     let mut schema = Schema::default();
     for (name, text) in TEXTS {
-        // A test reads each of them; one that could not be read would only be missing here.
+        // A unit test ensures that every bundled file parses, so the error can be ignored.
         let _ = schema.append(name, text);
     }
     let names = Names::of(&schema, true);
@@ -31,7 +31,7 @@ static WELL_KNOWN: LazyLock<WellKnown> = LazyLock::new(|| {
     WellKnown { schema, names }
 });
 
-/// The schema that declares them.
+/// Returns the schema that declares the well-known types.
 pub(super) fn schema() -> &'static Schema {
     &WELL_KNOWN.schema
 }

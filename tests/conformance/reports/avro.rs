@@ -1,4 +1,4 @@
-//! Reports about Avro.
+//! Cases from public bug reports about Avro.
 
 use schema_registrar::api::{Level, SchemaType};
 use schema_registrar::compat::advice::{Change, Code, of_change};

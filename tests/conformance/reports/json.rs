@@ -1,4 +1,4 @@
-//! Reports about JSON Schema.
+//! Cases from public bug reports about JSON Schema.
 
 use schema_registrar::api::SchemaType;
 

@@ -1,4 +1,4 @@
-//! Reports about Protobuf.
+//! Cases from public bug reports about Protobuf.
 
 use schema_registrar::api::SchemaType;
 

@@ -1,4 +1,4 @@
-//! Avro consumers, against apache-avro.
+//! Checks the verdicts for Avro consumers against real decoding with apache-avro.
 
 use apache_avro::types::Value;
 use fastrand::Rng;
@@ -52,7 +52,7 @@ fn records(schema: &mut Avro) -> impl Iterator<Item = &mut Vec<Field>> {
         .filter_map(|it| if let Body::Record(fields) = &mut it.body { Some(fields) } else { None })
 }
 
-/// apache-avro does not apply aliases as Java does. Those of a writer have no effect.
+/// Removes all aliases, because apache-avro does not apply them as Java does.
 fn without_aliases(schema: &Avro) -> Avro {
     let mut schema = schema.clone();
     schema.definitions.iter_mut().for_each(|definition| definition.alias = None);

@@ -1,4 +1,4 @@
-//! JSON Schema consumers, against the jsonschema validator.
+//! Checks the verdicts for JSON Schema consumers against the jsonschema validator.
 
 use std::collections::HashSet;
 

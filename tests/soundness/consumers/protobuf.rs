@@ -1,4 +1,4 @@
-//! Protobuf consumers, against prost-reflect.
+//! Checks the verdicts for Protobuf consumers against real decoding with prost-reflect.
 
 use std::collections::HashSet;
 

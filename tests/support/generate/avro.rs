@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 
 use super::{place, shuffle};
 
-/// Types without a name, by number.
+/// The primitive types, which generated schemas refer to by index.
 pub const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
-/// Logical types: what they are written as, and their keys.
+/// Logical types, each as its underlying primitive and its attributes.
 pub const LOGICAL: [(&str, &str); 6] = [
     ("int", r#"{"logicalType":"date"}"#),
     ("int", r#"{"logicalType":"time-millis"}"#),
@@ -46,7 +46,7 @@ pub enum Type {
 pub struct Definition {
     /// The full name.
     pub name: String,
-    /// A full name.
+    /// The alias, as a full name.
     pub alias: Option<String>,
     pub body: Body,
 }
@@ -63,7 +63,7 @@ pub struct Field {
     pub name: String,
     pub alias: Option<String>,
     pub kind: Type,
-    /// Which of the type's simple defaults it has, if it has one.
+    /// Selects one of the type's simple default values, if the field has a default.
     pub default: Option<u8>,
 }
 
@@ -308,7 +308,7 @@ impl Avro {
         written
     }
 
-    /// A default of a type; none where there is no simple one.
+    /// Returns a default value for a type, or `None` if it has no simple one.
     pub fn default(&self, kind: &Type, which: u8) -> Option<Value> {
         let primitive = |name: &str| match name {
             "null" => json!(null),
@@ -457,7 +457,7 @@ impl Type {
         }
     }
 
-    /// Types of one key cannot be in one union.
+    /// Returns a key that must be unique among the branches of a union.
     fn key(&self, names: &[String]) -> String {
         match self {
             Type::Primitive(at) => PRIMITIVES[*at].to_owned(),

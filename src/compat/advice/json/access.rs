@@ -9,7 +9,7 @@ pub(super) fn list<'v>(object: &'v Object<'v>, keyword: &str) -> &'v [Value<'v>]
     }
 }
 
-/// The entries that both objects have, with both values.
+/// Iterates over the keys that both objects have, with the value from each.
 pub(super) fn in_both<'v>(
     new: &'v Object<'v>,
     old: &'v Object<'v>,

@@ -12,7 +12,7 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::json_path::{as_segment, subject};
 use crate::schema::json::{Dialect, Patterns, RawSchema, Subschema, Value};
 
-/// The code and the data path of an advice.
+/// Returns an advice's code and the location in the data that it covers, to avoid reporting that location twice.
 pub(crate) fn covered(advice: &Advice) -> (Code, String) {
     (advice.code, place_in_data(&advice.path))
 }
@@ -42,13 +42,13 @@ pub(crate) type Ids<'v> = (*const Value<'v>, *const Value<'v>, bool);
 /// The work limit, in subschemas visited or compared.
 pub(super) const MAX_STEPS: usize = 100_000;
 
-/// A pair costs one more step for each this many bytes of path.
+/// Building a path costs one step of the work limit per this many bytes.
 pub(super) const BYTES_OF_STEP: usize = 1_024;
 
-/// The depth to which nested combinations are searched for types.
+/// How many levels of nested allOf, anyOf and oneOf are searched for types.
 pub(super) const MAX_COMBINED: usize = 3;
 
-/// Siblings of `$ref` apply from draft 2019-09 on.
+/// How messages name a sibling keyword of `$ref`. Such keywords apply only from draft 2019-09 on.
 pub(super) const BESIDE_REFERENCE: &str = "a keyword beside $ref";
 
 /// The longest `$ref` chain that is followed.
@@ -66,11 +66,11 @@ pub(crate) enum Side {
 pub(super) struct Pair<'v> {
     pub(super) new: Subschema<'v>,
     pub(super) old: Subschema<'v>,
-    /// Where, in [`Adviser::places`].
+    /// The path of the pair, as an index into [`Adviser::places`].
     pub(super) place: usize,
-    /// At least one of them is a branch of a combination.
+    /// Whether either subschema is a branch of an allOf, anyOf or oneOf.
     pub(super) is_branch: bool,
-    /// Inside `not`, the effect of a constraint is reversed.
+    /// Whether the pair is inside `not`, which reverses the effect of a constraint.
     pub(super) is_negated: bool,
 }
 
@@ -91,7 +91,7 @@ pub(super) struct PathNode<'v> {
 
 pub(super) struct Adviser<'a, 'v> {
     pub(super) change: &'a Change<'a>,
-    /// `version 3`
+    /// The display name of the old schema, such as `version 3`.
     pub(super) version: String,
     pub(super) new: RawSchema<'v>,
     pub(super) old: RawSchema<'v>,
@@ -139,7 +139,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         }
     }
 
-    /// Follows `$ref`s that have no effective siblings.
+    /// Follows a chain of `$ref`s, and stops at one whose sibling keywords also apply.
     pub(super) fn followed(&mut self, side: Side, part: Subschema<'v>) -> Subschema<'v> {
         let mut part = part;
         for _ in 0..MAX_CHAIN {
@@ -159,7 +159,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         part
     }
 
-    /// The target of a `$ref` whose siblings also apply.
+    /// Returns the target of a `$ref` in draft 2019-09 or later, where it applies together with its sibling keywords.
     pub(super) fn beside(&mut self, side: Side, part: Subschema<'v>) -> Option<(Side, Subschema<'v>)> {
         let counts = part.dialect() == Dialect::Later;
         counts.then(|| self.written(side).behind(part)).flatten().map(|target| (side, target))
@@ -211,13 +211,14 @@ impl<'a, 'v> Adviser<'a, 'v> {
         subject(&self.segments(place, as_segment).join("/")).to_string()
     }
 
-    /// Describes a pair, which may be a branch.
+    /// Names a pair's location for a message, such as `a branch of property a`.
     pub(super) fn named(&self, pair: &Pair<'_>) -> String {
         let of_place = self.subject(pair.place);
         if pair.is_branch { format!("a branch of {of_place}") } else { of_place }
     }
 
-    /// A guaranteed direction that breaks and that the registry does not report itself.
+    /// Returns the first direction in `breaks` that deserves advice: the level guarantees it, and the registry does not
+    /// already report it.
     pub(super) fn broken(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Option<Direction> {
         let mut breaks = self.failing(pair, breaks);
         if !self.rejected.is_empty() {
@@ -230,7 +231,8 @@ impl<'a, 'v> Adviser<'a, 'v> {
         self.promised(breaks)
     }
 
-    /// Removes the directions that are proven compatible.
+    /// Records and returns the directions in `breaks` that are not proven compatible. Inside `not`, any change may
+    /// break both.
     pub(super) fn failing(&mut self, pair: &Pair<'_>, breaks: Breaks) -> Breaks {
         let breaks = if pair.is_negated && breaks != Breaks::NOBODY { Breaks::BOTH } else { breaks };
         let breaks = breaks.without(self.proven);
@@ -268,7 +270,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         self.add_advice(Code::IgnoredKeyword, self.path(pair.place, last), message, remedy);
     }
 
-    /// The keyword at the end of a path, if it ends in one.
+    /// Returns the validation keyword that a path ends in, if any.
     pub(super) fn keyword_at<'p>(&self, place: usize, last: &'p str) -> Option<&'p str> {
         match self.places[place].segment {
             Segment::Key("patternProperties") => Some("patternProperties"),
@@ -282,7 +284,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         around.old.value.as_object().is_some_and(|old| !declared::declares(old, name))
     }
 
-    /// The consequence for readers, for a message.
+    /// Describes the consequence for readers, for use in a message.
     pub(super) fn rejected(&self, direction: Direction) -> String {
         match direction {
             Direction::Backward => format!("readers of this schema may reject data written with {}", self.version),

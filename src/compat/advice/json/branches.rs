@@ -23,7 +23,7 @@ pub(super) fn limits(keyword: &str, value: &Value<'_>) -> bool {
     }
 }
 
-/// Whether one constrains a property that the other does not declare.
+/// Whether `one` constrains a property that `other` does not declare.
 fn asks_for_more_properties(one: &Object<'_>, other: &Object<'_>) -> bool {
     let mut listed = members(one, "properties").into_iter().flat_map(Object::iter);
     listed.any(|(name, value)| !declares(other, name) && !is_anything(value))
@@ -33,11 +33,12 @@ fn asks_for_more_properties(one: &Object<'_>, other: &Object<'_>) -> bool {
 #[derive(Clone, Copy)]
 pub(super) struct Counterpart {
     pub at: usize,
-    /// They are equivalent.
+    /// Whether the two branches have the same constraints.
     pub is_same: bool,
 }
 
-/// Pairs a single branch with each unmatched branch of the other side, because the registry unwraps it.
+/// If one side has a single branch, pairs it with each unmatched branch of the other side. The registry treats a single
+/// branch as a plain schema.
 fn left_to_one<'v>(
     new: &[Subschema<'v>],
     old: &[Subschema<'v>],
@@ -63,7 +64,7 @@ impl<'v> Adviser<'_, 'v> {
         next: &mut Vec<Pair<'v>>,
     ) {
         for keyword in COMBINATIONS {
-            // Falls back to another combinator if this one is absent.
+            // If one side lacks this keyword, it may have replaced it, such as oneOf with anyOf.
             let same_or_other = |of: &'v Object<'v>, without: &'v Object<'v>| {
                 let other = COMBINATIONS.into_iter().find(|other| of.has(other) && !without.has(other));
                 if of.has(keyword) { Some(keyword) } else { other }
@@ -106,7 +107,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Pairs a plain subschema with the branches of the combination that replaced it, or the reverse.
+    /// Handles a plain subschema that became an allOf, anyOf or oneOf, or the reverse, by pairing it with the branches.
     fn only_one_is_combined(
         &mut self,
         pair: &Pair<'v>,
@@ -139,7 +140,8 @@ impl<'v> Adviser<'_, 'v> {
         }
         let value = self.followed(other.0, other.1).value;
         let Some(object) = value.as_object().filter(|_| !is_anything(value)) else {
-            // Only a nested combination can look unconstrained and still reject data.
+            // The plain subschema accepts anything, so the registry notices any stricter branch except a nested allOf,
+            // anyOf or oneOf.
             return branches.iter().copied().filter(|branch| self.is_combined((side, *branch))).collect();
         };
         let lists_values = !object.has("type") && (object.has("enum") || object.has("const"));
@@ -161,7 +163,7 @@ impl<'v> Adviser<'_, 'v> {
             };
             let is_seen = |name: &str| vocabulary::keyword(name).is_some_and(|keyword| keyword.is_seen);
             let is_limited = it.iter().any(|(name, value)| is_seen(name) && limits(name, value) && !object.has(name));
-            // The registry misses a property that is added beside patterns.
+            // The registry does not notice an added property in an object that has `patternProperties`.
             let is_seen_to_come = rest != Rest::Refused && !object.has("patternProperties");
             let is_more_demanding = is_closed || is_limited || is_seen_to_come && asks_for_more_properties(it, object);
             if of_types & !types(it) == 0 && !is_more_demanding {
@@ -200,7 +202,7 @@ impl<'v> Adviser<'_, 'v> {
                 if found[at].is_some() {
                     continue;
                 }
-                // Usually it is at the same position.
+                // Try the same position first, because branches rarely move.
                 let places = std::iter::once(at).filter(|at| *at < others.len()).chain(0..others.len());
                 for other in places {
                     let one = (side, *branch);
@@ -269,7 +271,7 @@ impl<'v> Adviser<'_, 'v> {
         (side, reader): (Side, &'v Object<'v>),
         (other_side, writer): (Side, &'v Object<'v>),
     ) {
-        // Inside `not`, the direction is reversed.
+        // Inside `not`, backward and forward are swapped.
         let is_for_old_readers = (side == Side::Old) != pair.is_negated;
         let direction = if is_for_old_readers { Direction::Forward } else { Direction::Backward };
         if !reader.has("oneOf") || !self.change.promises(direction) || self.proven.has(direction) {
@@ -328,7 +330,7 @@ impl<'v> Adviser<'_, 'v> {
         (other_side, others): (Side, &[Subschema<'v>]),
         counterparts: &[Option<Counterpart>],
     ) -> Option<(usize, usize)> {
-        // An unmatched branch may correspond to an unmatched one on the other side.
+        // If the other side has an unmatched branch too, an unmatched branch here may be an edit of it.
         let is_any_left = counterparts.iter().flatten().count() < others.len();
         for (other, candidate) in branches.iter().enumerate() {
             let grew = match counterparts[other] {

@@ -56,7 +56,7 @@ impl<'v> Adviser<'_, 'v> {
                 return false;
             }
         }
-        // Recursive pairs are equivalent if everything else is.
+        // No difference was found, so every visited pair is equivalent, including recursive ones.
         self.known_same.extend(seen.into_iter().map(|pair| (pair, true)));
         true
     }
@@ -91,7 +91,7 @@ impl<'v> Adviser<'_, 'v> {
                 return false;
             }
         }
-        // A `$ref` remains here only if it has siblings in a later draft.
+        // Plain `$ref`s were already followed. One remains only beside other keywords, from draft 2019-09 on.
         let behind = |adviser: &mut Self, side, part: Subschema<'v>| {
             if part.dialect() == Dialect::Later { adviser.written(side).behind(part) } else { None }
         };
@@ -161,12 +161,12 @@ pub(super) fn is_anything(value: &Value<'_>) -> bool {
     }
 }
 
-/// A text that is equal for equal values.
+/// Returns a comparison key: a string that is the same for equal JSON values.
 pub(super) fn key(value: &Value<'_>) -> Box<str> {
     canonical(value, Number::plain)
 }
 
-/// The sorted keys of a list's items, or of a single value.
+/// Returns the sorted, distinct comparison keys of a list's items, or the key of a single value.
 pub(super) fn set(value: &Value<'_>) -> Vec<Box<str>> {
     let mut keys: Vec<Box<str>> = match value {
         Value::Array(items) => items.iter().map(key).collect(),

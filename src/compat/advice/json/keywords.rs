@@ -24,7 +24,7 @@ impl<'v> Adviser<'_, 'v> {
         self.items_beside_nothing(pair, new, old);
     }
 
-    /// Keywords that both schemas have but only one draft applies.
+    /// Reports keywords that both schemas have, but that apply under only one of their drafts.
     pub(super) fn drafts(&mut self, pair: &Pair<'v>) {
         let (is, was) = (pair.new.dialect(), pair.old.dialect());
         let (Some(new), Some(old)) = (pair.new.value.as_object(), pair.old.value.as_object()) else { return };
@@ -54,7 +54,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// `additionalItems` applies only to tuples, but the registry always treats it as closing the array.
+    /// Reports an array with `additionalItems: false` that became a tuple, or the reverse. The keyword applies only to
+    /// tuples, but the registry always treats it as closing the array.
     fn items_beside_nothing(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let is_closed = |object: &'v Object<'v>| matches!(object.get("additionalItems"), Some(Value::Bool(false)));
         let (is_listed, was_listed) = (!list(new, "items").is_empty(), !list(old, "items").is_empty());
@@ -86,7 +87,7 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(pair, "format", "format", breaks, &what);
     }
 
-    /// The registry notices added conditionals, but not changed ones.
+    /// Reports changes to `if`, `then` and `else`. The registry notices when they are added, but not when they change.
     fn conditions(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let knows = |dialect| dialect >= Dialect::Seven;
         if !knows(pair.new.dialect()) || !knows(pair.old.dialect()) || !new.has("if") || !old.has("if") {
@@ -107,7 +108,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// A keyword whose subschema the registry does not compare.
+    /// Reports a change to a keyword whose subschema the registry does not compare.
     fn schema_keyword(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, keyword: &str) {
         let (breaks, what) = match (new.get(keyword), old.get(keyword)) {
             (Some(after), Some(before)) if !self.same_children(pair, after, before) => {
@@ -121,7 +122,8 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(pair, keyword, keyword, breaks, &what);
     }
 
-    /// The directions that a keyword's changed subschema breaks. With a maximum count, widening it breaks too.
+    /// Returns the directions that a keyword's changed subschema breaks. `has_most` means that `maxContains` is set, so
+    /// that widening the subschema can reject data too.
     fn narrowing(&mut self, pair: &Pair<'v>, new: &'v Value<'v>, old: &'v Value<'v>, has_most: bool) -> Breaks {
         if has_most {
             return Breaks::BOTH;
@@ -131,7 +133,8 @@ impl<'v> Adviser<'_, 'v> {
         Breaks { backward: self.may_accept_more(old, new), forward: self.may_accept_more(new, old) }
     }
 
-    /// Releases that compare `minContains` notice an added `contains`.
+    /// Reports a changed `contains`, except where the registry notices it: newer releases see it being added or
+    /// removed.
     fn contains(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let counts = self.change.profile.json.is_some_and(|rules| rules.compares_unevaluated);
         let is_seen = counts && pair.new.dialect() == Dialect::Later && new.has("contains") != old.has("contains");
@@ -162,8 +165,8 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// A subschema with a type's keywords but no `type` accepts all other types. The registry treats it as that type,
-    /// and so misses an added `type`.
+    /// Reports an added `type` that the registry misses. It treats `{"maxLength": 3}` as a string schema, although that
+    /// accepts all other types too.
     fn type_asked(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let (is_part, was_part) = ((Side::New, pair.new), (Side::Old, pair.old));
         let is_asked = self.is_like_what_is_untyped(is_part, old);
@@ -187,7 +190,7 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(pair, "type", "the type keyword when other keywords imply that type", breaks, &what);
     }
 
-    /// Whether a subschema requires a type that the other only has keywords for.
+    /// Whether `one` is about a type for which `other` has keywords, such as `maxLength`, but no matching `type`.
     fn is_like_what_is_untyped(&mut self, one: (Side, Subschema<'v>), other: &Object<'_>) -> bool {
         let asked = other.get("type").map(families_in).unwrap_or_default();
         let of_keywords = other.iter().filter_map(|(keyword, _)| type_of(keyword));
@@ -231,7 +234,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Siblings of `$ref` are ignored before 2019-09.
+    /// Reports changed keywords beside a `$ref`. Drafts before 2019-09 ignore them.
     pub(super) fn siblings(&mut self, pair: &Pair<'v>) {
         let (Some(new), Some(old)) = (pair.new.value.as_object(), pair.old.value.as_object()) else { return };
         if pair.new.dialect() == Dialect::Later || !new.has("$ref") || self.new.behind(pair.new).is_none() {

@@ -15,7 +15,8 @@ impl<'v> Adviser<'_, 'v> {
         self.exclusive_maximum(pair, new, old);
     }
 
-    /// The registry compares doubles, which cannot distinguish adjacent integers beyond 2^53.
+    /// Reports a changed limit beyond 2^53. The registry compares doubles, which cannot distinguish adjacent integers
+    /// there.
     fn beyond_doubles(
         &mut self,
         pair: &Pair<'v>,
@@ -54,7 +55,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// The registry reads `maximum` by mistake when it checks for a lower `exclusiveMaximum`.
+    /// Reports a lowered `exclusiveMaximum` that the registry misses because it reads `maximum` by mistake.
     fn exclusive_maximum(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let keyword = "exclusiveMaximum";
         let (Some(is), Some(was)) = (number(new, keyword), number(old, keyword)) else { return };

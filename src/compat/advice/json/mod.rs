@@ -61,7 +61,7 @@ pub(super) fn of_change(
     }
     adviser.steps_left = MAX_STEPS;
     adviser.walk();
-    // Rename advice does not cover the property's values.
+    // A rename warning says nothing about the property's values, so it must not suppress advice on them.
     let of_data = adviser.collected.iter().filter(|advice| advice.code != Code::RenameWithoutAlias);
     adviser.covered.extend(of_data.map(covered));
     for direction in BOTH {
@@ -70,7 +70,7 @@ pub(super) fn of_change(
             adviser.report_unproven(direction);
         }
     }
-    // If the prover ran out of budget, a rule may still have found invalid data.
+    // An advice rule may have found invalid data even where the prover ran out of budget.
     for direction in BOTH {
         if adviser.breaks.has(direction) {
             compared.record_proof(direction, Some(false));
@@ -80,7 +80,7 @@ pub(super) fn of_change(
     collected
 }
 
-/// The data paths where the registry reports a different kind of schema.
+/// Returns the locations in the data where the registry already reports a type change.
 fn rejected(compared: &Compared) -> HashSet<(Direction, String)> {
     let is_whole = |one: &&Finding| {
         let is_about_a_whole =
@@ -114,7 +114,7 @@ impl<'v> Adviser<'_, 'v> {
 
     fn visit_pair(&mut self, pair: Pair<'v>, next: &mut Vec<Pair<'v>>) {
         self.siblings(&pair);
-        // Here for the siblings of a `$ref`, and below for its target.
+        // Check the keywords beside a `$ref` first. The second call checks its target.
         self.drafts(&pair);
         let (new, old) = (self.followed(Side::New, pair.new), self.followed(Side::Old, pair.old));
         let pair = Pair { new, old, ..pair };
@@ -152,14 +152,14 @@ impl<'v> Adviser<'_, 'v> {
         }
         self.uncompared(pair, new, old, next);
         self.listed_one_by_one(pair, new, old, next);
-        // A `$ref` remains here only if it has siblings in a later draft.
+        // Plain `$ref`s were already followed. One remains only beside other keywords, from draft 2019-09 on.
         if let (Some(new), Some(old)) = (self.new.behind(pair.new), self.old.behind(pair.old)) {
             next.push(Pair { new, old, ..*pair });
         }
     }
 
-    /// Handles keywords that the registry skips. Their changes are reported as a whole, except those caused by the
-    /// draft.
+    /// If the draft changed, queues the unchanged subschemas of keywords that the registry skips, because their meaning
+    /// may have changed with the draft.
     fn uncompared(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>, next: &mut Vec<Pair<'v>>) {
         if pair.new.dialect() == pair.old.dialect() {
             return;

@@ -18,14 +18,14 @@ impl<'v> Adviser<'_, 'v> {
         self.free_beside_patterns(pair, (old, new), Direction::Forward);
     }
 
-    /// The registry compares `required` only for declared properties.
+    /// Reports changes to `required` that the registry misses. It compares `required` only for declared properties.
     fn required(&mut self, pair: &Pair<'v>, new: &'v Object<'v>, old: &'v Object<'v>) {
         let names = |object: &'v Object<'v>| list(object, "required").iter().filter_map(Value::as_str);
         let unlisted = |one: &'v Object<'v>, other: &'v Object<'v>| -> Vec<&'v str> {
             let others: HashSet<&str> = names(other).collect();
             names(one).filter(|name| !declares(one, name) && !others.contains(name)).collect()
         };
-        // It accepts an unconstrained property in an open model, even a required one.
+        // The registry accepts a new property with the schema `{}` in an open content model, even if it is required.
         let anything = |one: &'v Object<'v>, other: &'v Object<'v>| -> Vec<&'v str> {
             let listed = |name: &str| members(one, "properties").and_then(|properties| properties.get(name));
             let is_seen = |name: &&str| declares(other, name) || !listed(name).is_some_and(is_anything);
@@ -51,7 +51,7 @@ impl<'v> Adviser<'_, 'v> {
                     return;
                 }
                 let (unlisted, which) = match pair.is_branch {
-                    // The enclosing schema may declare the property.
+                    // For a branch, omit "without declaring it": the enclosing schema may declare the property.
                     true => ("", "required properties that a branch does not declare itself"),
                     false => (" without declaring it as a property", "required properties that are not declared"),
                 };
@@ -88,7 +88,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// A pattern also applies to declared properties.
+    /// Whether the pattern matches the name of a declared property, and so constrains it too.
     fn lists_one_that_matches(&mut self, object: &'v Object<'v>, pattern: &'v str) -> bool {
         let mut listed = members(object, "properties").into_iter().flat_map(Object::iter);
         listed.any(|(name, _)| self.is_found(pattern, name) == Some(true))
@@ -104,8 +104,8 @@ impl<'v> Adviser<'_, 'v> {
         self.ignored(&Pair { place, ..*pair }, pattern, "patternProperties", breaks, &what);
     }
 
-    /// The reader declares a property that the writer leaves unconstrained. The registry misses that if there are any
-    /// patterns.
+    /// Reports a property that the reader declares and the writer leaves unconstrained. The registry misses it if the
+    /// object has `patternProperties`.
     fn free_beside_patterns(
         &mut self,
         pair: &Pair<'v>,
@@ -160,17 +160,17 @@ impl<'v> Adviser<'_, 'v> {
         found
     }
 
-    /// Charges for reporting at a path. Returns true if the budget is spent or the list is full.
+    /// Charges the work budget for building a path. Returns true if the budget is spent or no more advice fits.
     pub(super) fn spent_at(&mut self, place: usize) -> bool {
         self.spent(self.places[place].length / BYTES_OF_STEP) || self.collected.is_full()
     }
 
-    /// Charges steps. Returns true if the budget is spent.
+    /// Charges steps to the work budget. Returns true if it is spent.
     pub(super) fn spent(&mut self, steps: usize) -> bool {
         self.steps_left = self.steps_left.saturating_sub(steps);
         self.steps_left == 0
     }
 }
 
-/// Units of pattern matching per step.
+/// This many units of pattern matching count as one step of the work budget.
 const WORK_OF_STEP: usize = 16;

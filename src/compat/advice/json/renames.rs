@@ -9,10 +9,10 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::names::{describe, likeness};
 use crate::schema::json::{Object, Value};
 
-/// If more properties were added and removed, only similar names count as renames.
+/// If more than this many properties were added or removed, only similar names count as renames.
 const MAX_LEFT: usize = 1;
 
-/// A property that one side lists and the other does not.
+/// The name and schema of a property that only one side declares.
 type Listed<'v> = (&'v str, &'v Value<'v>);
 
 impl<'v> Adviser<'_, 'v> {
@@ -39,7 +39,7 @@ impl<'v> Adviser<'_, 'v> {
         }
     }
 
-    /// Whether they allow a common type.
+    /// Whether the new and the old property have a type in common.
     fn may_be_one(&mut self, pair: &Pair<'v>, (_, is): Listed<'v>, (_, was): Listed<'v>) -> bool {
         let (is, was) = (self.new.child(pair.new, is), self.old.child(pair.old, was));
         self.allowed_types((Side::New, is), 0) & self.allowed_types((Side::Old, was), 0) != 0

@@ -519,7 +519,7 @@ fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
     assert!(!remedy(&CONFLUENT_7_9).contains("LENIENT"));
 }
 
-/// The prover reports gaps that no named rule covers, and suppresses proven ones.
+/// Under LENIENT, advice appears where data can become invalid, and not where all data is proven valid.
 #[rstest]
 #[case::a_branch_that_takes_less(
     r#"{"anyOf":[{"type":"string"},{"type":"object","additionalProperties":{"type":"string"}}]}"#,

@@ -86,7 +86,7 @@ pub(super) fn families<'v>(object: &'v Object<'v>) -> Vec<&'v str> {
     families
 }
 
-/// Maps the value of `type` to the registry's classes.
+/// Returns the type families (see [`family`]) that a `type` keyword names.
 pub(super) fn families_in<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
     type_names(names).into_iter().map(family).collect()
 }
@@ -96,7 +96,7 @@ fn type_names<'v>(names: &'v Value<'v>) -> Vec<&'v str> {
     listed.iter().filter_map(Value::as_str).collect()
 }
 
-/// Types that the registry has one class for.
+/// Returns a type's family. The registry treats `integer` and `number` as one.
 pub(super) fn family(name: &str) -> &str {
     if name == "integer" { "number" } else { name }
 }
@@ -106,7 +106,7 @@ pub(super) fn is_about(keyword: &str, types: u8) -> bool {
     type_of(keyword).is_none_or(|family| type_of_name(family) & types != 0)
 }
 
-/// The type that a keyword is about.
+/// Returns the type that a keyword constrains, such as `string` for `maxLength`.
 pub(super) fn type_of(keyword: &str) -> Option<&'static str> {
     vocabulary::keyword(keyword)?.of
 }

@@ -4,12 +4,12 @@ use crate::schema::json::Dialect::{self, Four, Later, Seven, Six};
 use Holds::{Named, Schemas, Set, Value};
 
 pub(super) struct Keyword {
-    /// The type that it applies to. None for all types.
+    /// The type that the keyword constrains. `None` if it applies to all types.
     pub of: Option<&'static str>,
-    /// The first draft that has it.
+    /// The first draft that has the keyword.
     pub since: Dialect,
     pub holds: Holds,
-    /// The registry notices when it is added.
+    /// Whether the registry notices that the keyword was added.
     pub is_seen: bool,
 }
 
@@ -22,7 +22,7 @@ pub(super) enum Holds {
     Named,
     /// A list in any order.
     Set,
-    /// Something else.
+    /// Any other JSON value.
     Value,
 }
 
@@ -33,7 +33,7 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
         "const" => (None, Six, Value, true),
         "allOf" | "anyOf" | "oneOf" | "not" => (None, Four, Schemas, false),
         "if" | "then" | "else" => (None, Seven, Schemas, false),
-        // Their target is dynamic, so they are compared as text.
+        // The target of these references depends on the evaluation path, so they are compared as text.
         "$recursiveRef" | "$dynamicRef" => (None, Later, Value, false),
 
         "properties" | "patternProperties" | "dependencies" => (Some("object"), Four, Named, false),
@@ -48,7 +48,7 @@ pub(super) fn keyword(name: &str) -> Option<Keyword> {
         "contains" => (Some("array"), Six, Schemas, false),
         "prefixItems" | "unevaluatedItems" => (Some("array"), Later, Schemas, false),
         "minItems" | "maxItems" | "uniqueItems" => (Some("array"), Four, Value, true),
-        // They have no effect without `contains`.
+        // These keywords have no effect without `contains`.
         "minContains" | "maxContains" => (None, Later, Value, false),
 
         "minimum" | "maximum" | "exclusiveMinimum" | "exclusiveMaximum" | "multipleOf" => {

@@ -18,7 +18,7 @@ use crate::schema::avro::{Kind, Record, Schema, TypeId};
 
 /// The limit on pairs: under a second of work and about 20 MiB.
 const MAX_PAIRS: u32 = 900_000;
-/// In budget units.
+/// The cost of comparing one pair of types, in units of the work budget.
 const WORK_OF_PAIR: usize = 16;
 /// Unions up to this size are searched branch by branch.
 const SMALL_UNION: usize = 8;
@@ -48,15 +48,15 @@ pub fn check(
     Ok((checker.findings, outcome?))
 }
 
-/// Why the walk ends early.
+/// Why a comparison ends early.
 pub enum Stop {
     /// The library throws if a reader's field matches several writer's fields.
     Throws { record: TypeId, at: usize, writer: TypeId },
-    /// Python's library throws if the reader's type is an error.
+    /// Python's library throws if the reader's type is an Avro `error` record.
     ErrorReads,
-    /// Deeper than [`MAX_DEPTH`], though the library may go on.
+    /// The types nest deeper than [`MAX_DEPTH`]. The real library may still succeed.
     TooDeep,
-    /// See [`MAX_PAIRS`].
+    /// More than [`MAX_PAIRS`] pairs were compared.
     TooMany,
 }
 
@@ -83,7 +83,7 @@ struct Checker<'s> {
 impl<'s> Checker<'s> {
     fn compare(&mut self, reader: TypeId, writer: TypeId, place: Path) -> Result<Outcome, Stop> {
         self.spend()?;
-        // A pair can recur only if one of its nodes is shared.
+        // Memoize only pairs that can occur again, which requires a type that is used more than once.
         if !self.reader.is_shared(reader) && !self.writer.is_shared(writer) {
             return self.calculate(reader, writer, place);
         }
@@ -199,7 +199,7 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// Each branch of the writer's union has to be read by the reader's union.
+    /// Compares two unions. The reader's union must read every branch of the writer's.
     fn union_by_union(&mut self, here: Visit, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place);
         let (mut outcome, mut meant) = (Outcome::COMPATIBLE, Meant::new());
@@ -220,7 +220,7 @@ impl<'s> Checker<'s> {
         Ok(outcome)
     }
 
-    /// The reason why a union cannot read a type.
+    /// Returns the cause of a failure to read a type with a union, or `None` if there was no failure.
     fn reason(&self, read: Outcome) -> Option<Outcome> {
         match self.findings.first(read)?.breach {
             Breach::Branch { reason, .. } => Some(reason),
@@ -228,7 +228,7 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// Whether the closest reader branch corresponds to another of the writer's branches.
+    /// Whether the reader branch that is closest to this writer branch really corresponds to a different one.
     fn is_taken(&mut self, here: Visit, reason: Outcome, branches: &[TypeId], meant: &mut Meant) -> bool {
         let candidates = self.candidates(here);
         let mut is_meant = |reader: TypeId, in_full: bool| {
@@ -244,7 +244,7 @@ impl<'s> Checker<'s> {
         find(Kind::is_same_branch).is_none() && find(is_like).is_some_and(|&namesake| is_meant(namesake, true))
     }
 
-    /// Each branch of the writer's union has to be read by the reader's type.
+    /// Compares a writer's union with a reader that is not a union. The reader must read every branch.
     fn any_by_union(&mut self, here: Visit, branches: &'s [TypeId]) -> Result<Outcome, Stop> {
         let place = self.findings.keep(here.place);
         let mut all = Vec::with_capacity(branches.len());
@@ -260,7 +260,7 @@ impl<'s> Checker<'s> {
         let mut outcome = Outcome::COMPATIBLE;
         for ((index, &branch), mut read) in (0..).zip(branches).zip(all) {
             if is_one_kept && !read.is_compatible() && !is_kept(reader, writer.kind(branch)) {
-                // The reader equals another branch, so this one was removed.
+                // The reader's type matches a different branch, so report this branch as removed.
                 let place = self.findings.keep(place.then(Step::Branch(index)));
                 let breach = Breach::Branch { branch, reason: Outcome::COMPATIBLE };
                 let removed = RawFinding { breach, place, reader: here.reader, writer: here.writer };
@@ -271,7 +271,8 @@ impl<'s> Checker<'s> {
         Ok(outcome)
     }
 
-    /// Some branch of the reader's union has to read the writer's type. The first one that does ends the search.
+    /// Compares a reader's union with a writer that is not a union. The first branch that reads the writer's type ends
+    /// the search.
     fn union_by_any(&mut self, here: Visit) -> Result<Outcome, Stop> {
         let mut reason = Outcome::COMPATIBLE;
         let mut but_for_its_name = Vec::new();
@@ -295,7 +296,7 @@ impl<'s> Checker<'s> {
         Ok(self.breach(here, Breach::Branch { branch: here.writer, reason }))
     }
 
-    /// The branches of the reader's union that are to be compared with the writer's type, in order.
+    /// Returns the branches of the reader's union to try for the writer's type, in order.
     fn candidates(&mut self, here: Visit) -> Vec<TypeId> {
         let (reader, schema) = (here.reader, self.reader);
         let Kind::Union(branches) = schema.kind(reader) else { return Vec::new() };
@@ -338,7 +339,7 @@ fn is_like(reader: &Kind, writer: &Kind) -> bool {
         && rules::names_match(reader, writer)
 }
 
-/// Caches whether a reader branch corresponds to any writer branch, by full or by any name.
+/// Caches whether a reader branch corresponds to any writer branch. The flag in the key requires equal full names.
 type Meant = HashMap<(TypeId, bool), bool>;
 
 /// A pair of types and its path.
@@ -353,7 +354,7 @@ struct Visit {
 struct Branches<'s> {
     by_name: HashMap<&'s str, Vec<u32>>,
     by_alias: HashMap<&'s str, Vec<u32>>,
-    /// Unnamed branches, and those whose comparison has side effects.
+    /// Branches that are always tried: unnamed ones, and those whose comparison can throw or affect the memo table.
     always: Vec<u32>,
 }
 

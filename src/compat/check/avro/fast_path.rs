@@ -1,7 +1,7 @@
-//! A fast proof of compatibility.
+//! A fast path that proves most schemas compatible without reproducing the Java library's traversal.
 //!
-//! The library errs only towards "compatible". So if every required pair is compatible, with one branch chosen per
-//! union, the library agrees. Its traversal order matters only otherwise.
+//! The library's bugs only ever turn "incompatible" into "compatible". So if every required pair of types is
+//! compatible, with one branch chosen per union, the library agrees.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::BuildHasherDefault;
@@ -17,12 +17,12 @@ const SMALL_UNION: usize = 8;
 
 const MAX_PAIRS: u32 = 1_000_000;
 
-/// In budget units.
+/// The cost of comparing one pair of types, in units of the work budget.
 const WORK_OF_PAIR: usize = 8;
 
 /// True if the schemas are certainly compatible. False is inconclusive.
 pub(crate) fn reads(reader: &Schema, writer: &Schema, rules: &AvroRules, budget: &mut Budget) -> bool {
-    // With aliases or errors, the library may throw even on pairs that are not required.
+    // With aliases or `error` records, the library may throw on a pair that this fast path would skip.
     let has_errors = (reader.has_errors() || writer.has_errors()) && !rules.errors_are_records;
     if reader.has_field_aliases() || has_errors {
         return false;

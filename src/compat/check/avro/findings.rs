@@ -7,7 +7,7 @@ use crate::schema::avro::TypeId;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Outcome(u32);
 
-/// A path, as a step from its parent.
+/// A path, stored as its parent path and one more step.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Path {
     pub(crate) from: Option<PathId>,
@@ -18,7 +18,8 @@ pub(crate) struct Path {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct PathId(u32);
 
-/// A step of the reader's schema, or into a branch of the writer's union.
+/// One step of a finding's path. Steps descend into the reader's schema, except that union branches are numbered as in
+/// the writer's.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Step {
     Start,
@@ -31,7 +32,7 @@ pub(crate) enum Step {
     },
     /// A branch of the writer's union.
     Branch(u32),
-    /// A branch at which the library starts a new path.
+    /// A union branch at which Avro 1.11 discards the path so far.
     Restart,
 }
 
@@ -55,14 +56,14 @@ pub(crate) enum Breach {
     Default {
         at: u32,
     },
-    /// The reader's union lacks this branch. The reason is the first finding in the closest branch.
+    /// The reader's union lacks the writer's `branch`. `reason` is the first finding in the most similar reader branch.
     Branch {
         branch: TypeId,
         reason: Outcome,
     },
 }
 
-/// The arena's size at one moment.
+/// A checkpoint of the arena's size, for [`Findings::forget_unused`].
 pub(crate) struct Mark {
     nodes: usize,
     places: usize,
@@ -73,17 +74,18 @@ enum Node {
     Both {
         one: Outcome,
         other: Outcome,
-        /// The one finding that comes first.
+        /// The first finding of the two outcomes, cached for fast access.
         first: Outcome,
     },
-    /// The findings between two unrelated types, grouped under the one that says so.
+    /// A type was replaced by an unrelated one: `whole` reports the replacement, and `parts` has the resulting
+    /// findings.
     Parts {
         whole: Outcome,
         parts: Outcome,
     },
 }
 
-/// A finding, and the replacement of unrelated types that it belongs to.
+/// A finding and, if it results from replacing a type with an unrelated one, the finding for that replacement.
 #[derive(Clone, Copy)]
 pub(crate) struct Listed<'f> {
     pub(crate) finding: &'f RawFinding,
@@ -97,7 +99,7 @@ pub(crate) struct Findings {
 }
 
 impl Outcome {
-    /// Nothing was found.
+    /// The outcome without findings.
     pub(crate) const COMPATIBLE: Outcome = Outcome(0);
 
     pub(crate) fn is_compatible(self) -> bool {
@@ -186,7 +188,7 @@ impl Findings {
 
     fn add(&mut self, node: Node) -> Outcome {
         self.nodes.push(node);
-        // The checker's budget keeps this far below 2³².
+        // The checker's work limit keeps the count far below 2³².
         Outcome(self.nodes.len() as u32)
     }
 
@@ -198,7 +200,7 @@ impl Findings {
             match self.node(outcome) {
                 Some(Node::One(finding)) => listed.push(Listed { finding, whole }),
                 Some(Node::Both { one, other, .. }) => next.extend([(*other, whole), (*one, whole)]),
-                // The outermost group wins.
+                // If replacements are nested, report the outermost one.
                 Some(Node::Parts { whole: own, parts }) => next.push((*parts, whole.or_else(|| self.only(*own)))),
                 None => {}
             }

@@ -2,7 +2,7 @@
 
 use std::hash::Hasher;
 
-/// Safe without a random seed, because input cannot choose node ids.
+/// A hasher without a random seed. That is safe here, because a schema's author cannot choose the node ids.
 #[derive(Default)]
 pub(crate) struct PairHasher(u64);
 

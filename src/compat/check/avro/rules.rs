@@ -2,8 +2,8 @@
 
 use crate::schema::avro::{Enum, Field, Fixed, Kind, Primitive, Record};
 
-/// Names are equal without their namespaces, or an alias of the reader is the writer's full name. Aliases of the writer
-/// do not count.
+/// Whether the short names are equal, or the reader has an alias for the writer's full name. The writer's aliases are
+/// ignored.
 pub(crate) fn names_match(reader: &Kind, writer: &Kind) -> bool {
     let (Some((reader, aliases)), Some((writer, _))) = (reader.names(), writer.names()) else { return true };
     reader.short() == writer.short() || aliases.hold(writer.full())
@@ -29,7 +29,8 @@ pub(crate) fn sizes_match(reader: &Fixed, writer: &Fixed) -> bool {
     reader.size == writer.size
 }
 
-/// The reader has every symbol of the writer, or a default. Order and the writer's default are irrelevant.
+/// Whether the reader's enum has every symbol of the writer's, or a default. Order and the writer's default are
+/// irrelevant.
 pub(crate) fn reads_symbols(reader: &Enum, writer: &Enum) -> bool {
     reader.default.is_some() || reader.symbols == writer.symbols || missing_symbols(reader, writer).next().is_none()
 }
@@ -39,18 +40,18 @@ pub(crate) fn missing_symbols<'s>(reader: &'s Enum, writer: &'s Enum) -> impl It
     writer.symbols.iter().map(|symbol| &**symbol).filter(|symbol| !reader.has(symbol))
 }
 
-/// A field that the writer lacks needs a default; `null` counts.
+/// Whether the writer may lack this reader field, which requires a default. `null` is a valid default.
 pub(crate) fn can_be_missing(field: &Field) -> bool {
     field.default.is_some()
 }
 
-/// A field without a default whose type is an enum with one: the library compares that enum with the writer's whole
-/// record, which is a type mismatch.
+/// Whether a type is an enum with a default. If a missing field has such a type and no default of its own, the library
+/// compares the enum with the writer's whole record, and reports a type mismatch.
 pub(crate) fn falls_back_on_enum(kind: &Kind) -> bool {
     matches!(kind, Kind::Enum(symbols) if symbols.default.is_some())
 }
 
-/// The types are equal, or the writer's is promotable.
+/// Whether the types are equal, or the writer's can be promoted to the reader's.
 pub(crate) fn reads_primitive(reader: Primitive, writer: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     reader == writer

@@ -33,7 +33,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Compares `items`. A tuple on one side is represented by its whole array.
+    /// Compares `items`. If one side is a tuple, the finding refers to its whole array instead.
     fn all_items(&mut self, old_side: Side, old: &ArrayNode, new_side: Side, new: &ArrayNode) -> Result<(), Stop> {
         let outer = self.subjects;
         let (before, after) = (old_side.maybe(old.all_items), new_side.maybe(new.all_items));

@@ -14,17 +14,17 @@ use crate::schema::json::{
 
 /// Interns nodes, so that equal serializations get equal numbers.
 pub struct Interner {
-    /// Keyed by address, because there are two schemas.
+    /// The number assigned to each node. Keyed by address, because node ids are unique only within one schema.
     number_of: HashMap<*const Node, u32>,
     known: HashMap<String, u32>,
-    /// Some node cannot be serialized.
+    /// Whether either schema has a node that the registry's serializer may fail on.
     can_fail: bool,
     /// The serialization error.
     failure: Option<String>,
 }
 
 impl Checker<'_> {
-    /// The branches without repeats, in their order.
+    /// Returns the branches without duplicates, in their original order.
     pub fn distinct(&mut self, side: Side, branches: &[NodeId]) -> Result<Vec<At>, Failure> {
         let schema = self.schema(side);
         let alike = &mut self.alike;
@@ -37,7 +37,7 @@ impl Checker<'_> {
         alike.failure.take().map_or(Ok(distinct), |why| Err(Failure::RegistryError(why)))
     }
 
-    /// For each old branch, an identical new one.
+    /// Returns, for each old branch, the index of an identical new branch, if there is one.
     pub fn twins(&mut self, old: &[At], new: &[At]) -> Vec<Option<usize>> {
         let mut number = |at: &At| {
             let schema = self.schema(at.side);
@@ -51,7 +51,7 @@ impl Checker<'_> {
 /// A quick check that no two branches serialize equally.
 fn are_distinct(schema: &Schema, branches: &[NodeId]) -> bool {
     let kinds = || branches.iter().map(|id| &schema.node(*id).kind);
-    // These may serialize like another class.
+    // Synthetic and unconstrained nodes can serialize like a node of another kind.
     let is_open = |kind: &Kind| match kind {
         Kind::Combined(combined) => combined.is_synthetic,
         kind => demands_nothing(kind),
@@ -61,13 +61,13 @@ fn are_distinct(schema: &Schema, branches: &[NodeId]) -> bool {
     branches.len() < 2 || !kinds().any(is_open) && shapes.windows(2).all(|pair| pair[0] != pair[1])
 }
 
-/// A hash key that is equal for nodes of one class that serialize equally.
+/// Returns a hash key that is equal for nodes of the same kind that serialize identically.
 fn shape(kind: &Kind) -> (u8, u32, &str) {
     let (number, text) = match kind {
         Kind::Object(object) => (object.properties.iter().fold(0, |all, property| all ^ property.hash), ""),
         Kind::String(string) => (0, string.pattern.as_deref().or(string.format.as_deref()).unwrap_or_default()),
         Kind::Number(number) => (u32::from(number.requires_integer), ""),
-        // Unequal numbers may serialize equally.
+        // Skip numbers, because different keys such as 1 and 1.0 can serialize identically.
         Kind::Const(value) => (0, value.key.as_deref().filter(|key| !key.starts_with(['i', 'd'])).unwrap_or_default()),
         Kind::Enum(values) => (values.keys.len() as u32, ""),
         Kind::Combined(combined) => (combined.branches.len() as u32, combined.criterion.keyword()),
@@ -77,7 +77,8 @@ fn shape(kind: &Kind) -> (u8, u32, &str) {
     (class(kind), number, text)
 }
 
-/// The registry's serializer fails on a repeated keyword. It also hoists the annotations of dependency schemas.
+/// Returns the error of the registry's serializer, if any. It fails if a keyword occurs twice, which can happen because
+/// it hoists the annotations of dependency schemas.
 pub fn unwritable(schema: &Schema, node: &Node) -> Option<String> {
     let dependent = |object: &ObjectNode| !object.schema_dependencies.is_empty();
     let objects: Vec<&ObjectNode> = objects(schema, node).filter(|object| dependent(object)).collect();
@@ -93,7 +94,8 @@ pub fn unwritable(schema: &Schema, node: &Node) -> Option<String> {
     Some(format!("its checker fails on a branch with a second {keyword} in its dependencies"))
 }
 
-/// The object nodes whose keywords are serialized inline. With two combinations of one kind, nothing is inlined.
+/// Returns the object nodes whose keywords the registry writes directly into this node's JSON. It inlines the parts of
+/// a synthetic allOf, unless two of them use the same combinator.
 fn objects<'s>(schema: &'s Schema, node: &'s Node) -> impl Iterator<Item = &'s ObjectNode> {
     let parts: &[NodeId] = match &node.kind {
         Kind::Combined(all) if all.is_synthetic && all.criterion == Criterion::All => &all.branches,
@@ -112,7 +114,7 @@ fn objects<'s>(schema: &'s Schema, node: &'s Node) -> impl Iterator<Item = &'s O
     })
 }
 
-/// A node's annotation and unknown keywords.
+/// Returns the names of a node's annotations and unknown keywords.
 fn described(node: &Node) -> impl Iterator<Item = &str> {
     let unknown = node.unprocessed.iter().map(|(name, _)| &**name);
     node.annotations.as_deref().into_iter().flat_map(keywords).chain(unknown)
@@ -137,7 +139,7 @@ impl Interner {
         Interner { number_of: HashMap::new(), known: HashMap::new(), can_fail, failure: None }
     }
 
-    /// Terminates because references are compared by name.
+    /// Returns the interned number of a node. Recursion terminates because `$ref`s are compared by name.
     fn number(&mut self, schema: &Schema, id: NodeId) -> u32 {
         let node = std::ptr::from_ref(schema.node(id));
         if let Some(number) = self.number_of.get(&node) {
@@ -158,7 +160,7 @@ impl Interner {
         id.map(|id| self.number(schema, id))
     }
 
-    /// Serializes a node, with interned numbers for its children.
+    /// Serializes a node for comparison. Its children are written as their interned numbers.
     fn written(&mut self, schema: &Schema, id: NodeId) -> String {
         let node = schema.node(id);
         if self.can_fail && self.failure.is_none() {
@@ -202,7 +204,7 @@ impl Interner {
         text
     }
 
-    /// Serializes a synthetic allOf as one schema, omitting unconstrained pieces.
+    /// Serializes the allOf that the loader built from sibling keywords as one schema, omitting unconstrained parts.
     fn written_as_one(&mut self, schema: &Schema, parts: &[NodeId]) -> String {
         let demanding = parts.iter().filter(|id| !demands_nothing(&schema.node(**id).kind));
         let mut written: Vec<String> = demanding.map(|id| self.written(schema, *id)).collect();
@@ -300,7 +302,7 @@ fn write_enum(text: &mut String, values: &EnumNode) -> std::fmt::Result {
     write!(text, "enum {written:?}")
 }
 
-/// The key of a value without zeros at the end of a fraction.
+/// Normalizes a number's comparison key by dropping trailing zeros of the fraction. Other keys are unchanged.
 fn value_as_written(key: &str) -> String {
     if key.starts_with(['i', 'd']) { Number::plain(&shown(key)).key() } else { key.to_owned() }
 }

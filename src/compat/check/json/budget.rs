@@ -2,20 +2,20 @@
 
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
-    /// Comparisons of two nodes.
+    /// The remaining number of node pairs to compare.
     pub steps: usize,
-    /// Properties, values and name bytes examined. A unit takes tens of nanoseconds.
+    /// The remaining work, in properties, values and name bytes examined. A unit takes tens of nanoseconds.
     pub work: usize,
 }
 
-/// The step limit in the registry's order. Real schemas need a few thousand. Beyond it, the comparison restarts in
-/// frugal mode.
+/// The step limit while following the registry's traversal order. Real schemas need a few thousand steps. Beyond it,
+/// the comparison restarts in the cheaper "frugal" mode.
 const STEPS: usize = 150_000;
 
-/// The step limit in frugal mode.
+/// The step limit in "frugal" mode, which memoizes pairs and skips comparisons that cannot change the verdict.
 const FRUGAL_STEPS: usize = 3_000_000;
 
-/// Allows many passes over a schema of the maximum size.
+/// The work limit. It allows many passes over a schema of the maximum size.
 const WORK: usize = 12_000_000;
 
 /// The step limit for root cause analysis.
@@ -24,7 +24,7 @@ const STEPS_OF_PARTS: usize = 10_000;
 /// The work limit for root cause analysis.
 const WORK_OF_PARTS: usize = 300_000;
 
-/// The base cost of a step.
+/// The cost of one step, in units of the work budget.
 const WORK_OF_STEP: usize = 4;
 
 /// The memory limit for findings and memoized pairs, in bytes.
@@ -35,7 +35,7 @@ impl Limits {
 
     pub const FRUGAL: Limits = Limits { steps: FRUGAL_STEPS, work: WORK };
 
-    /// For root cause analysis.
+    /// The limits for root cause analysis.
     pub const PARTS: Limits = Limits { steps: STEPS_OF_PARTS, work: WORK_OF_PARTS };
 
     /// The work spent so far.

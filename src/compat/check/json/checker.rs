@@ -23,30 +23,32 @@ pub struct Checker<'s> {
     pub place: PathId,
     /// The nodes that are being compared.
     pub subjects: (Option<At>, Option<At>),
-    /// Old nodes that are being compared, by side and number.
+    /// Marks the old nodes whose comparison is in progress, to detect recursion. Indexed by [`Checker::number`].
     entered: Vec<bool>,
     pub memo: Memo,
-    /// Pairs in progress that were reached only through branches.
+    /// Pairs in progress that were reached only through branches. A repeat means that the registry would recurse
+    /// forever.
     tried: Vec<(At, At)>,
     /// The findings depend on how branches were matched.
     pub is_nondeterministic: bool,
     /// A recursive pair, a `$ref` chain or a keyword was skipped.
     pub took_shortcut: bool,
-    /// Which branches of combinations are alike.
+    /// Detects branches that the registry treats as duplicates.
     pub alike: Interner,
     pub patterns: Patterns<'s>,
     pub budget: Limits,
-    /// The work of an earlier attempt.
+    /// The work spent before the comparison restarted in frugal mode.
     spent_before: usize,
-    /// The bytes held by combinations in progress.
+    /// The memory held by unfinished branch matchings, in bytes.
     pub aside: usize,
     depth: usize,
     max_depth: usize,
-    /// Each pair is compared once.
+    /// Whether results are memoized, so that each pair is compared once per round.
     pub is_in_rounds: bool,
-    /// Frugal mode: rejects branches on shallow differences, and stops matching early.
+    /// Frugal mode, the fallback for expensive schemas: it rejects branches on shallow differences, and stops matching
+    /// early.
     pub is_frugal: bool,
-    /// Assumes that children are compatible, except enumerations.
+    /// Whether this is a shallow pre-check, which assumes that all children except enums and constants are compatible.
     is_on_surface: bool,
 }
 
@@ -85,7 +87,7 @@ pub fn compare_roots(
         compared => compared,
     };
     if matches!(result, Err(Stop::TooLong | Stop::TooDeep)) {
-        // Prevents further comparisons after giving up.
+        // Exhaust the budget, so that other versions are not compared after this one hit a limit.
         budget.spend(usize::MAX);
     }
     result.map_err(Failure::from)
@@ -207,7 +209,7 @@ impl<'s> Checker<'s> {
         self.within(keyword, |checker| checker.add(rule));
     }
 
-    /// Goes one segment down the path.
+    /// Runs `go` with one more segment on the current path.
     pub fn within<T>(&mut self, segment: impl Into<Segment<'s>>, go: impl FnOnce(&mut Self) -> T) -> T {
         let outer = self.place;
         let (place, entered) = self.findings.enter(outer, segment.into());
@@ -308,8 +310,8 @@ impl<'s> Checker<'s> {
         result
     }
 
-    /// Whether one node is a combination with a branch that is compatible with the other. The registry has no cycle
-    /// check here.
+    /// Whether one node is an allOf, anyOf or oneOf with a branch that is compatible with the other node. The registry
+    /// has no cycle check here.
     fn is_settled_by_a_branch(&mut self, old: At, new: At) -> Result<bool, Stop> {
         let (old_kind, new_kind) = (&self.node(old).kind, &self.node(new).kind);
         if matches!(old_kind, Kind::Combined(_)) == matches!(new_kind, Kind::Combined(_)) {
@@ -334,8 +336,8 @@ impl<'s> Checker<'s> {
         at.id.index() + if at.side == Side::Reader { self.writer.size() } else { 0 }
     }
 
-    /// Compares a combination with a plain schema. Compatibility with the only branch, or with any alternative, is
-    /// enough.
+    /// Compares a new allOf, anyOf or oneOf with an old plain schema. One compatible branch suffices, except in an
+    /// allOf with several.
     fn new_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..new };
         if let [only] = branches
@@ -355,8 +357,8 @@ impl<'s> Checker<'s> {
         Ok(false)
     }
 
-    /// Compares a combination with a plain schema. Compatibility with the only branch, or with any branch of an allOf,
-    /// is enough.
+    /// Compares an old allOf, anyOf or oneOf with a new plain schema. One compatible branch suffices if it is the only
+    /// one, or part of an allOf.
     fn old_is_combined(&mut self, old: At, new: At, criterion: Criterion, branches: &[NodeId]) -> Result<bool, Stop> {
         let branch = |id: NodeId| At { id, ..old };
         if let [only] = branches
@@ -416,7 +418,7 @@ impl<'s> Checker<'s> {
         }
         let same = match (&old.default, &new.default) {
             (None, None) => true,
-            // org.json's null equals an absent value, but not the reverse.
+            // In the registry's JSON library, a null default equals an absent one, but not the reverse.
             (Some(old), None) => old.is_null(),
             (Some(old), Some(new)) => old.key.is_some() && old.key == new.key,
             _ => false,
@@ -427,10 +429,10 @@ impl<'s> Checker<'s> {
     }
 }
 
-/// String bytes per unit of work.
+/// Comparing this many bytes of text costs one unit of the work budget.
 pub const BYTES_AT_ONCE: usize = 256;
 
-/// Bytes of its texts.
+/// Returns the total length of the annotations, in bytes.
 fn length(notes: &Annotations) -> usize {
     let default = notes.default.as_ref().and_then(|default| default.key.as_ref());
     [&notes.id, &notes.title, &notes.description].into_iter().flatten().chain(default).map(|text| text.len()).sum()

@@ -1,4 +1,4 @@
-//! Compares combinations by a maximum matching of their branches.
+//! Compares allOf, anyOf and oneOf by a maximum matching of their branches.
 
 use super::checker::Checker;
 use super::findings::{Entry, Segment};
@@ -10,7 +10,7 @@ use crate::schema::json::{CombinedNode, Criterion};
 /// The compatible branch pairs and their findings.
 #[derive(Default)]
 struct Fits {
-    /// For each old branch the new ones, in their order.
+    /// For each old branch, the compatible new branches in order.
     of_old: Vec<Vec<Fit>>,
     findings: Vec<Entry>,
 }
@@ -28,7 +28,7 @@ impl Fit {
     }
 }
 
-/// The cost of serializing a branch.
+/// The cost of serializing a branch, in units of the work budget.
 const WORK_OF_BRANCH: usize = 4;
 
 impl<'s> Checker<'s> {
@@ -68,7 +68,7 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// Compares all branch pairs and returns the size of the matching. This also shows whether it is ambiguous.
+    /// Compares all branch pairs, records whether the matching is ambiguous, and returns its size.
     fn match_all(&mut self, criterion: Criterion, old: &[At], new: &[At]) -> Result<usize, Stop> {
         let aside = self.aside;
         let mut fits = Fits::default();

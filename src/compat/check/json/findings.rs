@@ -79,11 +79,11 @@ impl PathId {
 struct Step<'s> {
     outer: PathId,
     segment: Segment<'s>,
-    /// From the root to here in bytes, or a little more.
+    /// An upper bound on the length of the whole path, in bytes.
     length: u32,
 }
 
-/// One difference, or a pair's list. Kept small, because there may be a million.
+/// One difference, or a reference to the list of a pair's differences. Kept small, because there may be a million.
 #[derive(Clone, Copy)]
 pub struct Entry {
     place: PathId,
@@ -92,7 +92,7 @@ pub struct Entry {
 
 #[derive(Clone, Copy)]
 enum What {
-    /// The rule's number, and what is compared.
+    /// One difference: an index into `rules`, and the two compared nodes.
     Finding {
         rule: u8,
         old: NodeRef,
@@ -120,7 +120,7 @@ impl NodeRef {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ListId(u32);
 
-/// Ends where the next one starts.
+/// The findings of one pair. Its entries end where those of the next list start.
 struct List {
     start: u32,
     nearest: Nearest,
@@ -141,11 +141,11 @@ impl Nearest {
     }
 }
 
-/// The number of steps before a path was entered.
+/// The number of stored path steps before `enter`, so that `leave` can drop unused ones.
 #[derive(Clone, Copy)]
 pub struct Entered(usize);
 
-/// The arena's size at one moment.
+/// A checkpoint of the arena's size, for inspecting or discarding later entries.
 #[derive(Clone, Copy)]
 pub struct Mark {
     entries: usize,
@@ -158,9 +158,9 @@ pub struct Findings<'s> {
     /// The distinct rules that were recorded.
     rules: Vec<Rule>,
     steps: Vec<Step<'s>>,
-    /// A hash-indexed cache of recent steps.
+    /// A hash table of recently stored path steps, so that repeated ones are shared.
     recent: Vec<u32>,
-    /// The number of steps that any entry uses, and that finished lists use.
+    /// The number of stored path steps that entries still refer to. The next field counts only those of finished lists.
     used: usize,
     kept: usize,
     /// Entries that are not in a list yet, and the number of breaking ones.
@@ -173,7 +173,8 @@ pub struct Findings<'s> {
 /// The limit on reported differences.
 const MAX_FOUND: usize = 20_000;
 
-/// The limit on path bytes. Each path is repeated in its element.
+/// The limit on the total bytes of reported paths. It is half the output limit, because each finding repeats its path
+/// as an element name.
 pub const MAX_TEXT: usize = finding::MAX_REPORTED / 2;
 
 /// The initial size of the step cache.
@@ -219,7 +220,7 @@ impl<'s> Findings<'s> {
         (PathId(self.steps.len() as u32 - 1), entered)
     }
 
-    /// Drops the step if no entry uses it.
+    /// Undoes `enter`, and drops the stored path step unless an entry refers to it.
     pub fn leave(&mut self, entered: Entered) {
         self.steps.truncate(self.used.max(entered.0));
     }
@@ -314,7 +315,7 @@ impl<'s> Findings<'s> {
         self.lists[id.0 as usize].start..next.map_or(self.listed.len() as u32, |next| next.start)
     }
 
-    /// Whether anything of a list breaks.
+    /// Whether a list contains a breaking difference.
     pub fn breaks(&self, id: ListId) -> bool {
         self.lists[id.0 as usize].nearest.is_one()
     }

@@ -1,8 +1,8 @@
-//! Compares recursive schemas by fixpoint iteration, as releases after 8.3.1 do.
+//! Compares recursive schemas by fixpoint iteration, as Confluent releases after 8.3.1 do.
 //!
 //! Each pair is compared once per round. A recursive pair takes its result from the previous round, and is compatible
-//! in the first. Rounds end when no verdict changes. Frugal mode keeps breaking results, which are monotonic, and
-//! repeats only while an assumption has failed.
+//! in the first. Rounds end when no verdict changes. In frugal mode (the fallback for expensive schemas), breaking
+//! results are kept between rounds, and another round runs only if an assumption failed.
 
 use std::collections::HashMap;
 
@@ -33,14 +33,14 @@ struct Memoized {
     is_nondeterministic: bool,
 }
 
-/// Verdicts change in one direction only: few rounds are enough.
+/// The limit on rounds. Few are needed, because a pair can only change from compatible to incompatible.
 const MAX_ROUNDS: usize = 20;
 
 impl Checker<'_> {
     /// Compares the roots in rounds.
     pub fn compare_in_rounds(&mut self, old: At, new: At) -> Result<(), Stop> {
         let start = self.findings.mark();
-        // Frugal mode may need many cheap rounds.
+        // Frugal mode has no limit on rounds: it may need many, but each is cheap.
         let rounds = if self.is_frugal { usize::MAX } else { MAX_ROUNDS };
         for _ in 0..rounds {
             self.findings.discard_since(start);
@@ -135,7 +135,7 @@ mod tests {
         parse(text, &[], Reading::New).unwrap_or_else(|error| panic!("{text}: {error}"))
     }
 
-    /// Objects in unions, not and items, which refer to each other at random.
+    /// Generates definitions that refer to each other at random through unions, `not` and `items`.
     fn entangled(random: &mut fastrand::Rng) -> String {
         let names = ["a", "b", "c"];
         let reference = |random: &mut fastrand::Rng| format!(r##"{{"$ref":"#/definitions/D{}"}}"##, random.u8(0..4));

@@ -16,7 +16,7 @@ pub fn largest<E>(
         }
     }
     loop {
-        // A dead end stays one until the matching changes.
+        // A branch without an augmenting path needs no second visit until the matching changes.
         let mut seen = vec![false; pairs.of_old.len()];
         let mut grew = false;
         for old in 0..pairs.of_old.len() {

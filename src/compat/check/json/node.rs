@@ -42,7 +42,7 @@ impl From<Failure> for Stop {
     }
 }
 
-/// The registry compares Java classes: integers and numbers have one.
+/// Returns a number for the Java class that the registry uses for a node. Integers and numbers share a class.
 pub fn class(kind: &Kind) -> u8 {
     match kind {
         Kind::Empty => 0,

@@ -15,7 +15,7 @@ enum Model {
     Covered(NodeId),
 }
 
-/// The cost of looking a property up and ordering it.
+/// The cost of looking up and ordering one property, in units of the work budget.
 const WORK_OF_PROPERTY: usize = 4;
 
 impl<'s> Checker<'s> {
@@ -108,7 +108,7 @@ impl<'s> Checker<'s> {
                 Rule::Listed(Part::Property, Listing::NothingRemovedFromClosed)
             }
             Model::Closed => {
-                // The enclosing object explains the finding.
+                // The new schema lacks the property, so attach the finding to its enclosing object.
                 self.subjects.1 = outer.1;
                 Rule::Listed(Part::Property, Listing::RemovedFromClosed)
             }
@@ -198,7 +198,8 @@ impl<'s> Checker<'s> {
         Ok(())
     }
 
-    /// The registry considers a model open only if it has no patterns at all.
+    /// Returns how an object treats an undeclared property. The registry considers it open only if it has no
+    /// `patternProperties` at all.
     fn model(&mut self, side: Side, object: &'s ObjectNode, name: &str) -> Result<Model, Failure> {
         let is_open = object.patterns.is_empty() && object.additional.is_none() && object.permits_additional;
         let unevaluated = object.unevaluated.filter(|_| self.rules.compares_unevaluated);

@@ -1,4 +1,5 @@
-//! The order in which the registry goes through the keys of two maps: that of a hash set of both.
+//! Reproduces the order in which the registry visits the keys of two maps: the iteration order of a Java `HashSet` of
+//! both.
 
 use crate::schema::java_hash_order;
 use crate::schema::json::{ObjectNode, Property, Text};

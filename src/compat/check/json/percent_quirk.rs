@@ -6,10 +6,10 @@ use crate::compat::model::finding::Failure;
 use crate::compat::model::json_path::subject;
 use crate::compat::model::profile::Policy;
 
-/// The specifiers that format without an error.
+/// The Java format specifiers, without their `%`, that do not make the registry fail.
 const FORMATS: [&str; 4] = ["%", "n", "1$s", "2$s"];
 
-/// Fails as the registry does.
+/// Returns the registry's error if the path of a breaking difference is not a valid format string.
 pub fn check(all: &[RawFinding], policy: Policy) -> Result<(), Failure> {
     let fails =
         |found: &&RawFinding| found.path.contains('%') && found.rule.breaks(policy) && !is_formatted(&found.path);
@@ -49,7 +49,7 @@ mod tests {
         assert_eq!(failure.to_string(), expected);
     }
 
-    /// As a real registry answers a change of a property's type.
+    /// The expected values were recorded from a real registry, by changing the type of a property with this name.
     #[rstest]
     #[case("100%", false)]
     #[case("50% off", false)]

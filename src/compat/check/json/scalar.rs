@@ -1,4 +1,4 @@
-//! Strings, numbers, enums, constants and negations.
+//! Compares strings, numbers, enums, constants and `not`.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use crate::compat::model::finding::Failure;
 use crate::compat::model::rule::json::{Bound, Change, Rule};
 use crate::schema::json::{ConstNode, EnumNode, Number, NumberNode, StringNode, Text};
 
-/// Values are sorted into sets.
+/// The cost of sorting one enum value into a set, in units of the work budget.
 const WORK_OF_VALUE: usize = 2;
 
 impl Checker<'_> {
@@ -26,7 +26,7 @@ impl Checker<'_> {
         }
     }
 
-    /// A bound that is a whole number.
+    /// Compares an integer limit, such as `maxLength`.
     pub fn bound(&mut self, bound: Bound, old: Option<i32>, new: Option<i32>) {
         self.limited(bound, old, new);
     }
@@ -56,7 +56,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// A limit, compared as a double.
+    /// Compares a numeric limit, such as `minimum`, as a double.
     pub fn limit(&mut self, bound: Bound, old: Option<&Number>, new: Option<&Number>) {
         self.limited(bound, old.map(Number::double), new.map(Number::double));
     }
@@ -108,7 +108,7 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Charges for parsing both numbers.
+    /// Charges the work budget for parsing both numbers.
     fn digits(&mut self, old: Option<&Number>, new: Option<&Number>) {
         self.budget.work(old.into_iter().chain(new).map(|number| number.text().len()).sum());
     }
@@ -146,7 +146,7 @@ impl Checker<'_> {
         self.add_at("enum", rule);
     }
 
-    /// Constants must be equal; the registry fails where the old one is null.
+    /// Compares two `const` values, which must be equal. The registry fails if the old one is null.
     pub fn constants(&mut self, old: &ConstNode, new: &ConstNode) -> Result<(), Stop> {
         if old.key.is_none() {
             return Err(Failure::RegistryError("its checker fails on const: null".to_owned()).into());

@@ -43,7 +43,8 @@ impl From<Stop> for Failure {
 struct Outcome {
     /// The worst data impact, if it breaks.
     breaks: Option<Impact>,
-    /// There are no differences, regardless of context.
+    /// Whether the pair has no differences and does not depend on an enclosing recursive pair, so that it need not be
+    /// compared again.
     settled: bool,
 }
 
@@ -51,12 +52,12 @@ pub(crate) struct Checker {
     rules: ProtobufRules,
     path: String,
     pub differences: Vec<Finding>,
-    /// The messages that only one side has by their names.
+    /// The messages whose names occur in only one of the schemas.
     pub one_sided: OneSided,
     pub same: Equivalence,
     /// The references are identical, so the registry skips them.
     pub same_references: bool,
-    /// The writer's messages in progress, with their depth.
+    /// The writer's messages whose comparison is in progress, each with its depth.
     open: HashMap<Target, usize>,
     /// The smallest depth at which recursion was detected.
     met_again: usize,
@@ -240,7 +241,7 @@ impl Checker {
         outer
     }
 
-    /// Goes down to a field or a constant.
+    /// Appends a field or enum value number to the path, and returns the path's previous length.
     pub fn enter_number(&mut self, number: i32) -> usize {
         self.enter(&number.to_string())
     }
@@ -270,7 +271,7 @@ impl Checker {
     }
 }
 
-/// The messages that only one side has by their names.
+/// The messages whose names occur in only one of the schemas.
 #[derive(Default)]
 pub(crate) struct OneSided {
     /// Messages only in the writer, each with the index of its finding.

@@ -13,7 +13,7 @@ const MAX_WORK: usize = 1 << 18;
 pub(crate) struct Equivalence {
     alike: HashSet<(Target, Target)>,
     unlike: HashSet<(Target, Target)>,
-    /// Whether they have much in common.
+    /// Cached results of [`Equivalence::may_be_one`].
     akin: HashMap<(Target, Target), bool>,
     pub work: usize,
 }
@@ -46,13 +46,13 @@ impl Equivalence {
         true
     }
 
-    /// Whether two non-empty messages are one that was renamed or moved.
+    /// Whether two messages are the same one, renamed or moved. Empty messages must also have the same name.
     pub fn is_one(&mut self, reader: MessageNode<'_>, writer: MessageNode<'_>) -> bool {
         let has_its_name = reader.node.definition.name == writer.node.definition.name;
         (has_its_name || writer.message.size() > 0) && self.is_same(reader, writer)
     }
 
-    /// Whether two different messages may be versions of one. True once the budget is spent.
+    /// Whether two differing messages are similar enough to be versions of the same one. True once the budget is spent.
     pub fn may_be_one(&mut self, reader: MessageNode<'_>, writer: MessageNode<'_>) -> bool {
         let pair = (reader.node.target, writer.node.target);
         if let Some(known) = self.akin.get(&pair) {

@@ -1,4 +1,4 @@
-//! Two fields of one number: name, kind, scalar kind, named type, label.
+//! Compares two fields with the same number: their names, types and labels.
 
 use super::checker::{Checker, Stop};
 use super::node::{FieldNode, MessageNode, Node, Origin, ScalarKind, scalar_kind};
@@ -34,7 +34,7 @@ impl Checker {
         self.compare_kinds(&reader.kind(), &writer.kind(), (reader, writer))
     }
 
-    /// Detects FIELD_NAME_CHANGED, and the rules of labels.
+    /// Detects FIELD_NAME_CHANGED and changed labels.
     fn compare_names_and_labels(&mut self, reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Result<(), Stop> {
         if reader.field.name != writer.field.name {
             self.add(Rule::FieldNameChanged, operands::field_names(reader, writer))?;
@@ -136,8 +136,8 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Detects FIELD_NUMERIC_LABEL_CHANGED, FIELD_STRING_OR_BYTES_LABEL_CHANGED: only labels that both sides write are
-/// compared, and only those of scalars of one kind.
+/// Detects FIELD_NUMERIC_LABEL_CHANGED and FIELD_STRING_OR_BYTES_LABEL_CHANGED. The registry compares labels only if
+/// both fields have an explicit one and are wire-compatible scalars.
 fn label_rule(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Option<Found> {
     if reader.field.label? == writer.field.label? {
         return None;

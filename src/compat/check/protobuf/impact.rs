@@ -13,7 +13,7 @@ pub(crate) fn of_labels(reader: &Field, writer: &Field) -> Impact {
     }
 }
 
-/// A singular reader merges repeated messages.
+/// Returns the data impact of reading a repeated message field as a singular one, which merges the values.
 pub(crate) fn of_merging(reader: &Field, writer: &Field) -> Impact {
     let is_repeated = |field: &Field| field.label == Some(Label::Repeated);
     if is_repeated(writer) && !is_repeated(reader) { Impact::Possible } else { Impact::None }

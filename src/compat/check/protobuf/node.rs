@@ -44,7 +44,7 @@ pub(crate) enum Origin {
     WellKnown(TypeId),
 }
 
-/// A message, and the type that it is.
+/// A message, with the node of its type definition.
 #[derive(Clone, Copy)]
 pub(crate) struct MessageNode<'a> {
     pub node: Node<'a>,
@@ -52,13 +52,13 @@ pub(crate) struct MessageNode<'a> {
 }
 
 impl<'a> MessageNode<'a> {
-    /// The types declared in it.
+    /// Returns the types that are declared inside this message.
     pub fn nested(&self) -> Vec<Node<'a>> {
         self.message.nested.iter().map(|id| self.node.nested(*id)).collect()
     }
 }
 
-/// An enum, and the type that it is.
+/// An enum, with the node of its type definition.
 #[derive(Clone, Copy)]
 pub(crate) struct EnumNode<'a> {
     pub node: Node<'a>,
@@ -70,12 +70,12 @@ pub(crate) fn own(schema: &Schema) -> Vec<Node<'_>> {
     schema.main().types.iter().map(|id| Node::new(schema, Target::Declared(*id))).collect()
 }
 
-/// All types of a schema and of what it refers to.
+/// Returns all types of a schema and its references.
 pub(crate) fn all(schema: &Schema) -> Vec<Node<'_>> {
     schema.ids().map(|id| Node::new(schema, Target::Declared(id))).collect()
 }
 
-/// The messages among these types; entries of maps are no messages of their own.
+/// Returns the messages among these types, except the entry messages of maps.
 pub(crate) fn messages<'a>(types: &[Node<'a>]) -> Vec<MessageNode<'a>> {
     let message = |node: &Node<'a>| match &node.definition.body {
         Body::Message(message) if !message.map_entry => Some(MessageNode { node: *node, message }),

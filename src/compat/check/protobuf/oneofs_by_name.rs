@@ -1,4 +1,4 @@
-//! Fields and oneofs as final releases up to 8.3.1 compare them: oneofs by name, all other fields by number.
+//! Compares fields and oneofs as Confluent up to 8.3.1 does: oneofs by name, and all other fields by number.
 
 use std::collections::{HashMap, HashSet};
 
@@ -23,9 +23,10 @@ pub(crate) fn compare(checker: &mut Checker, reader: &MessageNode<'_>, writer: &
     compare_other_fields(checker, reader, writer, &moved)
 }
 
-/// MULTIPLE_FIELDS_MOVED_TO_ONEOF: a oneof of the reader has several members that the writer has outside oneofs.
-/// FIELD_MOVED_TO_EXISTING_ONEOF: it has one, and another member that the writer has in a oneof.
-/// Gives the numbers of the moved fields.
+/// Reports fields that moved into a oneof, and returns their numbers.
+///
+/// MULTIPLE_FIELDS_MOVED_TO_ONEOF: several fields moved into the same oneof. FIELD_MOVED_TO_EXISTING_ONEOF: one field
+/// moved in beside a member that was already in a oneof.
 fn moved_into_oneofs(
     checker: &mut Checker,
     reader: &MessageNode<'_>,
@@ -65,7 +66,8 @@ fn places<'a>(message: &MessageNode<'a>) -> Members<'a> {
     message.message.placed_fields().map(|place| (place.0.number, place)).collect()
 }
 
-/// The reader's oneofs with members that the writer can set together, so that all but one are lost.
+/// Returns the reader's oneofs that contain several fields which the writer can set together. The reader keeps only one
+/// of them.
 fn joined<'a>(reader: &MessageNode<'a>, before: &Members<'_>) -> HashSet<&'a str> {
     let is_joined = |oneof: &&Oneof| {
         let added = numbers(&oneof.fields).filter_map(|number| before.get(&number));
@@ -111,7 +113,7 @@ fn one_sided(
     Ok(())
 }
 
-/// Members of two oneofs of one name, by number.
+/// Compares the members of two oneofs with the same name, matched by number.
 fn compare_members(
     checker: &mut Checker,
     (reader, after): (&MessageNode<'_>, &Oneof),

@@ -1,4 +1,4 @@
-//! Fields and oneofs as releases after 8.3.1 compare them: all fields by number, and oneof members by their origin.
+//! Compares fields and oneofs as Confluent after 8.3.1 does: all fields by number, checking which oneof each came from.
 //! Both are visited in ascending order.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,8 +75,9 @@ fn places<'a>(message: &MessageNode<'a>) -> Members<'a> {
     message.message.placed_fields().map(|placed| (placed.0.number, place(placed))).collect()
 }
 
-/// The members of a oneof of the reader come from several places: several oneofs, or outside them, each field for
-/// itself. MULTIPLE_FIELDS_MOVED_TO_ONEOF if at least two come from outside, else FIELD_MOVED_TO_EXISTING_ONEOF.
+/// Reports each reader oneof whose members the writer can set together, because they come from different oneofs or from
+/// outside any. The rule is MULTIPLE_FIELDS_MOVED_TO_ONEOF if at least two come from outside, and otherwise
+/// FIELD_MOVED_TO_EXISTING_ONEOF.
 fn merged_into_oneofs(checker: &mut Checker, reader: &MessageNode<'_>, before: &Members<'_>) -> Result<(), Stop> {
     for oneof in &reader.message.oneofs {
         let numbers: BTreeSet<i32> = oneof.fields.iter().map(|field| field.number).collect();
@@ -116,7 +117,7 @@ fn by_name(oneofs: &[Oneof]) -> BTreeMap<&str, &Oneof> {
     oneofs.iter().map(|oneof| (&*oneof.name, oneof)).collect()
 }
 
-/// The oneofs of the writer of which the reader has neither the name nor a member.
+/// Returns the writer's oneofs that were removed entirely: the reader has neither their name nor any of their fields.
 fn dropped_whole<'a>(reader: &MessageNode<'_>, writer: &MessageNode<'a>, after: &Members<'_>) -> BTreeSet<&'a str> {
     let kept = by_name(&reader.message.oneofs);
     let survives = |oneof: &Oneof| oneof.fields.iter().any(|field| after.contains_key(&field.number));

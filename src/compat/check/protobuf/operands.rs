@@ -1,4 +1,5 @@
-//! Builds the operands of Protobuf findings. They include a one-sided declaration, which hints need.
+//! Builds the operands (message arguments) of Protobuf findings. For an added or removed element they include its
+//! declaration, which hints need.
 
 use std::collections::HashMap;
 
@@ -17,7 +18,7 @@ pub(crate) fn message_removed(node: Node<'_>) -> Operands {
     Operands::new(message(node), "", declaration(node))
 }
 
-/// Positions count from 1 among sibling messages.
+/// Builds the operands for a message that changed its position among its siblings. Positions count from 1.
 pub(crate) fn message_moved(node: Node<'_>, before: usize, after: usize) -> Operands {
     Operands::new(message(node), (after + 1).to_string(), (before + 1).to_string())
 }
@@ -26,7 +27,7 @@ pub(crate) fn enumeration(node: Node<'_>) -> Operands {
     Operands::new(Element::named_type("enum", &node.definition.local_name), "", "")
 }
 
-/// The names of a number on both sides.
+/// Builds the operands for an enum value: its name in each schema.
 pub(crate) fn constant(node: Node<'_>, number: i32, reader: Option<&str>, writer: Option<&str>) -> Operands {
     let subject = Element(vec![Segment::Number(number), Segment::Type("enum", (*node.definition.local_name).into())]);
     Operands::new(subject, reader.unwrap_or_default(), writer.unwrap_or_default())
@@ -53,7 +54,7 @@ pub(crate) fn field_names(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Ope
 pub(crate) fn field_types(reader: &FieldNode<'_>, writer: &FieldNode<'_>) -> Operands {
     let written = |of: &FieldNode<'_>| type_name(&of.field.field_type);
     let declared = |of: &FieldNode<'_>| declared_name(&of.field.field_type, of.message.node.schema);
-    // One name may mean two types.
+    // The same type name may resolve to different types. Then the message needs the declared names.
     let is_one_name = !matches!(reader.field.field_type, FieldType::Scalar(_))
         && written(reader) == written(writer)
         && declared(reader) != declared(writer);
@@ -75,7 +76,7 @@ pub(crate) fn oneof(node: Node<'_>, oneof: &Oneof) -> Operands {
     Operands::new(oneof_subject(node, oneof), "", "")
 }
 
-/// The fields that moved, with commas: by name or, where they have two, by number.
+/// Builds the operands for fields that moved into a oneof. A field that was also renamed is identified by its number.
 pub(crate) fn moved_fields<'a>(node: Node<'_>, oneof: &Oneof, moved: impl Iterator<Item = &'a Field>) -> Operands {
     let names: HashMap<i32, &str> = oneof.fields.iter().map(|field| (field.number, &*field.name)).collect();
     let name = |was: &Field| match names.get(&was.number) {
@@ -90,7 +91,7 @@ pub(crate) fn member_added(field: &FieldNode<'_>, oneof: &Oneof) -> Operands {
     Operands::new(member(field, oneof), field_declaration(field), "")
 }
 
-/// Where the reader has a field that left its oneof.
+/// Describes where the reader has a field that left its oneof: in another oneof, or outside any.
 pub(crate) fn whereabouts(was: &Field, is: &Field, oneof: Option<&Oneof>) -> Operand {
     match oneof {
         Some(oneof) => Operand::InOneof(oneof.name.to_string()),

@@ -22,7 +22,7 @@ impl Key for i32 {
     }
 }
 
-/// One key, and where each side has it.
+/// A key and its index in each schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Pair<K> {
     pub key: K,
@@ -60,7 +60,7 @@ const FEW: usize = 32;
 
 struct Pairs<K> {
     pairs: Vec<Pair<K>>,
-    /// Where each key is, if there may be many.
+    /// The position of each key. Built only for more than [`FEW`] keys.
     indexes: Option<HashMap<K, usize>>,
 }
 

@@ -1,4 +1,5 @@
-//! Selects the branches of a reader's `oneOf` and `anyOf` that apply to one case of the writer.
+//! Selects the branches of a reader's `oneOf` and `anyOf` that apply to one case (a single branch and type) of the
+//! writer.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -16,7 +17,7 @@ type Tags<'v> = Vec<(&'v str, HashSet<Box<str>>)>;
 
 #[derive(Default)]
 pub(super) struct Selector<'v> {
-    /// The branches of each union, which every case of the writer examines.
+    /// The branches of each reader union, cached because they are examined for every case of the writer.
     unions: HashMap<usize, Rc<[Branch<'v>]>>,
 }
 
@@ -26,7 +27,8 @@ struct Branch<'v> {
 }
 
 impl<'v> Selector<'v> {
-    /// Returns the reader without unions, unless no branch can be selected, and the problems of the selection.
+    /// Replaces each union in the reader with the branches that apply to the writer. Returns the resulting shape, if
+    /// any branch applies, and the problems found.
     pub(super) fn select(
         &mut self,
         prover: &mut ClosedProver<'_, '_, 'v>,
@@ -96,7 +98,7 @@ fn choose<'b, 'v>(
     if accepting.is_empty() {
         let closest = closest(prover, &possible, writer);
         if closest.is_none() {
-            // The branches may still accept all values between them.
+            // No single branch accepts all values, but together they might, so only warn.
             causes.push(unproven(prover, union.keyword, None, writer));
         }
         return closest.into_iter().collect();
@@ -119,7 +121,7 @@ fn choose<'b, 'v>(
 
 /// The properties of one case of the writer.
 struct Written<'v> {
-    /// None if it can write undeclared ones.
+    /// The writer's declared properties. `None` if it can also write undeclared ones.
     declared: Option<HashSet<&'v str>>,
     required: HashSet<&'v str>,
 }
@@ -135,7 +137,8 @@ impl<'v> Written<'v> {
         }
     }
 
-    /// Whether a branch requires a property that is not written, or another value for one that is always there.
+    /// Whether a reader branch can never match: it requires a property that the writer never writes, or a different
+    /// discriminator value.
     fn never_matches(&self, branch: &Branch<'v>, tags: &Tags<'v>) -> bool {
         let is_there = |name| self.required.contains(name) || branch.shape.required_names().any(|it| it == name);
         conflicts(&branch.tags, tags).any(is_there)
@@ -143,7 +146,7 @@ impl<'v> Written<'v> {
     }
 }
 
-/// The properties for which two sides list no common value.
+/// Returns the discriminator properties for which the two sides have no value in common.
 fn conflicts<'t, 'v>(one: &'t Tags<'v>, other: &'t Tags<'v>) -> impl Iterator<Item = &'v str> + 't {
     let is_disjoint = |(name, values): &&(&str, HashSet<Box<str>>)| {
         other.iter().any(|(other, others)| name == other && values.is_disjoint(others))
@@ -151,7 +154,8 @@ fn conflicts<'t, 'v>(one: &'t Tags<'v>, other: &'t Tags<'v>) -> impl Iterator<It
     one.iter().filter(is_disjoint).map(|(name, _)| *name)
 }
 
-/// The one branch that shares the most properties with the writer. If it rejects a value, so do the others, as a rule.
+/// Returns the reader branch that shares the most properties with the writer. If it rejects a value, the other branches
+/// usually do too.
 fn closest<'b, 'v>(
     prover: &mut ClosedProver<'_, '_, 'v>,
     options: &[&'b Branch<'v>],
@@ -167,12 +171,13 @@ fn closest<'b, 'v>(
     let best = scored.iter().map(|(score, _)| *score).max()?;
     let mut tied = scored.iter().filter(|(score, _)| *score == best).map(|(_, option)| *option);
     let first = tied.next()?;
-    // Without a contest, or if no branch can match anyway, the first explains the failure.
+    // Use the first best branch if there is no tie, or if no branch can match anyway.
     let is_hopeless = || options.iter().all(|option| written.never_matches(option, &Vec::new()));
     (tied.next().is_none() || is_hopeless()).then_some(first)
 }
 
-/// `an object with "kind": "refund"`, or the values or type of a case.
+/// Describes a case of the writer by its discriminator, such as `an object with "kind": "refund"`, or else by its
+/// values or type.
 fn describe_case<'v>(
     prover: &mut ClosedProver<'_, '_, 'v>,
     writer: &Shape<'v>,

@@ -14,7 +14,8 @@ use crate::schema::json::Value;
 pub(super) struct Builder<'p, 'a, 'v> {
     pub prover: ClosedProver<'p, 'a, 'v>,
     pub graph: Graph,
-    /// Whether to follow the properties that the reader does not constrain.
+    /// Whether to also follow properties that the reader does not constrain, in order to list all of the writer's
+    /// fields.
     pub is_outline: bool,
     selector: Selector<'v>,
     nodes: HashMap<Vec<Box<[usize]>>, NodeId>,
@@ -31,7 +32,7 @@ pub(super) fn build(mut prover: ClosedProver<'_, '_, '_>, is_outline: bool) -> G
         if !builder.is_over() {
             builder.expand(node, reader, writers);
         }
-        // At its limit the prover assumes everything, so the node's findings are void.
+        // Once its budget is spent the prover assumes that everything holds, so discard this node's results.
         if builder.is_over() {
             *builder.graph.node_mut(node) = Default::default();
             builder.graph.report(node, Cause::TooComplex);
@@ -89,7 +90,8 @@ impl<'v> Builder<'_, '_, 'v> {
         }
     }
 
-    /// Compares two enumerations as sets, because they may be unions of hundreds of constants. False if one is none.
+    /// Compares two enumerations as sets, which is fast even for unions of hundreds of constants. Returns false if
+    /// either side is not an enumeration.
     fn enumerations(&mut self, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
         let Some(accepted) = self.prover.enumeration(reader) else { return false };
         let Some(mut written) = self.prover.enumeration(writer) else { return false };
@@ -118,7 +120,7 @@ impl<'v> Builder<'_, '_, 'v> {
         cases
     }
 
-    /// Adds the node of one case. Also returns the target of its branch.
+    /// Adds the node for one branch and type of the writer. Also returns the id of the reader branch that decodes it.
     fn case(&mut self, reader: &Shape<'v>, writer: &Shape<'v>) -> (Option<u64>, NodeId) {
         let node = self.graph.add();
         let target = Some(family(writer.types));

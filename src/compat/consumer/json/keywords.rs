@@ -1,5 +1,5 @@
-//! Turns the keywords that the prover cannot prove into causes: a violation where the writer plainly allows one, and
-//! otherwise a warning.
+//! Reports the reader's keywords that are not proven to hold: as a break if the writer clearly allows a violation, and
+//! otherwise as a warning.
 
 use std::collections::HashSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -11,7 +11,7 @@ use crate::compat::consumer::text::{plain, quoted};
 use crate::compat::explain::json::types::STRING;
 use crate::schema::json::{Number, Value, canonical};
 
-/// The keywords that the graph follows itself.
+/// Keywords that are handled while building the graph, and so are skipped here.
 const FOLLOWED: [&str; 12] = [
     "type",
     "allOf",
@@ -27,7 +27,7 @@ const FOLLOWED: [&str; 12] = [
     "additionalItems",
 ];
 
-/// A pattern that matches all of these may match everything.
+/// Sample strings. A pattern that rejects one of them is known not to match every string.
 const PROBES: [&str; 4] = ["", "a", "0", " ~\u{e9}Z"];
 
 /// Formats whose values are all valid in a wider one.
@@ -76,7 +76,7 @@ fn classify<'v>(
                 let describe = |format| format!("string with format {}", quoted(format));
                 return Some(Cause::Meaning { reader: describe(read), writer: describe(written) });
             }
-            // Many validators ignore formats.
+            // A format that only the reader has is just a warning, because many validators ignore formats.
             None => false,
         },
         ("pattern", Value::String(pattern)) => {
@@ -86,7 +86,7 @@ fn classify<'v>(
         ("dependencies" | "dependentRequired", Value::Object(named)) => {
             !is_opaque && named.iter().all(|(_, value)| matches!(value, Value::Array(_)))
         }
-        // Bounds, and `uniqueItems`.
+        // Numeric and length limits, and `uniqueItems`.
         (_, Value::Number(_)) | ("uniqueItems" | "exclusiveMinimum" | "exclusiveMaximum", _) => !is_opaque,
         _ => false,
     };

@@ -14,7 +14,7 @@ pub(super) fn compare<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reade
     let is_followed = entries(builder, node, reader, writer);
     let is_asked = |keyword: &str| match keyword {
         "additionalProperties" | "patternProperties" => !is_followed,
-        // Following properties covers it, unless it depends on a branch or a condition.
+        // Skip this keyword if a forbidden property was already reported.
         "unevaluatedProperties" => !is_forbidden,
         _ => false,
     };
@@ -24,7 +24,7 @@ pub(super) fn compare<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reade
     }
 }
 
-/// Returns whether the reader forbids one of them.
+/// Adds an edge for each property of the reader or writer. Returns whether the reader forbids one of them.
 fn properties<'v>(builder: &mut Builder<'_, '_, 'v>, node: NodeId, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
     let conditionals = builder.prover.conditionals(writer);
     let declaring: Vec<(&Shape<'v>, HashSet<&str>)> =

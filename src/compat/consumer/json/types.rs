@@ -4,7 +4,7 @@ use crate::compat::consumer::text::{listed, plain, quoted};
 use crate::compat::explain::json::types::{ALL, FRACTION, INTEGER, Types, names_of};
 use crate::schema::json::shown;
 
-/// `string or null`, `any type`.
+/// Describes a set of types, such as `string or null` or `any type`.
 pub(super) fn describe_types(types: Types) -> String {
     match types {
         ALL => "any type".to_owned(),
@@ -13,12 +13,12 @@ pub(super) fn describe_types(types: Types) -> String {
     }
 }
 
-/// Renders the key of a value.
+/// Renders a value for a message, given its comparison key.
 pub(super) fn describe_value(key: &str) -> String {
     let text = shown(key);
     match text.parse::<f64>() {
         _ if key.starts_with('s') => quoted(&text),
-        // A key has 3E+3 for 3000.
+        // Comparison keys use exponents, such as 3E+3. Show 3000 instead.
         Ok(number) if text.contains('E') && (1e-9..1e15).contains(&number.abs()) => number.to_string(),
         _ => plain(&text),
     }

@@ -25,7 +25,7 @@ pub(super) fn compare(reader: (&str, &Enum), writer: (&str, &Enum), unknown: Unk
     let (mut causes, mut values) = (Vec::new(), Vec::new());
     for constant in &writer.1.constants {
         let number = constant.number;
-        // Aliases of a number are judged once.
+        // Several names may share a number. Check each number once, at its first name.
         let Some(names) = written.names.get(&number).filter(|names| names[0].0 == &*constant.name) else { continue };
         let is_elsewhere = |names: &[Name<'_>], other: &Table<'_>| {
             names.iter().any(|(_, key)| other.numbers.get(key).is_some_and(|other| *other != number))
@@ -59,7 +59,7 @@ type Name<'s> = (&'s str, String);
 
 struct Table<'s> {
     names: HashMap<i32, Vec<Name<'s>>>,
-    /// Numbers by both forms of their names.
+    /// The number of each value, by its written and its normalized name.
     numbers: HashMap<String, i32>,
 }
 

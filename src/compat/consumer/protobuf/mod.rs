@@ -1,4 +1,5 @@
-//! Builds the graph for Protobuf. Top-level messages are paired by name, and everything below them by number.
+//! Builds the graph of how a Protobuf reader decodes a writer's data. Top-level messages are paired by name, and
+//! everything below them by number.
 
 mod enums;
 mod roots;
@@ -77,7 +78,7 @@ impl<'s> Builder<'s> {
             let to = match written {
                 Some(written) => {
                     let mut causes = message.compare(slot, written);
-                    // The names in a map entry are not the author's.
+                    // protoc generates the field names of a map entry, so ignore differences in them.
                     let is_entry = reader.is_map_entry() || writer.is_map_entry();
                     causes.retain(|cause| !is_entry || !matches!(cause, Cause::FieldName { .. }));
                     self.field(slot, written, causes)
@@ -105,7 +106,7 @@ impl<'s> Builder<'s> {
         let mismatch = rules::compare_types(reader, writer);
         let content = match (reader.value, writer.value) {
             _ if mismatch.is_some() => None,
-            // A well-known type is one value to its users.
+            // Treat an unchanged well-known type, such as Timestamp, as a single value without fields.
             (Value::Nested { container, is_well_known: true, .. }, Value::Nested { container: other, .. })
                 if container.address() == other.address() =>
             {

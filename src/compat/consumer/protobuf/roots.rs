@@ -1,4 +1,4 @@
-//! Finds the messages that can be a whole record, and pairs the reader's with the writer's.
+//! Finds the root messages, which can be the payload of a Kafka record, and pairs the reader's with the writer's.
 
 use std::collections::{HashMap, HashSet};
 
@@ -12,7 +12,7 @@ pub(super) fn roots(schema: &Schema) -> Vec<TypeId> {
     let used: HashSet<TypeId> =
         schema.ids().filter(is_own).flat_map(|id| field_types(schema, id).filter(move |used| *used != id)).collect();
     let (unused, others): (Vec<TypeId>, Vec<TypeId>) = messages.into_iter().partition(|id| !used.contains(id));
-    // Of messages that only use each other, the first is a root.
+    // If messages are used only by each other, in a cycle, treat the first as a root.
     let (mut roots, mut reached) = (Vec::new(), HashSet::new());
     for id in unused.into_iter().chain(others) {
         if reached.contains(&id) {
@@ -30,7 +30,7 @@ pub(super) fn roots(schema: &Schema) -> Vec<TypeId> {
     roots
 }
 
-/// The writer's message for each of the reader's roots.
+/// Returns, for each root message of the reader, the writer's corresponding message.
 pub(super) fn namesakes(
     reader: &Schema,
     roots: &[TypeId],
@@ -59,7 +59,8 @@ pub(super) fn namesakes(
     found
 }
 
-/// A file without types stands for its imports, and a message without fields for the messages that it declares.
+/// Returns the top-level messages. A file without types is represented by its imports, and a message without fields by
+/// its nested messages.
 fn top_level_messages(schema: &Schema) -> Vec<TypeId> {
     let files = if schema.main().types.is_empty() { schema.references() } else { std::slice::from_ref(schema.main()) };
     let mut next: Vec<TypeId> = files.iter().flat_map(|file| &file.types).rev().copied().collect();

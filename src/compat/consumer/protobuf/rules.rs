@@ -26,15 +26,15 @@ impl<'m, 's> MessageRules<'m, 's> {
         MessageRules { reader, writer, is_writer_proto3, numbers: None, members: HashMap::new() }
     }
 
-    /// Applies all rules but those for types. Call it in the order of the reader's fields.
+    /// Compares everything about two fields except their types. Call it in the order of the reader's fields.
     pub(super) fn compare(&mut self, reader: &Slot<'s>, writer: &Slot<'s>) -> Vec<Cause> {
         let omitted = (reader.is_required() && !writer.is_required()).then_some(Cause::MayBeOmitted);
         let (name, oneof) = (self.name(reader, writer), self.oneof(reader, writer));
         [omitted, cardinality(reader, writer), name, oneof, self.zero(reader, writer)].into_iter().flatten().collect()
     }
 
-    /// A number with another name is reused if its type differs too, or if either name has moved. Otherwise it may be a
-    /// rename.
+    /// Reports a field number with a different name. It counts as reused if the type differs too, or if either name has
+    /// moved to another number. Otherwise it may be a rename.
     fn name(&mut self, reader: &Slot<'s>, writer: &Slot<'s>) -> Option<Cause> {
         if reader.name == writer.name {
             return None;
@@ -55,7 +55,8 @@ impl<'m, 's> MessageRules<'m, 's> {
         Some(Cause::FieldName { number, writer, key, is_reuse })
     }
 
-    /// A reader keeps only the last member of a oneof.
+    /// Reports fields that the writer can set together but the reader has in one oneof, where only the last value
+    /// survives.
     fn oneof(&mut self, reader: &Slot<'s>, writer: &Slot<'s>) -> Option<Cause> {
         let earlier = self.members.entry(reader.oneof?).or_default();
         let is_exclusive = |oneof: &Option<usize>| oneof.is_some() && *oneof == writer.oneof;
@@ -66,7 +67,7 @@ impl<'m, 's> MessageRules<'m, 's> {
         Some(Cause::Oneof { other: other? })
     }
 
-    /// A proto3 field without presence does not write its zero value.
+    /// Reports a proto3 field that omits its zero value, if the reader would substitute a different default.
     fn zero(&self, reader: &Slot<'s>, writer: &Slot<'s>) -> Option<Cause> {
         let default = reader.field?.default()?;
         let has_presence = !self.is_writer_proto3 || writer.label.is_some() || writer.oneof.is_some();
@@ -85,7 +86,7 @@ fn cardinality(reader: &Slot<'_>, writer: &Slot<'_>) -> Option<Cause> {
     (writer.is_repeated() && !reader.is_repeated()).then_some(Cause::Repeated { is_packed })
 }
 
-/// Compares two types, without the fields of two messages or the values of two enums.
+/// Compares two field types, without descending into message fields or enum values.
 pub(super) fn compare_types(reader: &Slot<'_>, writer: &Slot<'_>) -> Option<Cause> {
     let (read, written) = (&reader.value, &writer.value);
     let names = || (read.describe(quoted), written.describe(quoted));
@@ -105,13 +106,14 @@ pub(super) fn compare_types(reader: &Slot<'_>, writer: &Slot<'_>) -> Option<Caus
         (Value::Unresolved(one), Value::Unresolved(other)) if one == other => None,
         (Value::Unresolved(_), _) | (_, Value::Unresolved(_)) => opaque(),
         _ if read.wire() != written.wire() => undecodable(),
-        // Only a list of messages can stand for a map.
+        // A map is encoded as a repeated message, so a singular message is misread as one.
         (Value::Nested { container, .. }, Value::Nested { .. })
             if container.is_map_entry() && !writer.is_repeated() =>
         {
             misread()
         }
-        // A Timestamp and a Duration have the same fields. Wrappers are judged by their values.
+        // Well-known types differ in meaning even if their fields match, like Timestamp and Duration. Wrappers such as
+        // Int32Value are compared by their content.
         (Value::Nested { name, is_well_known: true, .. }, Value::Nested { name: other, is_well_known: true, .. })
             if name != other && !(name.ends_with("Value") && other.ends_with("Value")) =>
         {

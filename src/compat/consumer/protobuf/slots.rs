@@ -68,7 +68,7 @@ impl<'s> Container<'s> {
         Some(Container { schema, is_proto3: schema.file(definition).proto3, content: Content::Message(message) })
     }
 
-    /// Its identity.
+    /// Returns the address of the declaration, which identifies the container.
     pub(super) fn address(&self) -> usize {
         match self.content {
             Content::Message(message) => std::ptr::from_ref(message) as usize,
@@ -81,7 +81,7 @@ impl<'s> Container<'s> {
         matches!(self.content, Content::MapEntry(_))
     }
 
-    /// Its slots in the order of the text, with groups last.
+    /// Returns the fields in source order, with groups last.
     pub(super) fn slots(&self) -> Vec<Slot<'s>> {
         let of_field = |field: &'s Field, oneof| {
             let (name, value) = (&*field.name, self.value(&field.field_type));
@@ -143,7 +143,7 @@ impl Slot<'_> {
         self.label == Some(Label::Required)
     }
 
-    /// Its type as a field list shows it: `repeated string`.
+    /// Describes the field's type for a field list, such as `repeated string`.
     pub(super) fn type_name(&self) -> String {
         let prefix = if self.label == Some(Label::Repeated) { "repeated " } else { "" };
         format!("{prefix}{}", self.value.describe(plain))
@@ -151,7 +151,7 @@ impl Slot<'_> {
 }
 
 impl<'s> Value<'s> {
-    /// None if the type is unresolved.
+    /// Returns the wire type, or `None` if the type is unresolved.
     pub(super) fn wire(&self) -> Option<Wire> {
         Some(match self {
             Value::Scalar(scalar) => match scalar_kind(*scalar) {
@@ -167,7 +167,7 @@ impl<'s> Value<'s> {
         })
     }
 
-    /// The type as the advice rules take it, if it is a scalar or an enum.
+    /// Converts a scalar or enum to the type that the advice rules use.
     pub(super) fn resolved(&self) -> Option<ResolvedType<'s>> {
         match self {
             Value::Scalar(scalar) => Some(ResolvedType::Scalar(*scalar)),

@@ -8,13 +8,13 @@ fn compare_all(reader: &Schema, writer: &Schema) -> Result<Vec<Finding>, Failure
     differences(reader, writer, &rules())
 }
 
-/// A record of so many fields.
+/// Builds a record with `fields` fields of type `kind`.
 fn wide(fields: usize, kind: &str) -> String {
     let fields: Vec<String> = (0..fields).map(|at| format!("field{at}: {kind}")).collect();
     record("R", &fields.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
-/// A union of so many records; `recursive` ones can be met from more than one place.
+/// Builds a union of `branches` records. With `recursive`, each record also refers to itself.
 fn records(branches: usize, tag: &str, recursive: bool) -> String {
     let branch = |at: usize| {
         let next = format!(r#"next: ["null","{tag}{at}"]"#);
@@ -48,7 +48,7 @@ fn large_union_of_recursive_records_is_compared_until_the_budget_ends() {
     assert_eq!(compare_all(&new, &old).unwrap().len(), 200);
 }
 
-/// Each record holds the one before twice, so the library's list doubles with each.
+/// Builds records that each contain the previous one twice, so the number of findings doubles with each level.
 fn doubling(levels: usize, innermost: &str) -> String {
     let mut fields = vec![format!("f0: {}", record("N0", &[&format!("x: {innermost}")]))];
     for level in 1..levels {
@@ -67,7 +67,8 @@ fn exponentially_many_findings_are_truncated_to_10_000() {
     assert_eq!(compare_all(&new, &old).unwrap().len(), 10_000);
 }
 
-/// A chain of records by name, met from its end.
+/// Builds a chain of records that refer to each other by name. The outermost comes first, so the comparison has to
+/// descend the whole chain.
 fn chain(links: usize, innermost: &str) -> String {
     let link = |at: usize| {
         let inner = if at == 0 { format!("a: {innermost}") } else { format!("a: N{}", at - 1) };
@@ -91,7 +92,7 @@ fn a_deep_chain_does_not_exhaust_the_stack() {
     thread.spawn(compare_chains).unwrap().join().unwrap();
 }
 
-/// Records each of which holds the one before in a union.
+/// Builds a chain of records that each contain the previous one inside a union.
 fn chain_of_unions(links: usize, innermost: &str) -> String {
     let link = |at: usize| {
         let inner =

@@ -17,7 +17,7 @@ use crate::schema::avro::{Kind, Schema, TypeId};
 /// The limit on findings. The library's list repeats itself, and can be exponentially long.
 const MAX_FINDINGS: usize = 10_000;
 
-/// How many branches or symbols are named in one difference: thousands of differences may each have a long list.
+/// The maximum number of branches or symbols named in one finding. Thousands of findings may each have a long list.
 const MAX_LISTED: usize = 20;
 
 /// The differences of an outcome, in the library's order.
@@ -118,7 +118,7 @@ struct Describer<'s> {
     reader: &'s Schema,
     writer: &'s Schema,
     findings: &'s Findings,
-    /// By the records of reader and writer.
+    /// Cached rename candidates, by the reader's and the writer's record.
     renamed: HashMap<(TypeId, TypeId), Vec<Renamed>>,
     /// Cached missing symbols, by pair of enums.
     missing: HashMap<(TypeId, TypeId), Operand>,
@@ -128,7 +128,7 @@ struct Describer<'s> {
 impl Describer<'_> {
     fn describe_listed(&mut self, Listed { finding, whole }: &Listed) -> Finding {
         match whole {
-            // The details of a replaced type are not reported.
+            // For a replaced type, report the replacement instead of the underlying cause.
             Some(whole) => {
                 Finding { because: None, whole: Some(Box::new(self.describe_one(whole))), ..self.describe_one(finding) }
             }
@@ -147,7 +147,7 @@ impl Describer<'_> {
         };
         let operands = self.operands(finding, &steps);
         let cause = match finding.breach {
-            // A cause has no cause of its own.
+            // The reason is already the innermost cause, so this recurses only once.
             Breach::Branch { reason, .. } => {
                 self.findings.first(reason).map(|reason| Box::new(self.describe_one(reason)))
             }
@@ -173,7 +173,7 @@ impl Describer<'_> {
                 Operands::new(element::of_type(self.reader, reader), one.size.to_string(), other.size.to_string())
             }
             (Breach::Symbols, Kind::Enum(one), Kind::Enum(other)) => {
-                // Thousands of fields may have one enum of thousands of symbols.
+                // Cache the list: thousands of fields may share one enum with thousands of symbols.
                 let missing = self.missing.entry((finding.reader, finding.writer));
                 let missing = missing.or_insert_with(|| listed_symbols(rules::missing_symbols(one, other)));
                 Operands::new(element::of_type(self.reader, reader), Operand::None, missing.clone())
@@ -241,7 +241,7 @@ impl Describer<'_> {
     }
 }
 
-/// Whether a path is inside one branch of a writer's union.
+/// Whether a path enters a branch of a writer's union after its last field.
 fn is_of_union(steps: &[Step]) -> bool {
     let of_field = steps.iter().rev().take_while(|step| !matches!(step, Step::Field { .. }));
     of_field.into_iter().any(|step| matches!(step, Step::Branch(_) | Step::Restart))
@@ -274,7 +274,7 @@ pub(crate) fn path(steps: &[Step], last: Option<String>) -> String {
     if path.is_empty() { "/".to_owned() } else { path }
 }
 
-/// A named type stays an element, so that a hint can find its definition.
+/// Builds the operand for a type. A named type becomes an [`Element`], so that a hint can find its definition.
 fn operand(schema: &Schema, id: TypeId) -> Operand {
     match schema.kind(id) {
         kind if kind.names().is_some() => Operand::Element(element::of_type(schema, kind)),

@@ -16,7 +16,7 @@ use crate::schema::json_text::{Json, Member, Value};
 /// A parsed text with an index of its names.
 pub(crate) struct Outline<'s, 't> {
     source: &'s Source<'t>,
-    /// Definitions by the offset of each definition and use.
+    /// Maps the byte offset of each type definition or reference to the definition.
     meant: HashMap<usize, &'s Json<'t>>,
     /// Definitions by their names, in full and without the namespace; none where there are several.
     named: HashMap<Box<str>, Option<&'s Json<'t>>>,
@@ -108,7 +108,7 @@ fn namespace(definitions: &[Name], within: Option<usize>) -> &str {
     within.map_or("", |place| definitions[place].namespace())
 }
 
-/// Whether a definition of this type has a name.
+/// Whether this `type` keyword starts a named definition.
 fn defines(word: &str) -> bool {
     matches!(word, "record" | "error" | "enum" | "fixed")
 }
@@ -123,7 +123,7 @@ fn used<'j>(json: &'j Json) -> Option<&'j str> {
     }
 }
 
-/// The name that a record, enum or fixed gets here.
+/// Returns the full name that this JSON node defines, if it is a record, enum or fixed type.
 fn defined(json: &Json, enclosing: &str) -> Option<Name> {
     if !defines(json.get_text("type")?) {
         return None;
@@ -135,7 +135,7 @@ fn defined(json: &Json, enclosing: &str) -> Option<Name> {
 #[derive(Clone, Copy)]
 struct Cursor<'o, 't> {
     json: &'o Json<'t>,
-    /// The key that it is the value of.
+    /// The object member that has this node as its value, if any.
     member: Option<&'o Member<'t>>,
 }
 
@@ -161,9 +161,9 @@ fn name_span(json: &Json) -> Range<usize> {
 
 /// Why a path cannot be followed.
 enum Lost {
-    /// It leads into a referenced schema.
+    /// The path leads into a referenced schema.
     Outside,
-    /// It does not fit the text.
+    /// The path does not match the structure of the text.
     Astray,
 }
 
@@ -205,7 +205,7 @@ type Both<'o, 't> = (Cursor<'o, 't>, Option<Cursor<'o, 't>>);
 struct Walk<'o, 's, 't> {
     texts: (&'o Outline<'s, 't>, &'o Outline<'s, 't>),
     reader: Cursor<'o, 't>,
-    /// None from where the writer has no such part.
+    /// The position in the writer's text. `None` once the writer has no corresponding element.
     writer: Option<Cursor<'o, 't>>,
     /// The element at the current position.
     subject: Element,
@@ -259,7 +259,7 @@ impl<'o, 's, 't> Walk<'o, 's, 't> {
         self.texts.1.settled(self.writer?)
     }
 
-    /// The reader's field at a place, and the writer's that it reads.
+    /// Returns the reader's field at index `at`, and the writer's field that it reads.
     fn field(&mut self, at: usize) -> Result<Both<'o, 't>, Lost> {
         let record = self.settled_reader()?;
         let field = record.member("fields").and_then(|fields| fields.item(at)).ok_or(Lost::Astray)?;

@@ -261,7 +261,7 @@ fn removed_branch_is_distinguished_from_one_with_the_same_short_name() {
     assert_eq!(hint(&before, &both, Forward).as_deref(), Some(r#"remove record "v2.Card" from field "c""#));
 }
 
-/// Old readers cannot read it all the same: they know no alias of the new schema.
+/// Old readers still cannot read it, because they do not have the new schema's alias.
 #[test]
 fn record_with_an_alias_for_its_old_name_is_reported_as_renamed() {
     let new = aka(&record("b.Y", &["d: int aka c"]), "a.X");
@@ -311,7 +311,7 @@ fn each_removed_union_branch_is_reported() {
     assert_eq!(reported, [("int", 1), ("string", 1)]);
 }
 
-/// Like `before` and `after` in a Debezium event.
+/// Several fields share one record type, like `before` and `after` in a Debezium event.
 #[test]
 fn break_in_a_shared_type_is_reported_once() {
     let change = |kind: &str| {

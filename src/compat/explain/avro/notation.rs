@@ -6,7 +6,7 @@ use crate::compat::model::profile::{AvroRules, CONFLUENT_8_3};
 use crate::schema::Reading;
 use crate::schema::avro::{Schema, parse};
 
-/// The rules of the newest final release.
+/// The rules of the newest Confluent release.
 pub(crate) fn rules() -> AvroRules {
     CONFLUENT_8_3.avro.unwrap()
 }
@@ -22,7 +22,7 @@ pub(crate) fn symbols(name: &str, symbols: &str) -> String {
     format!(r#"{{"type":"enum","name":"{name}","symbols":[{}]}}"#, quoted(symbols))
 }
 
-/// The same with a default.
+/// Like [`symbols`], with a default symbol.
 pub(crate) fn symbols_or(name: &str, symbols: &str, default: &str) -> String {
     format!(r#"{{"type":"enum","name":"{name}","symbols":[{}],"default":"{default}"}}"#, quoted(symbols))
 }
@@ -58,12 +58,12 @@ pub(crate) fn map(values: &str) -> String {
     format!(r#"{{"type":"map","values":{}}}"#, kind(values))
 }
 
-/// A primitive with a logical type such as `decimal","precision":4,"scale":"2`.
+/// A primitive with a logical type. `logical` is the JSON text after `"logicalType":`, and may include more attributes.
 pub(crate) fn logical(primitive: &str, logical: &str) -> String {
     format!(r#"{{"type":"{primitive}","logicalType":{logical}}}"#)
 }
 
-/// A type as it stands in a schema's text: a bare name is quoted.
+/// Converts a type to JSON text, by quoting it if it is a bare name.
 pub(crate) fn kind(written: &str) -> String {
     if written.starts_with(char::is_alphabetic) { format!("\"{written}\"") } else { written.to_owned() }
 }
@@ -92,12 +92,13 @@ pub(crate) fn compare(reader: &str, writer: &str) -> Vec<Finding> {
     differences(&schema(reader), &schema(writer), &rules()).unwrap()
 }
 
-/// The same for schemas that were read.
+/// Like [`compare`], for parsed schemas.
 pub(crate) fn differences(reader: &Schema, writer: &Schema, rules: &AvroRules) -> Result<Vec<Finding>, Failure> {
     crate::compat::explain::avro::differences(reader, writer, rules, &mut Budget::default())
 }
 
-/// The same as rules and paths: `TYPE_MISMATCH /fields/0/type, …`; empty where the reader reads the writer.
+/// Like [`compare`], formatted as rules and paths: `TYPE_MISMATCH /fields/0/type, …`. Empty if the schemas are
+/// compatible.
 pub(crate) fn reported(reader: &str, writer: &str) -> String {
     let lines: Vec<String> =
         compare(reader, writer).iter().map(|found| format!("{} {}", found.rule, found.path)).collect();

@@ -12,7 +12,7 @@ fn read(text: &str, profile: &Profile, reading: Reading) -> Result<Schema, Parse
     parse(&kind(text), &[], reading, &profile.avro.unwrap().parsing)
 }
 
-/// The rules that break, `fails` where the registry does.
+/// Lists the violated rules with their paths, or returns `fails` if the registry would return an error.
 fn said(old: &str, new: &str, profile: &Profile) -> String {
     let (old, new) = (read(old, profile, Reading::Stored).unwrap(), read(new, profile, Reading::New).unwrap());
     match differences(&new, &old, &profile.avro.unwrap()) {

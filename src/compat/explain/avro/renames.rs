@@ -23,7 +23,7 @@ pub(crate) struct Renamed {
     pub(crate) is_readable: bool,
 }
 
-/// With more unmatched fields than this, nothing is guessed.
+/// With more unmatched fields than this, renames are not guessed.
 const MAX_LEFT: usize = 8;
 
 /// Returns the renames in field order. A guess also requires compatible types, ignoring type names.
@@ -112,7 +112,7 @@ fn loose(reader: &Record, writer: &Record) -> (Vec<Loose>, Vec<Loose>) {
     (new, removed)
 }
 
-/// A field of the reader, and one of the writer that it may have been.
+/// A field of the reader, and a field of the writer that it may have been renamed from.
 #[derive(Clone, Copy)]
 struct Pair {
     new: Loose,
@@ -127,7 +127,7 @@ impl Pair {
         self.new.at == other.new.at || self.removed.at == other.removed.at
     }
 
-    /// Whether both are at the same position.
+    /// Whether both fields follow the same unchanged field, and so have the same position.
     fn stands_there(&self) -> bool {
         self.new.after == self.removed.after
     }

@@ -262,7 +262,7 @@ fn type_first_compared_in_a_union_keeps_a_path_relative_to_the_branch() {
     says(&two(4), &two(8), reported, reported);
 }
 
-/// A result found under an assumption is kept after the assumption fails.
+/// Java assumes that a recursive pair is compatible, and keeps results based on that even if the assumption fails.
 #[test]
 fn cached_result_for_a_recursive_type_can_hide_a_break_as_in_java() {
     let list = |namespace: &str, z: &str| {
@@ -300,7 +300,7 @@ fn referenced_schema_is_compared_as_if_inlined() {
     let (old, new) = (read(&record("In", &["x: int"])), read(&record("In", &["x: string"])));
     let found = differences(&new, &old, &rules()).unwrap();
     assert_eq!(found[0].path, "/fields/0/type/fields/0/type");
-    // Written out in one text it is the same schema.
+    // The same schema with the reference inlined has no differences.
     let inlined = schema(&record("Out", &[&format!("i: {}", record("In", &["x: int"]))]));
     assert_eq!(differences(&inlined, &old, &rules()).unwrap(), []);
 }

@@ -8,16 +8,16 @@ use crate::schema::json::{
     CombinedNode, Criterion, Kind, NodeId, Number, NumberNode, ObjectNode, Property, Schema, StringNode, Text, shown,
 };
 
-/// The number of branches or values that are named.
+/// The maximum number of branches or values that a description names.
 const MAX_LISTED: usize = 10;
 
 /// The number of properties that identify an unnamed object.
 const MAX_PROPERTIES: usize = 3;
 
-/// The number of properties to choose them from.
+/// The maximum number of properties that are examined to identify an object.
 const MAX_CANDIDATES: usize = 50;
 
-/// The depth to which nested combinations are described.
+/// How many levels of nested allOf, anyOf and oneOf a description shows.
 const MAX_LEVELS: usize = 2;
 
 const OR: &str = " or ";
@@ -61,7 +61,7 @@ fn object(schema: &Schema, id: NodeId) -> Option<&ObjectNode> {
     }
 }
 
-/// The one value that is allowed, where there is only one, as the loader keeps it.
+/// Returns the comparison key of the only value that a subschema allows, if it allows exactly one.
 pub fn only_value(schema: &Schema, id: NodeId) -> Option<&str> {
     let of = |id: NodeId| match &schema.node(schema.end_of_chain(id)).kind {
         Kind::Const(value) => Some(value.key.as_deref().unwrap_or("n")),
@@ -80,7 +80,8 @@ pub fn value(key: &str) -> String {
     if key.starts_with('s') { serde_json::Value::from(value).to_string() } else { value }
 }
 
-/// The branches without a namesake in the other subschema. A plain subschema counts as one branch.
+/// Lists the branches of `of` for which `other` has no branch with the same description. A plain subschema counts as
+/// one branch.
 pub fn only_in(of: (&Schema, NodeId), other: (&Schema, NodeId)) -> String {
     fn branches((schema, id): (&Schema, NodeId)) -> Vec<NodeId> {
         match &schema.node(id).kind {
@@ -108,7 +109,7 @@ pub fn say_the_same(one: &Description, other: &Description) -> bool {
     }
 }
 
-/// The keywords that a part was written with: `anyOf`, `type and enum`.
+/// Names the keywords that make up a subschema, such as `anyOf` or `type and enum`.
 pub fn keywords(schema: &Schema, id: NodeId) -> String {
     let keyword = |id: &NodeId| match &schema.node(schema.end_of_chain(*id)).kind {
         Kind::Combined(combined) if !combined.is_synthetic => combined.criterion.keyword(),
@@ -181,7 +182,7 @@ fn words_to(schema: &Schema, id: NodeId, levels: usize) -> Description {
     }
 }
 
-/// Describes a synthetic allOf: its values or type, then its other keywords.
+/// Describes the allOf that the loader built from sibling keywords: its values or type, then its other keywords.
 fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Description {
     let rank = |id: &NodeId| match &schema.node(*id).kind {
         Kind::Const(_) => 0,
@@ -194,7 +195,7 @@ fn side_by_side(schema: &Schema, combined: &CombinedNode, levels: usize) -> Desc
     let Some(first) = combined.branches.iter().min_by_key(|id| rank(id)) else { return Description::Anything };
     let others = combined.branches.iter().filter(|id| *id != first).filter_map(|id| match &schema.node(*id).kind {
         Kind::Combined(combined) if !combined.is_synthetic => Some(combined.criterion.keyword()),
-        // Beside a const.
+        // An enum appears here only if a const was described first.
         Kind::Enum(_) => Some("enum"),
         Kind::Not(_) => Some("not"),
         Kind::Conditional(_) => Some("if"),

@@ -7,7 +7,7 @@ use crate::compat::model::json_path::name;
 use crate::compat::model::rule::json::Rule;
 use crate::schema::json::{Dialect, RawSchema, Subschema, Value};
 
-/// How many `$ref`s are followed to one part.
+/// The longest `$ref` chain that is followed.
 const MAX_REFERENCES: usize = 100;
 
 /// Whether a difference concerns the whole subschema, including its format.
@@ -15,7 +15,7 @@ pub fn is_of_whole(found: &RawFinding) -> bool {
     matches!(found.rule, Rule::TypeChanged | Rule::CombinationChanged | Rule::BranchesChanged)
 }
 
-/// Whether only the reader has a string format at such a difference.
+/// Whether the reader has a string `format` at the finding's path that the writer lacks, and so may reject its data.
 pub fn may_reject(
     found: &RawFinding,
     (reader, writer): (&mut RawSchema<'_>, &mut RawSchema<'_>),
@@ -27,7 +27,7 @@ pub fn may_reject(
     format.is_some() && format != format_at(writer, &found.path) && may_be_text(subsumption)
 }
 
-/// The format of the part that a path leads to.
+/// Returns the `format` of the subschema at a path.
 fn format_at<'v>(written: &mut RawSchema<'v>, path: &str) -> Option<&'v str> {
     let mut part = written.root();
     for segment in path.split('/').filter(|segment| !segment.is_empty()) {

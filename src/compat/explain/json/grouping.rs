@@ -15,7 +15,7 @@ use crate::schema::json::Schema;
 pub struct Cause {
     /// The number of occurrences. Zero if another difference represents it.
     pub places: u32,
-    /// Whether one side does not list the part.
+    /// Set if one side does not declare the property or item.
     pub unlisted: Option<Unlisted>,
 }
 
@@ -46,14 +46,15 @@ pub fn causes(all: &[RawFinding], reader: &Schema, writer: &Schema, policy: Poli
     causes
 }
 
-/// Marks one-sided properties and items. Returns the differences that nested ones explain.
+/// Marks findings inside a property or item that only one side declares. Returns, for each finding, whether a nested
+/// finding explains it.
 fn listed_nowhere(all: &[RawFinding], policy: Policy, causes: &mut [Cause]) -> Vec<bool> {
     let mut is_told_within = vec![false; all.len()];
     let mut rest = all.len();
     while let Some(at) = rest.checked_sub(1) {
         rest = at;
         let Some(unlisted) = unlisted(&all[at]) else { continue };
-        // The nested differences come immediately before.
+        // The checker lists nested differences immediately before their parent.
         while rest > 0 && is_within(&all[rest - 1].path, &all[at].path) {
             rest -= 1;
             causes[rest].unlisted = Some(unlisted);
@@ -63,7 +64,8 @@ fn listed_nowhere(all: &[RawFinding], policy: Policy, causes: &mut [Cause]) -> V
     is_told_within
 }
 
-/// The catch-all schema that a one-sided property or item was compared with.
+/// If only one side declares the property or item, returns the side whose `additionalProperties` or `additionalItems`
+/// it was compared with.
 fn unlisted(found: &RawFinding) -> Option<Unlisted> {
     let Rule::Listed(part, listing) = found.rule else { return None };
     let rest = match listing {

@@ -97,13 +97,14 @@ fn may_say_as_much(rule: Rule, old: &Kind) -> bool {
     }
 }
 
-/// Any pattern makes a model closed to the registry.
+/// Whether an object allows undeclared properties, and the registry considers it closed only because it has
+/// `patternProperties`.
 fn is_closed_by_patterns(kind: &Kind) -> bool {
     let Kind::Object(object) = kind else { return false };
     object.permits_additional && object.additional.is_none() && object.unevaluated.is_none()
 }
 
-/// Whether nothing but what is listed was allowed, by whichever keyword.
+/// Whether the old schema forbids all undeclared properties or items, by any keyword.
 fn is_closed(old: &Kind, writer: &Schema) -> bool {
     let refuses = |rest: Option<NodeId>| rest.is_some_and(|rest| matches!(writer.node(rest).kind, Kind::False));
     match old {
@@ -118,7 +119,8 @@ fn most_listed(array: &ArrayNode) -> Option<usize> {
     array.items.as_ref().filter(|_| !array.permits_additional).map(Vec::len)
 }
 
-/// Closing an already closed model is harmless if all declarations remain.
+/// Returns the impact of forbidding undeclared members that were already forbidden. It is harmless if all declarations
+/// remain.
 fn impact_of_closing(new: &Kind, old: &Kind) -> Impact {
     let is_harmless = match (new, old) {
         (Kind::Object(new), Kind::Object(old)) => {
@@ -163,7 +165,7 @@ fn harm_of_whole(
     let Some(old) = old else {
         return if subsumption.accepts_anything(new) { Impact::None } else { Impact::Certain };
     };
-    // Split branches do not reflect the source.
+    // If the loader split a branch, the model differs from the real schema and cannot prove harmlessness.
     let is_whole = !reader.has_split_branches() && !writer.has_split_branches();
     match () {
         () if is_whole && subsumption.accepts(new, old) => Impact::None,
@@ -172,7 +174,7 @@ fn harm_of_whole(
     }
 }
 
-/// Whether a limit rules out anything that the old part allows.
+/// Whether a limit rejects any value that the old subschema allows.
 fn limits(bound: Bound, new: &Kind, old: &Kind) -> bool {
     match (bound, new, old) {
         (Bound::MinLength, Kind::String(new), _) => new.min_length > Some(0),
@@ -218,7 +220,7 @@ pub fn rest(rest: Rest, of: &Kind) -> Option<NodeId> {
     }
 }
 
-/// The same, or the schema for all items where none are listed.
+/// Like [`rest`], but for an array that is not a tuple, returns its `items` schema.
 pub fn rest_or_all(of: Rest, kind: &Kind) -> Option<NodeId> {
     let all = match (of, kind) {
         (Rest::AdditionalItems, Kind::Array(array)) => array.all_items,

@@ -13,19 +13,19 @@ use crate::compat::model::rule::json::Rule;
 use crate::compat::source::spans::Spans;
 use crate::schema::json_text::{Json, Member, Value};
 
-/// How many `$ref`s are followed to one part.
+/// The longest `$ref` chain that is followed.
 const MAX_REFERENCES: usize = 100;
-/// How many steps are tried for one path.
+/// The limit on search steps for one path.
 const MAX_STEPS: usize = 20_000;
-/// Longer paths lead in circles.
+/// Longer paths come from recursive schemas, and are not located.
 const MAX_SEGMENTS: usize = 2_000;
 
-/// A schema's text, read.
+/// A schema's text, parsed with source spans.
 pub(crate) struct Source<'t> {
     json: Json<'t>,
     /// Indexes of `required` entries, by list offset and name.
     required: HashMap<(usize, Cow<'t, str>), usize>,
-    /// The length of the byte order mark.
+    /// The length of the byte order mark, which is added back to every span.
     skipped: usize,
 }
 
@@ -33,9 +33,9 @@ pub(crate) struct Source<'t> {
 #[derive(Clone, Copy)]
 struct Cursor<'s, 't> {
     json: &'s Json<'t>,
-    /// The key that it is the value of.
+    /// The object member that has this node as its value, if any.
     member: Option<&'s Member<'t>>,
-    /// It is inside a subschema with its own `$id`.
+    /// Whether the cursor is inside a subschema with its own `$id`, where `$ref`s resolve differently.
     is_apart: bool,
 }
 
@@ -225,7 +225,7 @@ fn required<'t>(json: &Json<'t>) -> HashMap<(usize, Cow<'t, str>), usize> {
 /// Collects all possible targets of a path.
 struct Search<'s, 't> {
     source: &'s Source<'t>,
-    /// Branches have the numbers of this text.
+    /// Whether the path numbers branches as this text does, so that the search can enter them.
     knows_branches: bool,
     found: Vec<Cursor<'s, 't>>,
     steps_left: usize,
@@ -285,7 +285,7 @@ impl<'s, 't> Search<'s, 't> {
         }
     }
 
-    /// An undeclared property was compared with the catch-all schema.
+    /// Continues in `additionalProperties` if the path names a property that this object does not declare.
     fn go_to_cover(&mut self, here: Cursor<'s, 't>, segments: &[&str]) {
         let Some((segment, rest)) = segments.split_first().filter(|(_, rest)| !rest.is_empty()) else { return };
         let is_declared =
@@ -295,7 +295,7 @@ impl<'s, 't> Search<'s, 't> {
         }
     }
 
-    /// One schema for all items, or one for each place.
+    /// Continues in the tuple item that the path names, or else in the schema for all items.
     fn go_to_items(&mut self, here: Cursor<'s, 't>, rest: &[&str]) {
         let places =
             here.member("prefixItems").or_else(|| here.member("items")).filter(|at| at.json.as_list().is_some());

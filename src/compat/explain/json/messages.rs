@@ -29,7 +29,8 @@ struct Message<'a> {
     reader: &'a str,
     writer: &'a str,
     unlisted: Option<Unlisted>,
-    /// The name of each schema, or of its catch-all for undeclared members.
+    /// How the message names the reader: the schema, or its rule for undeclared members. The next field is the same for
+    /// the writer.
     at_reader: Cow<'a, str>,
     at_writer: Cow<'a, str>,
     impact: Impact,
@@ -139,7 +140,7 @@ impl<'a> Message<'a> {
                 format!("{subject} allow{s} duplicate items in {at_reader} but not in {at_writer}")
             }
             Rule::EnumExtended => format!("{subject} allow{s} {here} in {at_reader} but not in {at_writer}"),
-            // 1 for 1.0.
+            // Only the notation of a number changed, such as 1.0 to 1.
             Rule::EnumNarrowed | Rule::EnumChanged if self.impact == Impact::None => {
                 format!("{subject} spell{s} the number {there} of {at_writer} differently in {at_reader}, {so}")
             }
@@ -148,7 +149,7 @@ impl<'a> Message<'a> {
             }
             Rule::SumExtended => branches(subject, &format!("list{s}"), here, (at_reader, at_writer)),
             Rule::SumNarrowed => {
-                // Another branch may still allow the removed one's data.
+                // Use weaker wording if another branch may still accept the removed branch's data.
                 let verb = if self.impact == Impact::Certain { "may be".to_owned() } else { format!("list{s}") };
                 branches(subject, &verb, there, (at_writer, at_reader)) + ", " + so
             }
@@ -169,7 +170,7 @@ impl<'a> Message<'a> {
         }
     }
 
-    /// Describes both sides. One may be a catch-all for undeclared members.
+    /// Describes the value on both sides. One of them may be the rule for undeclared members.
     fn both(&self, is: &str) -> String {
         let Message { subject, here, there, reader, writer, .. } = self;
         let of_others = |side: &str, what: &Operand, others: Others| {
@@ -249,7 +250,7 @@ impl<'a> Message<'a> {
         let is_harmless = self.impact == Impact::None;
         match listing {
             Listing::AddedToOpen if part == Part::Item && constrains(self.there) => self.one_of_all() + ", " + so,
-            // Another keyword may constrain it.
+            // Do not claim that any value was allowed: another keyword may have constrained it.
             Listing::AddedToOpen if self.impact != Impact::Certain => format!("{is_new}, {so}"),
             Listing::AddedNotCovered if is_harmless => format!("{is_new}, {so}"),
             Listing::RemovedFromClosed | Listing::RemovedNotCovered if is_harmless => format!("{is_gone}, {so}"),
@@ -277,7 +278,7 @@ impl<'a> Message<'a> {
             Opening::Extended if constrains(here) => {
                 format!("{subject} are {there} in {writer}, and every item is {here} in {reader}")
             }
-            // Another keyword may have had the same effect.
+            // Do not claim that undeclared members were allowed: another keyword may have forbidden them.
             _ if is_newly_limited && self.impact != Impact::Certain => {
                 format!("{} limits {subject} in {at_reader} but not in {at_writer}, {so}", rest.keyword())
             }
@@ -297,7 +298,7 @@ fn consequence(impact: Impact, reader: &str, writer: &str) -> String {
     }
 }
 
-/// Branches that only one side has.
+/// Describes the branches that only one side has.
 fn branches(subject: &Element, verb: &str, names: &Operand, (with, without): (&str, &str)) -> String {
     match names {
         Operand::None if subject.is_plural() => format!("{subject} have more branches in {with} than in {without}"),

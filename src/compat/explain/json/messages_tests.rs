@@ -20,7 +20,7 @@ use crate::schema::{Reading, Version};
 const FIRST_DRAFT: &str = "http://json-schema.org/draft-07/schema#";
 const LATER: &str = "https://json-schema.org/draft/2020-12/schema";
 
-/// A schema with this one for its property `a`.
+/// Builds an object schema whose property `a` has the given schema.
 fn of_a(schema: &str, draft: &str) -> String {
     format!(r#"{{"$schema":"{draft}","properties":{{"a":{schema}}}}}"#)
 }
@@ -546,7 +546,7 @@ const BOUNDS: [[&str; 5]; 10] = [
     ["maxContains", "MAX_CONTAINS", r#""type":"array","contains":{}"#, "5", "3"],
 ];
 
-/// Catch-all keywords: keyword, rule prefix, sibling keywords, element.
+/// Keywords for undeclared members. Columns: keyword, rule prefix, sibling keywords, element.
 const RESTS: [[&str; 4]; 4] = [
     ["additionalProperties", "ADDITIONAL_PROPERTIES", r#""type":"object""#, "properties"],
     ["unevaluatedProperties", "UNEVALUATED_PROPERTIES", r#""type":"object""#, "properties"],

@@ -62,7 +62,7 @@ pub fn compare(
         (Subsumption::new(reader, writer), Explainer::new(reader, writer, rules, policy));
     let mut differences: Vec<Finding> = Vec::with_capacity(found.len());
     let (mut text, mut breaks, mut is_whole) = (0, false, true);
-    // Few comparisons need the texts once more.
+    // Parse the raw texts lazily, because few comparisons need them.
     let (texts, mut written) = (OnceCell::new(), None);
     let causes = grouping::causes(&found, reader, writer, policy);
     for (found, cause) in found.into_iter().zip(causes) {
@@ -97,7 +97,7 @@ pub fn compare(
         is_whole &= is_reported;
     }
     if !is_whole {
-        // Truncation may have dropped a group's representative.
+        // Truncation may have dropped the finding that represents a group, so report all remaining ones.
         differences.iter_mut().for_each(|difference| difference.places = difference.places.max(1));
     }
     budget.spend(explainer.spent() + subsumption.spent());
@@ -145,7 +145,7 @@ fn difference(
     difference
 }
 
-/// The root cause of a combination mismatch. A harmless mismatch cannot have a harmful cause.
+/// Returns the root cause of a mismatch in an allOf, anyOf or oneOf. If the mismatch is harmless, so is its cause.
 fn root_cause_of(
     reason: Reason,
     whole: &Finding,

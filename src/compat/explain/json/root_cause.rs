@@ -1,6 +1,7 @@
-//! Finds the root cause of a combination mismatch, for which the registry names no branch.
+//! Finds the root cause of a mismatch in an allOf, anyOf or oneOf, for which the registry names no branch.
 //!
-//! Compares each branch with its closest counterpart until one pair breaks. The checker has discarded those findings.
+//! The checker discards the findings inside branches, so this compares each branch with its closest counterpart again
+//! until one pair breaks.
 
 use super::subsumption::{MAX_PROPERTIES, Subsumption};
 use super::{describe, impact};
@@ -16,7 +17,7 @@ use crate::schema::json::{CombinedNode, Criterion, Kind, Schema};
 
 /// The root cause of a mismatch.
 pub struct Reason {
-    /// Its path is that in the reader's text.
+    /// The underlying finding. Its path numbers branches as the reader's text does.
     pub found: RawFinding,
     pub writer_path: String,
     /// The branch's name, if it is needed to identify it.
@@ -25,7 +26,7 @@ pub struct Reason {
     pub is_lost: bool,
     /// Another branch may accept the data, or exclude it on the writer's side.
     pub is_uncertain: bool,
-    /// The writer may have the constraint in another branch.
+    /// Whether the writer may have the constraint in another allOf branch.
     pub may_have_moved: bool,
 }
 
@@ -34,7 +35,7 @@ pub struct Explainer<'s> {
     writer: &'s Schema,
     rules: &'s JsonRules,
     policy: Policy,
-    /// Most schemas need none.
+    /// The checker for comparing branches. Created lazily, because most schemas never need it.
     checker: Option<Checker<'s>>,
 }
 
@@ -53,14 +54,15 @@ struct Like {
     is_mutual: bool,
 }
 
-/// None for a side that is not a combination.
+/// The allOf, anyOf or oneOf on each side. `None` for a plain subschema.
 struct Sides<'s> {
     old: Option<&'s CombinedNode>,
     new: Option<&'s CombinedNode>,
 }
 
 impl Sides<'_> {
-    /// Whether each old branch needs a match. For allOf it is the new ones, and for different lengths the shorter list.
+    /// Whether each old branch needs a matching new one, rather than the reverse. The shorter list must be matched; for
+    /// equal lengths it is the old one, except in an allOf.
     fn each_old_has_to_fit(&self) -> bool {
         let is_all = |one: &CombinedNode| one.criterion == Criterion::All;
         match (self.old, self.new) {
@@ -72,16 +74,17 @@ impl Sides<'_> {
         }
     }
 
-    /// Whether one branch is enough on both sides.
+    /// Whether neither side is an allOf, so that data needs to match only one branch.
     fn is_choice(&self) -> bool {
         self.old.into_iter().chain(self.new).all(|combined| combined.criterion != Criterion::All)
     }
 }
 
-/// The depth limit for nested combinations.
+/// The depth limit for nested allOf, anyOf and oneOf.
 const MAX_LEVELS: usize = 20;
 
-/// A single-valued property is a discriminator, so it outweighs other similarities.
+/// The similarity score for a property with a single allowed value. It is probably a discriminator, so it outweighs
+/// other similarities.
 const WORTH_OF_VALUE: i32 = 100;
 
 impl<'s> Explainer<'s> {
@@ -93,7 +96,7 @@ impl<'s> Explainer<'s> {
         self.checker.as_ref().map_or(0, |checker| checker.budget.spent_of(Limits::PARTS))
     }
 
-    /// The innermost reason for a difference that breaks, where there is one.
+    /// Returns the innermost cause of a breaking difference, if one can be found.
     pub fn reason(&mut self, found: &RawFinding, subsumption: &mut Subsumption<'s>) -> Option<Reason> {
         let mut reason = self.step(found, &found.path, subsumption)?;
         for _ in 1..MAX_LEVELS {
@@ -112,7 +115,7 @@ impl<'s> Explainer<'s> {
         let is_whole = [Rule::TypeChanged, Rule::BranchesChanged].contains(&found.rule);
         let (old, new) = found.old.zip(found.new).filter(|_| is_whole)?;
         let sides = Sides { old: self.combined(old), new: self.combined(new) };
-        // A removed type is the most useful cause.
+        // If the new schema drops a type, the outer finding already says so; do not look deeper.
         if sides.old.or(sides.new).is_none() || subsumption.loses_type(new, old) || self.checker().budget.is_spent() {
             return None;
         }
@@ -142,13 +145,14 @@ impl<'s> Explainer<'s> {
         let is_one_of_many = !others.is_empty() || old_branches.iter().any(|other| is_other(&other, old_branch));
         let one_is_enough = sides.new.is_some_and(|combined| combined.criterion != Criterion::All);
         let branch = match are_disjoint {
-            // The discriminator itself changed.
+            // The branches are disjoint, so the discriminator itself changed and cannot identify the branch.
             true => self.name(new_branch.at).map(str::to_owned),
             false => self.name_among(&sides, old_branch, new_branch),
         };
         let is_all = sides.old.is_some_and(|combined| combined.criterion == Criterion::All);
         let mut beside = old_branches.iter().filter(|other| is_all && other.at != old_branch.at);
-        // Other branches are known not to constrain deeper paths.
+        // A finding directly on the branch may be covered by a sibling allOf branch. Deeper ones are checked
+        // separately.
         let is_of_part = !like.breach.path.contains('/');
         Some(Reason {
             may_have_moved: beside.clone().any(|other| self.has_limits(other.at) && !self.lists_values(other.at)),
@@ -362,7 +366,7 @@ impl<'s> Explainer<'s> {
     }
 }
 
-/// The old one first.
+/// Orders two branches as `(old, new)`.
 fn in_order(one: Branch, other: Branch) -> (Branch, Branch) {
     if one.at.side == Side::Writer { (one, other) } else { (other, one) }
 }
@@ -372,7 +376,8 @@ fn branches(at: At, combined: Option<&CombinedNode>) -> Vec<Branch> {
     combined.branches.iter().enumerate().map(|(place, id)| Branch { at: At { id: *id, ..at }, place }).collect()
 }
 
-/// Joins a path through a branch. A synthetic combination adds no segment.
+/// Joins an outer path, a branch and an inner path. An allOf that the loader built from sibling keywords adds no
+/// segment.
 fn joined(outer: &str, combined: Option<&CombinedNode>, branch: Branch, inner: &str) -> String {
     let listed = combined.and_then(|combined| Some((combined.criterion, combined.written_at(branch.place)?)));
     let branch = listed.map(|(criterion, place)| format!("{}/{place}", criterion.keyword())).unwrap_or_default();

@@ -75,7 +75,8 @@ impl<'s> Subsumption<'s> {
         }
     }
 
-    /// Whether an allOf enumerates values, and the new node accepts all that its types allow.
+    /// Whether the old allOf has an enum or const, and the new node accepts each of its values that has an allowed
+    /// type.
     fn accepts_listed(&mut self, new: At, old: At, all: &CombinedNode) -> bool {
         let types = self.types(old);
         branches(old, all).any(|branch| {
@@ -85,7 +86,7 @@ impl<'s> Subsumption<'s> {
         })
     }
 
-    /// Whether the values exhaust the old range, such as the integers from 1 to 3.
+    /// Whether an enum includes everything in the old range, such as all integers from 1 to 3.
     fn lists_all(&mut self, values: &EnumNode, old: &Kind) -> bool {
         self.charge(values.keys.len());
         let keys: HashSet<Cow<'_, str>> = values.keys.iter().map(|key| by_value(key)).collect();
@@ -134,7 +135,7 @@ impl<'s> Subsumption<'s> {
         }
     }
 
-    /// Whether the old part allows a type that the new one does not.
+    /// Whether the old node allows a type that the new one does not.
     pub fn loses_type(&mut self, new: At, old: At) -> bool {
         self.is_cut = false;
         let is_lost = self.types(old) & !self.types(new) != 0;
@@ -163,7 +164,7 @@ impl<'s> Subsumption<'s> {
         })
     }
 
-    /// The one value that is allowed, where there is only one.
+    /// Returns the comparison key of the only value that a node allows, if it allows exactly one.
     pub fn only_value(&self, at: At) -> Option<&'s str> {
         describe::only_value(self.schema(at.side), at.id)
     }
@@ -287,7 +288,7 @@ impl<'s> Subsumption<'s> {
         found
     }
 
-    /// Charges several steps.
+    /// Charges several steps to the work limit.
     fn charge(&mut self, many: usize) {
         self.steps_left = self.steps_left.saturating_sub(many);
     }
@@ -309,7 +310,7 @@ fn branches(at: At, combined: &CombinedNode) -> impl Iterator<Item = At> {
     combined.branches.iter().map(move |id| At { id: *id, ..at })
 }
 
-/// The type of a value key.
+/// Returns the JSON type of a value, given its comparison key.
 fn type_of(key: &str) -> Types {
     let is_whole = |double: &str| double.parse::<f64>().is_ok_and(|double| double.fract() == 0.0);
     match key.split_at_checked(1) {
@@ -396,7 +397,7 @@ fn is_whole(number: &NumberNode) -> bool {
 /// The least and the greatest whole number within the limits.
 fn whole_limits(of: &NumberNode) -> (f64, f64) {
     let inner = |limit: &Option<Number>, whole: fn(f64) -> f64, step: f64| {
-        // Beyond it, doubles are no longer one apart.
+        // Ignore limits beyond 2^53, where doubles cannot represent every integer.
         let double = limit.as_ref().map(Number::double).filter(|double| double.abs() < (1_u64 << 53) as f64)?;
         Some(if whole(double) == double { double + step } else { whole(double) })
     };

@@ -349,7 +349,7 @@ fn hundreds_of_events_in_one_union_are_compared() {
     assert!(found.differences.iter().all(|difference| !difference.breaks));
 }
 
-/// Open objects read each other, so there are a quarter of a million ways to pair them.
+/// Open objects are all compatible with each other, so there are 250,000 compatible branch pairs.
 #[test]
 fn hundreds_of_branches_that_all_fit_each_other_are_compared() {
     let branch = |at: usize| format!(r#"{{"type":"object","required":["k{at}"],"properties":{{"k{at}":{{}}}}}}"#);
@@ -470,7 +470,7 @@ fn values_removed_from_a_typed_enum_are_named() {
     let Fix { hint, text } = fix(new, &backward[0], Direction::Backward, Policy::Strict).unwrap();
     assert_eq!(hint, r#"keep "B", "C" in property "a""#);
     assert!(differences(&read(&text), &read(old), &rules, Policy::Strict).unwrap().is_empty(), "{text}");
-    // The other way round they are new, and readers with the older schema do not know them.
+    // With the schemas swapped the values are added, which breaks old readers.
     let (old, new) = (new, old);
     let forward = differences(&read(old), &read(new), &rules, Policy::Strict).unwrap();
     let Fix { hint, text } = fix(new, &forward[0], Direction::Forward, Policy::Strict).unwrap();

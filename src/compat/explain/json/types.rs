@@ -1,6 +1,6 @@
 //! A bit set of JSON types that separates integers from other numbers.
 
-/// One bit for each.
+/// A set of JSON types, with one bit per type.
 pub type Types = u8;
 
 pub const NULL: Types = 1;

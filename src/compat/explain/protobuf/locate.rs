@@ -50,7 +50,7 @@ fn part(schema: &Schema, difference: &Finding, reported: &str) -> Option<Range<u
     }
 }
 
-/// The oneof, or the first of its fields where that is outside of it.
+/// Returns the span of the first moved field if this schema has it outside the oneof, and otherwise that of the oneof.
 fn moved(schema: &Schema, place: &Place<'_>, operands: &Operands) -> Option<Range<usize>> {
     let first = match operands.reader.fields() {
         [Segment::Field(name), ..] => Some(&**name),

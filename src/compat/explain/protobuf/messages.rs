@@ -62,7 +62,8 @@ pub fn render(finding: &Finding, sides: Sides<'_>) -> String {
     }
 }
 
-/// The writer has a message that the reader lacks. The reader's operand is its name there, if it was recognised.
+/// Renders the finding for a message that the reader lacks. If it was renamed or moved, the reader operand is its name
+/// in the reader.
 fn message_removed(finding: &Finding, sides: Sides<'_>) -> String {
     let (subject, in_reader) = (&finding.facts.subject, finding.facts.reader.literal());
     let in_writer = subject.as_type().map_or("", |(_, name)| name);
@@ -86,7 +87,7 @@ fn message_removed(finding: &Finding, sides: Sides<'_>) -> String {
     }
 }
 
-/// The type or the label of a field changed.
+/// Renders the finding for a field whose type or label changed.
 fn field_changed(rule: Rule, finding: &Finding, sides: Sides<'_>) -> String {
     let Operands { subject, reader, writer } = &finding.facts;
     let change = match &finding.names {
@@ -122,7 +123,7 @@ fn field_changed(rule: Rule, finding: &Finding, sides: Sides<'_>) -> String {
     }
 }
 
-/// The writer has a field in a oneof, and the reader does not have it there.
+/// Renders the finding for a oneof member that the reader lacks, or has outside that oneof.
 fn member_removed(finding: &Finding, sides: Sides<'_>) -> String {
     let Operands { subject, reader, .. } = &finding.facts;
     let unset = format!("so readers with {} see the oneof as unset when that field is set", sides.reader);

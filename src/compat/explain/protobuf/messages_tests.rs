@@ -15,7 +15,7 @@ use crate::schema::Reading;
 use crate::schema::protobuf::parse;
 
 fn all(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> Vec<Finding> {
-    // No schema is blank, but a semicolon changes nothing.
+    // The added semicolon lets a case use an empty schema, which the parser would reject as blank.
     let read = |text: &str, reading| parse(&format!("{text};"), &[], reading).unwrap();
     let (old, new) = (read(old, Reading::Stored), read(new, Reading::New));
     let (reader, writer) = match direction {
@@ -434,7 +434,7 @@ fn every_rule_has_the_expected_message(
     assert_eq!(reported(old, new, direction, rule).1, expected);
 }
 
-/// Columns: old, new, direction, rule, the hint. The schema with that change made breaks nothing.
+/// Columns: old, new, direction, rule, expected hint.
 #[rstest]
 #[case(
     "package a; message A {}",

@@ -13,7 +13,8 @@ use crate::schema::protobuf::{Definition, Schema, Target};
 const MAX_CAME: usize = 5_000;
 
 impl OneSided {
-    /// Adds the reader's name to each finding for a removed message that it still has. An imported one gets no name.
+    /// Finds removed messages that the reader has under another name or in an import, and adds that name to their
+    /// findings.
     pub fn note(&self, reported: &mut [Finding], same: &mut Equivalence, reader: &Schema, writer: &Schema) {
         if self.removed.is_empty() || self.added.len() > MAX_CAME {
             return;
@@ -41,7 +42,8 @@ impl OneSided {
                     difference.facts.reader = name_in(reader, found.node.definition).into();
                 }
                 None => {
-                    // Readers skip the enclosing field, or that field has its own finding.
+                    // A message that is only a field type is harmless to remove: readers skip that field, or it has its
+                    // own finding.
                     if is_part(&removed, &parts) {
                         difference.harm = Impact::None;
                     }
@@ -61,7 +63,7 @@ fn has_full_name(reader: &Schema, is: &MessageNode<'_>, writer: &Schema, removed
         && reader.file(is).package == writer.file(removed).package
 }
 
-/// A message's name in the schema; that of an imported one is absolute, with a dot in front.
+/// Returns a message's name within the schema. An imported message gets its full name, with a leading dot.
 fn name_in(schema: &Schema, message: &Definition) -> String {
     match (schema.declares(message), &*schema.file(message).package) {
         (true, _) => message.local_name.to_string(),
@@ -85,7 +87,7 @@ fn parts(schema: &Schema) -> HashSet<Target> {
     parts
 }
 
-/// Whether one name is that of the other message, or of one declared in it.
+/// Whether `name` is the message `outer` or a type nested in it.
 fn is_within(name: &str, outer: &str) -> bool {
     name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }

@@ -20,7 +20,7 @@ fn by_origin() -> ProtobufRules {
     CONFLUENT_NEXT.protobuf.unwrap()
 }
 
-/// No schema is blank, but a semicolon changes nothing.
+/// The added semicolon lets a case use an empty schema, which the parser would reject as blank.
 fn read(text: &str, references: &[Reference<'_>]) -> Schema {
     parse(&format!("{text};"), references, Reading::New).unwrap()
 }
@@ -54,7 +54,7 @@ fn proto3(text: &str) -> String {
     format!("syntax = 'proto3'; {text}")
 }
 
-/// The comparison by name does not search imports.
+/// The registry matches messages by name within the file, and does not search imports.
 #[test]
 fn message_moved_unchanged_to_an_import_has_no_data_impact() {
     let old = read("package p; message M { optional N a = 1; } message N { optional int32 b = 1; }", &[]);
@@ -118,7 +118,7 @@ fn package_message_and_enum_changes_get_the_expected_findings(
     assert_both(old, new, backward, forward);
 }
 
-/// Columns: a field's old and new declaration, the difference both ways; none where it is empty.
+/// Columns: a field's old and new declaration, and the findings expected in both directions.
 #[rstest]
 #[case::renamed("int32 a = 1;", "int32 b = 1;", "(FIELD_NAME_CHANGED #/M/1)")]
 #[case::varints("int32 a = 1;", "uint64 a = 1;", "")]
@@ -391,7 +391,7 @@ fn changes_in_imported_messages_get_the_expected_findings(
     }
 }
 
-/// Both files stay, and the field changes from one to the other.
+/// Both schemas import both files. Only the field's type changes.
 #[test]
 fn field_that_switches_between_imported_messages_compares_both() {
     let files = [
@@ -412,7 +412,7 @@ fn message_moved_to_an_import_is_reported_as_removed() {
     assert_eq!(referring("message M { optional T t = 1; }", moved, by_name(), old), "MESSAGE_REMOVED #/T");
 }
 
-/// A reference may bring its own file of a well-known name: then its content counts.
+/// If a reference declares a type with a well-known name, its declaration replaces the built-in one.
 #[test]
 fn reference_overrides_a_well_known_type() {
     let text = proto3("message M { google.protobuf.Api a = 1; } message Api {}");
@@ -424,7 +424,7 @@ fn reference_overrides_a_well_known_type() {
     assert!(found.ends_with("FIELD_NAMED_TYPE_CHANGED #/Api/2, (FIELD_REMOVED #/Api/3), (FIELD_REMOVED #/Api/4), (FIELD_REMOVED #/Api/5), (FIELD_REMOVED #/Api/6), (FIELD_REMOVED #/Api/7), (FIELD_REMOVED #/Api/8), FIELD_NAMED_TYPE_CHANGED #/M/1"), "{found}");
 }
 
-/// The registry lists what a referenced message changed once for each field that refers to it.
+/// The registry repeats the findings of a referenced message for each field that uses it.
 #[test]
 fn a_referenced_message_is_compared_for_each_field() {
     let text = "message M { optional T t = 1; optional T u = 2; }";
@@ -432,7 +432,7 @@ fn a_referenced_message_is_compared_for_each_field() {
     assert_eq!(referring(text, new, by_name(), (text, old)), "(FIELD_ADDED #/T/1), (FIELD_ADDED #/T/1)");
 }
 
-/// Each message refers twice to the next: 2^60 ways lead to the last one, which changed.
+/// Each message refers twice to the next, so 2^60 paths lead to the last one, which changed.
 #[test]
 fn exponentially_many_paths_to_a_message_stay_within_budget() {
     let chain = |last: &str| {
@@ -484,7 +484,7 @@ fn messages_nested_to_the_parser_limit_are_compared() {
     assert_both(&nested, &nested, "", "");
 }
 
-/// Every difference names its message: a long name and many fields multiply.
+/// Every finding repeats the message's name, so a long name with many fields gives huge output.
 #[test]
 fn oversized_findings_are_reported_as_unsupported() {
     let name = "A".repeat(100_000);
@@ -504,8 +504,8 @@ fn verdict(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> 
     !differences.iter().any(|difference| difference.breaks)
 }
 
-/// Reports against registries, and what texts on schemas claim. Columns: old, new, direction, whether it passes up to
-/// 8.3.1 and after it.
+/// Cases from bug reports against registries, and common claims about Protobuf. Columns: old, new, direction, and
+/// whether Confluent accepts the change up to 8.3.1 and after it.
 #[rstest]
 #[case::confluent_1644_unrelated_messages("message A {}", "message B {}", Backward, [false, false])]
 #[case::confluent_1941_string_to_number("message A { optional string a = 2; }", "message A { optional int32 a = 2; }", Backward, [false, false])]

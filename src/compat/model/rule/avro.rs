@@ -1,17 +1,17 @@
 //! The incompatibility types of the Avro library. All are breaking.
 
-/// A difference that the library has a name for.
+/// An incompatibility type of the Avro library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
     /// The names differ, and the reader has no alias for the writer's.
     NameMismatch,
     /// The sizes of two fixed types differ.
     SizeMismatch,
-    /// The reader's enum lacks symbols of the writer's, and has no default.
+    /// The reader's enum lacks some of the writer's symbols, and has no default.
     MissingSymbols,
-    /// The writer lacks a field of the reader, and that has no default.
+    /// The writer lacks a field that has no default in the reader.
     MissingDefault,
-    /// Types of two kinds, or a primitive that is not promoted.
+    /// The types are of different kinds, or are primitives without a promotion.
     TypeMismatch,
     /// No branch of the reader's union reads what the writer may write.
     MissingBranch,

@@ -11,11 +11,11 @@ use std::fmt;
 pub enum Rule {
     /// Under any level but NONE a subject keeps its schema type. The name is ours: registries have none for it.
     SchemaTypeChanged,
-    /// Of the Avro library.
+    /// A rule of the Avro library.
     Avro(avro::Rule),
-    /// Of Confluent's checker of JSON Schema.
+    /// A rule of Confluent's JSON Schema checker.
     Json(json::Rule),
-    /// Of Confluent's checker of Protobuf.
+    /// A rule of Confluent's Protobuf checker.
     Protobuf(protobuf::Rule),
 }
 

@@ -3,7 +3,7 @@
 use crate::compat::model::impact::Impact;
 use Verdict::{Breaks, Harmless, Refused};
 
-/// A difference that the registry has a name for.
+/// A difference type of Confluent's Protobuf checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
     PackageChanged,

@@ -11,7 +11,7 @@ use crate::schema::text::{MAX_DEPTH, TextError};
 
 pub(crate) use normalize::canonical;
 
-/// The tokens, with one blank between two. Strings are written with double quotes.
+/// Returns the tokens separated by single spaces. Strings are written with double quotes.
 pub(crate) fn tokens(text: &str) -> Result<String, TextError> {
     let mut out = String::with_capacity(text.len());
     let mut scanner = Scanner::new(text);
@@ -45,7 +45,8 @@ pub(crate) fn comment_hides_definitions(text: &str) -> bool {
     text.lines().filter_map(|line| line.split_once("//")).any(hides) && tokens(text).is_ok_and(|code| !defines(&code))
 }
 
-/// Whether serializers send another text than this one: they write maps as messages, and type names in full.
+/// Whether serializers would send a different text for this schema, because they write maps as messages and type names
+/// in full.
 pub(crate) fn needs_normalize(text: &str) -> bool {
     let is_rewritten = |field: &Field| match &field.field_type {
         FieldType::Scalar(_) => false,

@@ -7,7 +7,7 @@ use super::tokens;
 use crate::schema::protobuf::{Scalar, is_well_known};
 use crate::schema::reference::Reference;
 
-/// A scope is repeated in every type name, and searched for each.
+/// The limit on a scope's length, because every type name in the scope repeats it.
 const MAX_SCOPE_BYTES: usize = 512;
 const MAX_SCOPE_DEPTH: usize = 32;
 
@@ -22,7 +22,8 @@ pub(super) struct Names {
 }
 
 impl Names {
-    /// None if the file nests too deeply. A referenced text that does not parse declares nothing.
+    /// Collects the names that a file and its references declare. Returns `None` if the file nests too deeply. Skips
+    /// references that do not parse.
     pub fn of(file: &[Statement], referenced: Option<&[Reference<'_>]>) -> Option<Names> {
         let (root, must_guess) = (package_scope(file), referenced.is_none());
         let mut names = Names { root: root.clone(), types: HashSet::new(), extensions: HashSet::new(), must_guess };
@@ -80,7 +81,8 @@ impl Names {
         format!("{}.{name}", found.unwrap_or(if has_package { "" } else { &self.root }))
     }
 
-    /// One spelling of an option's name, such as `(extension).field`: in full, except in the file's own package.
+    /// Normalizes an option's name, such as `(extension).field`. Extensions get their full name, except in the file's
+    /// own package.
     pub fn option(&self, written: &str) -> String {
         let extension = written.strip_prefix('(').and_then(|rest| rest.split_once(')')).filter(|_| !self.must_guess);
         let resolved = extension.and_then(|(name, rest)| {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::names::Names;
 
 const MAX_DEPTH: usize = 16;
-/// A name is repeated for every value below it.
+/// The limit on an option name's length, because every nested value repeats it.
 const MAX_NAME_BYTES: usize = 256;
 
 /// The values under each name. Those of a repeated option keep their order.

@@ -4,18 +4,19 @@ use std::collections::HashMap;
 
 use super::{Pattern, Set};
 
-/// Compiled patterns by their text; none for what cannot be matched here.
+/// Compiled patterns by their text. Unsupported patterns are cached as `None`.
 #[derive(Default)]
 pub(crate) struct Patterns<'s> {
     compiled: HashMap<&'s str, Option<Pattern>>,
     size: usize,
 }
 
-/// Bytes of compiled patterns that are kept.
+/// The limit on the total size of cached patterns, in bytes.
 const MAX_SIZE: usize = 8 << 20;
 
 impl<'s> Patterns<'s> {
-    /// Searches a name for a pattern. Returns None if that is unsupported, and the work in budget units.
+    /// Returns whether a pattern matches a name (`None` if that cannot be determined), and the work spent in budget
+    /// units.
     pub fn search(&mut self, pattern: &'s str, name: &str) -> (Option<bool>, usize) {
         let compiling = if self.compiled.contains_key(pattern) { 0 } else { self.compile(pattern) };
         let (found, matching) = self.compiled[pattern].as_ref().map_or((None, 0), |pattern| pattern.search(name));
@@ -27,7 +28,7 @@ impl<'s> Patterns<'s> {
             *self = Patterns::default();
         }
         let compiled = Pattern::new(pattern);
-        // Each character may be a set of its own.
+        // Estimate the size generously: each pattern character may allocate its own character set.
         let size = compiled.as_ref().map_or(0, |compiled| compiled.size() + pattern.len() * size_of::<Set>());
         self.size += size;
         self.compiled.insert(pattern, compiled);

@@ -139,7 +139,7 @@ impl Parser<'_> {
     }
 }
 
-/// The characters of a property, by the names that Java has for it.
+/// Returns the character set for a `\p{…}` property, under Java's names.
 fn named_set(name: &str) -> Parsed<Set> {
     let category = |short| PropertyParser::<GeneralCategoryGroup>::new().get_strict(short).map(Set::Of);
     let by_unicode = name.strip_prefix("Is");
@@ -161,7 +161,7 @@ fn named_set(name: &str) -> Parsed<Set> {
     })
 }
 
-/// The classes of POSIX, which are of ASCII alone.
+/// Returns the predicate for a POSIX class, such as `Alpha`. These match only ASCII.
 fn ascii(name: &str) -> Option<fn(char) -> bool> {
     Some(match name {
         "ASCII" => |c| c.is_ascii(),

@@ -5,13 +5,13 @@ use icu_properties::props::GeneralCategory;
 
 use super::{End, Pattern, Set, Step};
 
-/// Enough for any sensible pattern on any sensible name.
+/// The work limit for one search. It is ample for realistic patterns and property names.
 const MAX_WORK: usize = 200_000;
 
 /// Longer names are not matched.
 const MAX_TEXT: usize = 10_000;
 
-/// Whether the pattern is found, unless that takes too long; and the work that it took.
+/// Returns whether the pattern occurs in the text (`None` if a limit is exceeded), and the work spent.
 pub(super) fn is_found(pattern: &Pattern, text: &str) -> (Option<bool>, usize) {
     let text: Vec<char> = text.chars().take(MAX_TEXT + 1).collect();
     if text.len() > MAX_TEXT {
@@ -53,7 +53,8 @@ impl Run<'_> {
         Some(false)
     }
 
-    /// The end of a match from `step`, which must be `end` if given. The outer None means the limit was reached.
+    /// Runs the program from instruction `step` at text position `at`, and returns where the match ends. If `end` is
+    /// given, only a match that ends there counts. Returns `Some(None)` for no match, and `None` at the work limit.
     fn from(&mut self, step: usize, at: usize, end: Option<usize>) -> Option<Option<usize>> {
         let mut back = vec![Back::Try(step, at)];
         while let Some(way) = back.pop() {
@@ -70,7 +71,7 @@ impl Run<'_> {
         Some(None)
     }
 
-    /// Follows one way until it matches or fails.
+    /// Follows one alternative until it matches or fails, and pushes the untried ones onto `back`.
     fn way(
         &mut self,
         mut step: usize,

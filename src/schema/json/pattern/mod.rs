@@ -39,12 +39,12 @@ impl Pattern {
         Some(Pattern { program: compiler.program, groups, marks: compiler.marks })
     }
 
-    /// Searches a text. Returns None at the work limit, and the work spent.
+    /// Returns whether the pattern occurs in a text (`None` at the work limit), and the work spent.
     fn search(&self, text: &str) -> (Option<bool>, usize) {
         matcher::is_found(self, text)
     }
 
-    /// Bytes that its program takes.
+    /// Returns the size of the compiled program, in bytes.
     fn size(&self) -> usize {
         self.program.len() * size_of::<Step>()
     }
@@ -67,7 +67,7 @@ enum Tree {
     Again { group: usize, any_case: bool },
 }
 
-/// Characters.
+/// A set of characters.
 #[derive(Clone, Debug)]
 enum Set {
     Range(char, char),
@@ -82,9 +82,9 @@ enum Set {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum End {
-    /// `$` and `\Z`: before a line end at the end, too.
+    /// `$` and `\Z`: the end of the text, or the position before a final line terminator.
     OfText,
-    /// `\z`.
+    /// `\z`: only the very end of the text.
     Very,
     OfLine,
 }
@@ -115,7 +115,7 @@ enum Step {
     /// Tries the first target, then the second.
     Split(usize, usize),
     Jump(usize),
-    /// Remembers where a round of a loop begins.
+    /// Records the text position at which a loop iteration begins.
     Mark(usize),
     /// Continues only if the loop consumed input.
     Moved(usize),
@@ -131,7 +131,7 @@ enum Step {
     Match,
 }
 
-/// More than any sensible pattern has.
+/// The limit on instructions in a compiled pattern. Realistic patterns need far fewer.
 const MAX_STEPS: usize = 20_000;
 
 /// The limit on nodes compiled, because empty ones can repeat without adding steps.

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use super::{End, Greed, Set, Tree};
 use Failure::{Syntax, Unknown};
 
-/// Groups within groups.
+/// The limit on nested groups and character classes.
 const MAX_DEPTH: usize = 60;
 
-/// Repeats that are written out.
+/// The largest supported count in `{n,m}`, because repetitions are expanded when compiling.
 const MAX_COUNT: usize = 5_000;
 
 pub(crate) enum Failure {
@@ -21,7 +21,7 @@ pub(crate) enum Failure {
 
 pub(super) type Parsed<T> = Result<T, Failure>;
 
-/// The tree and the number of groups.
+/// Parses a pattern into its syntax tree and its number of capture groups.
 pub(super) fn parse(pattern: &str) -> Parsed<(Tree, usize)> {
     let chars = unquoted(pattern);
     let mut parser =
@@ -150,7 +150,7 @@ impl Parser<'_> {
             '\\' => self.escape()?,
             '*' | '+' | '?' => return Err(Syntax("a quantifier after nothing")),
             '{' => {
-                self.at -= 1; // it repeats nothing, as often as it says
+                self.at -= 1; // Java accepts `{n}` without an operand, and repeats the empty pattern
                 Tree::Empty
             }
             c => self.one(Set::Range(c, c)),
@@ -245,7 +245,7 @@ impl Parser<'_> {
         } else {
             self.read_flags()?;
             if self.take(')') {
-                return Ok(None); // for the rest of the group around
+                return Ok(None); // the flags apply to the rest of the enclosing group
             }
             if !self.take(':') {
                 return Err(Syntax("a group of an unknown kind"));

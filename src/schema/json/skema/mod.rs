@@ -1,5 +1,6 @@
-//! Loads drafts 2019-09 and 2020-12 as the registry does: json-sKema creates one piece per keyword, which is translated
-//! to everit's model. Pieces of one class are merged; the rest become a synthetic `allOf`.
+//! Loads drafts 2019-09 and 2020-12 as the registry does. Its json-sKema library creates one partial node ("piece") per
+//! keyword, and translates them to everit's model. Pieces of the same kind are merged, and the rest become a synthetic
+//! `allOf`.
 
 mod values;
 
@@ -63,17 +64,19 @@ struct Loader<'r, 'v> {
     done: HashMap<*const Value<'v>, NodeId>,
     depth: usize,
     max_depth: usize,
-    /// As the registry does, in [`Loader::combined`].
+    /// Whether to split a branch with several pieces into separate branches, as the registry does. See
+    /// [`Loader::combined`].
     splits_branches: bool,
     /// A branch was split.
     has_split: bool,
     /// Nodes are only validated, not kept.
     is_checking: bool,
-    /// Whether to keep unknown keywords, which distinguish branches.
+    /// Whether to keep unknown keywords, which the registry uses to tell duplicate branches apart.
     keeps_rest: bool,
 }
 
-/// A `$ref` target or root in progress. The registry builds it twice, which adds one level of recursion to its paths.
+/// A `$ref` target or root that is being loaded. The registry builds it twice, which adds one level of recursion to its
+/// paths.
 struct InProgress<'v> {
     value: *const Value<'v>,
     first: NodeId,
@@ -90,7 +93,7 @@ enum Holder {
 /// Like the registry, we copy a target for each `$ref`, but share it beyond this many nodes.
 const SHARED_FROM: usize = 20_000;
 
-/// The same for bytes of names and values.
+/// Targets are also shared beyond this many bytes of names and values.
 const SHARED_FROM_TEXT: usize = 4 << 20;
 
 impl<'v> Loader<'_, 'v> {
@@ -126,7 +129,7 @@ impl<'v> Loader<'_, 'v> {
         }
     }
 
-    /// The outermost schema, or what a `$ref` leads to.
+    /// Loads the root schema or the target of a `$ref`.
     fn target(&mut self, place: Place, value: &'v Value<'v>) -> Result<NodeId, ParseError> {
         let (first, second) = (self.push(Kind::Empty)?, self.push(Kind::Empty)?);
         self.in_progress.push(InProgress { value, first, second });
@@ -140,7 +143,7 @@ impl<'v> Loader<'_, 'v> {
         Ok(first)
     }
 
-    /// One piece is the schema; several are branches of an `allOf`.
+    /// Builds a node from its pieces. A single piece is used directly; several become a synthetic `allOf`.
     fn joined(&mut self, object: &'v Object<'v>, pieces: Pieces) -> Result<Node, ParseError> {
         let mut pieces = pieces.0;
         let kind = match pieces.len() {
@@ -201,7 +204,7 @@ impl<'v> Loader<'_, 'v> {
             if let Kind::Combined(types) = piece
                 && types.is_synthetic
             {
-                // These were pushed before other pieces became part of them.
+                // The nodes of a type list were stored before other keywords were merged into them, so finish them now.
                 for id in &types.branches {
                     let node = &mut self.nodes[id.index()];
                     finish(&mut node.kind);
@@ -304,7 +307,7 @@ impl<'v> Loader<'_, 'v> {
 
     fn typed(&mut self, value: &'v Value<'v>) -> Result<Kind, ParseError> {
         match value {
-            // Only the translation, which leaves definitions out, knows the types' names.
+            // The registry validates type names only while translating, which skips unused definitions.
             Value::String(_) | Value::Array(_) if self.is_checking => Ok(Kind::Empty),
             Value::String(name) => of_type(name),
             Value::Array(names) => {
@@ -319,7 +322,7 @@ impl<'v> Loader<'_, 'v> {
         }
     }
 
-    /// The translation flattens a branch's unmerged pieces into the enclosing combination.
+    /// Loads an allOf, anyOf or oneOf. The registry flattens a branch with several pieces into separate branches.
     fn combined(&mut self, place: Place, criterion: Criterion, value: &'v Value<'v>) -> Result<Kind, ParseError> {
         let (mut branches, mut pieces_of) = (Vec::new(), Vec::new());
         let kept = std::mem::replace(&mut self.keeps_rest, true);
@@ -355,7 +358,8 @@ impl<'v> Loader<'_, 'v> {
         }
         let target = match self.in_progress.iter().rposition(|in_progress| std::ptr::eq(in_progress.value, value)) {
             Some(at) => {
-                // The outermost schema is at 0, what it refers to at 1.
+                // Choose the copy that the registry would refer to. Index 0 is the root, and index 1 a direct `$ref`
+                // target.
                 let is_innermost = at + 1 == self.in_progress.len();
                 let is_second = at < 2 || is_innermost && holder == Holder::Property;
                 if is_second { self.in_progress[at].second } else { self.in_progress[at].first }
@@ -439,7 +443,7 @@ impl<'v> Loader<'_, 'v> {
     }
 }
 
-/// Puts an object in order, once it has all its pieces.
+/// Sorts an object's properties into Java's hash order, once all its keywords are merged.
 fn finish(kind: &mut Kind) {
     if let Kind::Object(node) = kind {
         let capacity = java_hash_order::capacity(16, node.properties.len());

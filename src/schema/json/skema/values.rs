@@ -33,7 +33,7 @@ pub(super) fn dependent_required(value: &Value) -> Result<Kind, ParseError> {
     Ok(object_piece(node))
 }
 
-/// The loader does not keep `$id`.
+/// Loads a schema's annotations. They omit `$id`, which this loader does not keep.
 pub(super) fn annotations(object: &Object) -> Option<Box<Annotations>> {
     let mut annotations = Annotations::default();
     let mut any = false;
@@ -42,7 +42,7 @@ pub(super) fn annotations(object: &Object) -> Option<Box<Annotations>> {
             "title" => annotations.title = value.as_str().map(Text::from),
             "description" => annotations.description = value.as_str().map(Text::from),
             "default" => {
-                let is_null = matches!(value, Value::Null); // which counts as no default here
+                let is_null = matches!(value, Value::Null); // this loader treats null as no default
                 annotations.default = (!is_null).then(|| Default_ { key: Some(key(value, Number::skema)) });
             }
             _ => continue,

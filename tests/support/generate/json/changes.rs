@@ -1,4 +1,4 @@
-//! Changes of schemas.
+//! Random edits of generated JSON Schemas.
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ pub fn edit() -> impl Strategy<Value = Edit> {
     (0..22_u8, any::<u16>(), any::<u16>(), node()).prop_map(|(what, at, with, fresh)| Edit { what, at, with, fresh })
 }
 
-/// Changes a schema, or one inside it.
+/// Applies an edit to the root or to one of its subschemas.
 pub fn change_one(root: &mut Value, edit: &Edit) {
     let mut count = 0;
     each_node(root, &mut |_| count += 1);
@@ -33,7 +33,7 @@ pub fn change_one(root: &mut Value, edit: &Edit) {
     });
 }
 
-/// Changes one schema, whatever it is.
+/// Applies an edit to this subschema.
 fn change(node: &mut Value, edit: &Edit) {
     let name = PROPERTIES[usize::from(edit.with) % PROPERTIES.len()];
     let number = json!(edit.with % 6);
@@ -86,7 +86,7 @@ fn toggle(node: &mut Value, keyword: &str, value: Value) {
 fn toggle_in(node: &mut Value, keyword: &str, value: Value) {
     let Value::Object(keywords) = node else { return };
     let Some(Value::Array(list)) = keywords.get_mut(keyword) else {
-        // An enum of one value is another schema; a required property is a change.
+        // Create a missing `required` list, but not a missing `enum`, which would change the kind of schema.
         if keyword == "required" {
             keywords.insert(keyword.to_owned(), json!([value]));
         }

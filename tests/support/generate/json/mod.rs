@@ -72,7 +72,7 @@ fn set(node: &mut Value, keyword: &str, value: Option<impl Into<Value>>) {
     }
 }
 
-/// The keywords whose value is a schema, a list of schemas, or schemas by name.
+/// The keywords whose value is one schema. The next two constants have those with a list and a map of schemas.
 const ONE: [&str; 4] = ["items", "additionalProperties", "additionalItems", "not"];
 const LISTED: [&str; 4] = ["items", "oneOf", "anyOf", "allOf"];
 const NAMED: [&str; 2] = ["properties", "patternProperties"];

@@ -1,4 +1,4 @@
-//! Strategies for schemas of one shape.
+//! Proptest strategies for each kind of JSON Schema node.
 
 use proptest::collection::{btree_map, vec};
 use proptest::option;
@@ -56,7 +56,7 @@ pub fn node() -> BoxedStrategy<Value> {
         .boxed()
 }
 
-/// Excludes bare references, which could form an empty cycle.
+/// Generates a definition. It is never a bare `$ref`, because those could form a cycle without content.
 pub fn defined() -> BoxedStrategy<Value> {
     prop_oneof![2 => object(node()), 1 => array(node())].boxed()
 }

@@ -1,4 +1,4 @@
-//! Renders generated schemas.
+//! Renders generated schemas: with the keywords of newer drafts, or in shuffled order.
 
 use serde_json::{Map, Value};
 

@@ -18,15 +18,15 @@ const MAX_SPLITS: usize = 4;
 /// Data that is valid under all of these subschemas.
 #[derive(Clone)]
 pub(crate) struct Assumptions<'v> {
-    /// Object schemas only, with `$ref`s followed and allOf flattened.
+    /// The assumed subschemas, with `$ref`s followed and allOf flattened. Boolean schemas are omitted.
     pub parts: Vec<SideSchema<'v>>,
-    /// Subschemas that it does not match: the other branches of a oneOf.
+    /// Subschemas that the data does not match: the other branches of a oneOf.
     pub excluded: Vec<SideSchema<'v>>,
-    /// Its possible types.
+    /// The JSON types that the data can have, as a bit set.
     pub types: u8,
-    /// Combinations that have been split into cases.
+    /// The addresses of the anyOf and oneOf lists that were already split into cases.
     pub(super) split: Vec<usize>,
-    /// No subschema was dropped.
+    /// Whether all subschemas are kept. False once [`MAX_PARTS`] caused one to be dropped.
     pub(super) is_whole: bool,
 }
 
@@ -39,7 +39,7 @@ impl<'v> Assumptions<'v> {
         self.objects().flat_map(|object| list(object, "required")).filter_map(Value::as_str).collect()
     }
 
-    /// The subschemas in which a keyword means the same as in the reader's draft.
+    /// Iterates over the assumed subschemas in which `keyword` means the same as in the reader's draft.
     pub(crate) fn objects_heeding(&self, keyword: &str, reader: Dialect) -> impl Iterator<Item = &'v Object<'v>> {
         let heeding = move |(_, part): &SideSchema<'v>| {
             let object = part.value.as_object()?;
@@ -49,17 +49,17 @@ impl<'v> Assumptions<'v> {
         self.parts.iter().filter_map(heeding)
     }
 
-    /// Each enumeration that contains the data.
+    /// Iterates over the `enum` and `const` lists that restrict the data.
     pub(crate) fn listed(&self) -> impl Iterator<Item = &'v [Value<'v>]> {
         self.parts.iter().filter_map(|(_, part)| listed(part.dialect(), part.value.as_object()?))
     }
 
-    /// Whether an enumerated value has a possible type.
+    /// Whether the data can have the type of this value.
     pub(crate) fn may_be(&self, value: &Value<'_>) -> bool {
         self.types & type_of_value(value) != 0
     }
 
-    /// Whether no unsplit branch or conditional could declare further properties.
+    /// Whether all declared properties are known, because no remaining branch or conditional could declare more.
     fn declares_all(&self) -> bool {
         let is_open = |object: &Object<'v>| {
             let one_of = list(object, "oneOf");
@@ -69,7 +69,7 @@ impl<'v> Assumptions<'v> {
         self.is_whole && !self.objects().any(is_open)
     }
 
-    /// The tuple length.
+    /// Returns the length of the longest assumed tuple.
     pub(crate) fn listed_items(&self) -> usize {
         let objects = self.parts.iter().filter_map(|(_, part)| Some((part.dialect(), part.value.as_object()?)));
         objects.map(|(draft, object)| Items::of(draft, object).listed.len()).max().unwrap_or_default()
@@ -137,7 +137,8 @@ impl<'v> Prover<'_, '_, 'v> {
         (known.types != 0).then_some(known)
     }
 
-    /// Splits into cases by the branches of an anyOf or oneOf, or else by type. None if there is only one.
+    /// Splits the assumptions into cases, by the branches of an anyOf or oneOf, or else by type. Returns `None` if
+    /// there is only one case.
     pub(crate) fn cases(&mut self, known: &Assumptions<'v>) -> Option<Vec<Assumptions<'v>>> {
         if known.split.len() == MAX_SPLITS {
             return None;
@@ -233,7 +234,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.known(items)
     }
 
-    /// Selects a child from each assumed subschema.
+    /// Applies `get` to each assumed subschema and returns the child subschemas that it finds.
     pub(crate) fn children(
         &mut self,
         known: &Assumptions<'v>,
@@ -242,7 +243,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.children_by_draft(known, |_, object| get(object))
     }
 
-    /// Like `children`, for a keyword that depends on the draft.
+    /// Like `children`, but `get` also receives the draft.
     pub(crate) fn children_by_draft(
         &mut self,
         known: &Assumptions<'v>,

@@ -1,4 +1,5 @@
-//! The prover for a writer that writes only what it declares, which is the question for a consumer.
+//! Proves that a consumer accepts a producer's data, assuming that the producer writes only the properties that it
+//! declares.
 //!
 //! The old side is the writer and the new side the reader. Both are handled as [`Shape`]s.
 
@@ -19,9 +20,9 @@ use crate::compat::model::direction::Direction;
 use crate::compat::model::profile::{CONFLUENT_8_3, Policy};
 use crate::schema::json::{Object, RawSchema, Value};
 
-/// The work limit, in subschemas visited. It is above that of advice, because every property is visited.
+/// The work limit, in subschemas visited. It is higher than the limit for advice, because every property is visited.
 const MAX_STEPS: usize = 300_000;
-/// How deep combinations are searched for enumerated values.
+/// How many levels of nested allOf, anyOf and oneOf are searched for `enum` and `const` values.
 const MAX_ENUMERATION_DEPTH: usize = 3;
 
 /// The values that are valid under several subschemas of one side.
@@ -37,7 +38,7 @@ pub(crate) struct Union<'v> {
     branches: &'v [Value<'v>],
 }
 
-/// An enumerated value, with a key that is equal for equal values.
+/// A value of an `enum` or `const`, with its comparison key.
 pub(crate) struct Listed {
     pub key: Box<str>,
     pub types: Types,
@@ -51,7 +52,7 @@ pub(crate) fn prove<T>(
 ) -> Option<T> {
     let (Parsed::Json(new), Parsed::Json(old)) = (reader, writer) else { return None };
     let (new, old) = (new.texts()?, old.texts()?);
-    // Only the wording of advice depends on the change.
+    // The adviser needs a `Change`, but these settings do not affect the proof.
     let (level, profile, policy) = (Level::Backward, &CONFLUENT_8_3, Policy::Strict);
     let change = Change { old: writer, new: reader, old_name: "", level, profile, policy, is_key: false };
     let mut adviser = Adviser::new(&change, RawSchema::open(&new)?, RawSchema::open(&old)?);
@@ -78,7 +79,7 @@ impl<'v> ClosedProver<'_, '_, 'v> {
 
     /// Splits a shape by its first union, or else by type. None if it is one case.
     pub(crate) fn cases(&mut self, shape: &Shape<'v>) -> Option<Vec<Shape<'v>>> {
-        // Each case copies the shape, and that of a oneOf also lists the other branches.
+        // Charge for copying the shape once per case. Each case of a oneOf also lists the other branches.
         let branches = shape.next_union().map_or(0, |union| union.branches.len());
         let cases = branches.max(shape.types.count_ones() as usize);
         if self.spend(cases * (shape.parts.len() + shape.excluded.len() + branches) / 4) {
@@ -107,13 +108,13 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         reader.parts.iter().all(|part| self.0.fits(writer, *part))
     }
 
-    /// Whether the reader repeats the writer's constraints, which is cheap to find out and true of most properties.
+    /// Whether the reader has exactly the writer's constraints. This is a cheap check, and true for most properties.
     pub(crate) fn is_copy(&mut self, reader: &Shape<'v>, writer: &Shape<'v>) -> bool {
         reader.parts.len() == writer.parts.len()
             && reader.parts.iter().zip(&writer.parts).all(|(read, written)| self.0.adviser.same_in(*written, *read))
     }
 
-    /// The reader's keywords that `is_asked` selects and that are not proven.
+    /// Returns the reader's keywords that the writer is not proven to satisfy, among those that `is_asked` selects.
     pub(crate) fn unproven(
         &mut self,
         reader: &Shape<'v>,
@@ -191,7 +192,8 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         lists.into_iter().reduce(intersection)
     }
 
-    /// The declared properties that list their values, which tell the branches of a union apart.
+    /// Returns the declared properties that have `enum` or `const` values. They serve as discriminators between union
+    /// branches.
     pub(crate) fn tags(&mut self, shape: &Shape<'v>) -> Vec<(&'v str, HashSet<Box<str>>)> {
         let mut tags = Vec::new();
         for &(side, part) in &shape.parts {
@@ -243,29 +245,29 @@ impl<'v> Prover<'_, '_, 'v> {
 }
 
 impl<'v> Assumptions<'v> {
-    /// Whether it has a schema for undeclared properties.
+    /// Whether the shape is a map: it has a schema for undeclared properties.
     pub(crate) fn is_map(&self) -> bool {
         let rest = |object: &'v Object<'v>| object.get("additionalProperties").or(object.get("unevaluatedProperties"));
         self.objects().filter_map(rest).any(|rest| rest.as_object().is_some() && !is_anything(rest))
     }
 
-    /// Whether it declares no property and explicitly allows all.
+    /// Whether the shape declares no property and explicitly allows any.
     pub(crate) fn is_free_form(&self) -> bool {
         self.named("properties").next().is_none()
             && self.objects().any(|object| object.get("additionalProperties").is_some_and(is_anything))
     }
 
-    /// Whether it constrains nothing.
+    /// Whether the shape accepts every value.
     pub(crate) fn is_anything(&self) -> bool {
         self.parts.iter().all(|(_, part)| is_anything(part.value))
     }
 
-    /// Whether no subschema was dropped, and no union is left.
+    /// Whether the shape is exact: no subschema was dropped at a limit, and every union was resolved.
     pub(crate) fn is_complete(&self) -> bool {
         self.is_whole && self.next_union().is_none()
     }
 
-    /// Whether it is one branch of a `oneOf`, and so excludes the values of the others.
+    /// Whether the shape is one branch of a `oneOf`, and so excludes the values of the other branches.
     pub(crate) fn is_exclusive(&self) -> bool {
         !self.excluded.is_empty()
     }
@@ -285,7 +287,7 @@ impl<'v> Assumptions<'v> {
         self.objects().find_map(|object| object.get(keyword))
     }
 
-    /// The first union that is neither split nor chosen from.
+    /// Returns the first anyOf or oneOf that has not been resolved into branches yet.
     pub(crate) fn next_union(&self) -> Option<Union<'v>> {
         self.unions().next()
     }
@@ -300,7 +302,7 @@ impl<'v> Assumptions<'v> {
         all.filter(|union| !self.split.contains(&union.id()))
     }
 
-    /// Takes a schema with `properties` or `items` but no `type` as that of an object or an array.
+    /// If there is no `type`, infers object from `properties` and array from `items`.
     pub(super) fn infer_type(&mut self) {
         let of = |keyword, types| if self.keyword(keyword).is_some() { types } else { 0 };
         if self.types == ALL {

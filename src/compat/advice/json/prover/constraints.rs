@@ -62,7 +62,7 @@ impl<'v> Prover<'_, '_, 'v> {
                     || branches.into_iter().flatten().all(|branch| self.fits_value(known, constraint, branch))
             }
             "unevaluatedProperties" => is_anything(value) || self.left_unevaluated(known, constraint).is_none(),
-            // Checked together with `if` and `contains`.
+            // These keywords are checked together with `if` or `contains`.
             "then" | "else" | "minContains" | "maxContains" => true,
             "minProperties" if known.requires_at_least(value) => true,
             "maxProperties" if self.lists_at_most(known, value) => true,
@@ -97,7 +97,7 @@ impl<'v> Prover<'_, '_, 'v> {
         whole(count).is_some_and(|count| possible <= count)
     }
 
-    /// Properties whose names a pattern matches.
+    /// Whether every property whose name matches `pattern` satisfies the subschema `value`.
     fn matching_fit(
         &mut self,
         known: &Assumptions<'v>,
@@ -113,7 +113,8 @@ impl<'v> Prover<'_, '_, 'v> {
         self.all_properties_fit(known, constraint, value, is_spoken_of, |_| true)
     }
 
-    /// Properties that the reader neither lists nor matches.
+    /// Whether all properties satisfy the reader's `additionalProperties`, except those that it declares or matches by
+    /// pattern.
     fn others_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let (listed, patterns) =
             (members(constraint.object, "properties"), members(constraint.object, "patternProperties"));
@@ -148,7 +149,7 @@ impl<'v> Prover<'_, '_, 'v> {
         }) && self.rest(known).is_none_or(|known| self.fits_value(&known, constraint, value))
     }
 
-    /// A dependency that applies if a property is present.
+    /// Whether the data satisfies the dependency `value`, which applies if property `name` is present.
     fn depends(
         &mut self,
         known: &Assumptions<'v>,
@@ -193,7 +194,7 @@ impl<'v> Prover<'_, '_, 'v> {
             .is_none_or(|value| self.item(known, None).is_none_or(|known| self.fits_value(&known, constraint, value)))
     }
 
-    /// Items that the reader does not evaluate, here or in a sibling subschema.
+    /// Whether all items that the reader leaves unevaluated satisfy its `unevaluatedItems`.
     fn other_items_fit(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         let Some(reader) = self.known(vec![(constraint.side, constraint.part)]) else { return false };
         let first = reader.listed_items();
@@ -267,7 +268,7 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 }
 
-/// Whether every whole number is a multiple of it.
+/// Whether every integer satisfies this `multipleOf`.
 fn divides_one(value: &Value<'_>) -> bool {
     matches!(value, Value::Number(of) if Number::plain("1").is_multiple_of(&Number::plain(of)) == Some(true))
 }
@@ -289,7 +290,7 @@ fn branches<'v>(value: &'v Value<'v>) -> &'v [Value<'v>] {
     if let Value::Array(branches) = value { branches } else { &[] }
 }
 
-/// The reader's enumeration contains every value that the writer allows.
+/// Whether the reader's `enum` or `const` contains every value that the writer allows.
 fn lists_no_other<'v>(known: &Assumptions<'v>, reader: Constraint<'v>) -> bool {
     let Some(taken) = listed(reader.part.dialect(), reader.object) else { return false };
     let taken: HashSet<Box<str>> = taken.iter().map(key).collect();
@@ -297,7 +298,7 @@ fn lists_no_other<'v>(known: &Assumptions<'v>, reader: Constraint<'v>) -> bool {
     known.listed().any(|values| values.iter().all(is_accepted)) || are_all(&taken, known)
 }
 
-/// Whether a limit is at least as strict as another. The last argument says that all data is integral.
+/// Whether `keyword` is at least as strict in `one` as in `than`. `is_whole` means that the data consists of integers.
 fn is_as_tight(keyword: &str, one: &Object<'_>, than: &Object<'_>, is_whole: bool) -> bool {
     let double = |object: &Object<'_>| number(object, keyword)?.parse::<f64>().ok();
     match (keyword, double(one), double(than)) {

@@ -1,8 +1,8 @@
 //! Proves that all data of one schema is valid under the other, independently of the registry.
 //!
-//! The named rules cover known gaps in the registry's check. For the rest, each constraint of the reader must follow
-//! from the writer's, or it is reported as `Code::AcceptedThoughUnreadable`. Unsupported keywords count as unproven. A
-//! complete proof suppresses the named rules.
+//! The other advice rules cover known gaps in the registry's check. The prover covers the rest: each constraint of the
+//! reader must follow from the writer's, or it is reported as `Code::AcceptedThoughUnreadable`. Unsupported keywords
+//! count as unproven. A complete proof suppresses the other rules.
 
 mod assumptions;
 pub(crate) mod closed;

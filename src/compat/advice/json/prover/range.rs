@@ -2,7 +2,7 @@
 
 use crate::schema::json::{Object, Value};
 
-/// Up to 2^53 a double holds every whole number.
+/// 2^53. A double represents every integer up to this value exactly.
 pub(crate) const LARGEST_WHOLE: f64 = 9_007_199_254_740_992.0;
 
 /// An inclusive or exclusive bound.
@@ -20,7 +20,7 @@ impl Limit {
         Some(Limit { double: text.parse::<f64>().ok()? * sign as f64, whole, is_in })
     }
 
-    /// The last whole number that it allows.
+    /// Rounds the limit to the last integer that it allows.
     pub fn last_whole(self) -> Limit {
         if self.double.abs() >= LARGEST_WHOLE {
             return self;

@@ -104,7 +104,7 @@ impl<'v> Prover<'_, '_, 'v> {
         self.adviser.add_advice(Code::IgnoredKeyword, path, message, remedy);
     }
 
-    /// A property that the data may lack.
+    /// Reports a required property that the data may lack.
     fn report_required(&mut self, name: &'v str, place: usize) {
         let listed = self.adviser.step(place, Segment::Key("properties"));
         let listed = self.adviser.step(listed, Segment::Key(name));
@@ -140,7 +140,7 @@ impl<'v> Prover<'_, '_, 'v> {
         let data = place_in_data(&path);
         let is_it = |(code, reported): &(Code, String)| {
             let is_of_overlap = *code == Code::BranchesOverlap;
-            // That advice covers only the property's presence.
+            // `RequiredWithDefault` covers only whether the property is present, not its value.
             if *code == Code::RequiredWithDefault {
                 return false;
             }

@@ -49,7 +49,7 @@ impl<'v> Prover<'_, '_, 'v> {
     }
 }
 
-/// Whether the values exhaust the writer's range, such as the integers from 1 to 3.
+/// Whether the values include everything in the writer's range, such as all integers from 1 to 3.
 pub(crate) fn are_all(taken: &HashSet<Box<str>>, known: &Assumptions<'_>) -> bool {
     let has = |value: Value<'_>| taken.contains(&key(&value));
     match known.types {

@@ -35,7 +35,7 @@ impl Bound {
         self.row().0
     }
 
-    /// Whether another keyword can set the same limit.
+    /// Whether the limit has an inclusive and an exclusive keyword, like `minimum` and `exclusiveMinimum`.
     pub fn has_counterpart(self) -> bool {
         matches!(self, Bound::Maximum | Bound::Minimum | Bound::ExclusiveMaximum | Bound::ExclusiveMinimum)
     }
@@ -59,7 +59,7 @@ impl Bound {
         }
     }
 
-    /// The change where the value grew, or else shrank.
+    /// Returns whether raising (`grew`) or lowering the value tightens or loosens the limit.
     pub fn moved(self, grew: bool) -> Change {
         if grew == self.is_least() { Change::Tightened } else { Change::Loosened }
     }

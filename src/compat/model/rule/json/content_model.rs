@@ -1,4 +1,5 @@
-//! The rules of the content model: one-sided members, and the catch-all for undeclared ones.
+//! The rules of the content model: properties and items that only one side declares, and the keywords for undeclared
+//! ones.
 
 use super::Verdict::{self, Breaks, BreaksUnlessLenient, Harmless};
 
@@ -9,7 +10,7 @@ pub enum Part {
     Item,
 }
 
-/// A one-sided member, classified by the other side's content model.
+/// A property or item that only one side declares, classified by how the other side treats undeclared ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Listing {
     /// An unconstrained member was added to an open model.
@@ -26,7 +27,7 @@ pub enum Listing {
     RemovedNotCovered,
 }
 
-/// A catch-all keyword for undeclared members.
+/// A keyword for undeclared properties or items, such as `additionalProperties`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rest {
     AdditionalProperties,
@@ -35,7 +36,7 @@ pub enum Rest {
     UnevaluatedItems,
 }
 
-/// How such a keyword changed.
+/// How a keyword such as `additionalProperties` changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Opening {
     /// Undeclared members became allowed.

@@ -9,7 +9,7 @@ use Verdict::{Breaks, BreaksUnlessLenient, Harmless};
 pub use bound::{Bound, Change};
 pub use content_model::{Listing, Opening, Part, Rest};
 
-/// A difference that the registry has a name for.
+/// A difference type of Confluent's JSON Schema checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rule {
     IdChanged,
@@ -22,7 +22,7 @@ pub enum Rule {
     /// An integer became a number.
     TypeExtended,
     TypeNarrowed,
-    /// Another class of schema, or a combination that does not fit.
+    /// The type changed, or a plain schema and an allOf, anyOf or oneOf are incompatible.
     TypeChanged,
     Bound(Bound, Change),
     /// Neither `multipleOf` is a multiple of the other.
@@ -30,22 +30,22 @@ pub enum Rule {
     PatternAdded,
     PatternRemoved,
     PatternChanged,
-    /// Of a property that both sides list.
+    /// A property that both sides declare became required.
     RequiredAdded,
     RequiredWithDefaultAdded,
     RequiredRemoved,
-    /// Dependent required properties.
+    /// A property now requires other properties (`dependentRequired`).
     NeededAdded,
     NeededRemoved,
     NeededExtended,
     NeededNarrowed,
     NeededChanged,
-    /// Dependent schemas.
+    /// A property now has a dependent schema (`dependentSchemas`).
     DependencyAdded,
     DependencyRemoved,
-    /// Only one side lists a property or an item.
+    /// Only one side declares a property or a tuple item.
     Listed(Part, Listing),
-    /// An added property in later releases, which distinguish optional from required.
+    /// An optional property was added to an open content model. Only newer releases distinguish optional from required.
     OptionalAddedToOpen,
     RequiredAddedToOpen,
     RequiredWithDefaultAddedToOpen,
@@ -54,22 +54,22 @@ pub enum Rule {
     Rest(Rest, Opening),
     UniqueItemsAdded,
     UniqueItemsRemoved,
-    /// Of `const` as well.
+    /// An `enum` or `const` allows more values.
     EnumExtended,
     EnumNarrowed,
     EnumChanged,
-    /// One keyword for branches became another one.
+    /// The combinator became a more permissive one, such as oneOf to anyOf.
     CombinationExtended,
     CombinationChanged,
-    /// Branches do not fit each other.
+    /// The old and new branches cannot be matched.
     BranchesChanged,
-    /// More branches of an allOf.
+    /// An allOf gained branches.
     ProductExtended,
     ProductNarrowed,
-    /// More branches of an anyOf or oneOf.
+    /// An anyOf or oneOf gained branches.
     SumExtended,
     SumNarrowed,
-    /// More is forbidden.
+    /// The subschema of `not` forbids more values.
     NotExtended,
     NotNarrowed,
 }
@@ -182,7 +182,7 @@ impl Rule {
         matches!(self, Rule::Bound(_, Change::Tightened) | Rule::MultipleOfChanged)
     }
 
-    /// Whether its message only states limits, and so is accurate at any data impact.
+    /// Whether the rule's message only states a limit, and so is accurate even if no data is affected.
     pub fn names_limits(self) -> bool {
         match self {
             Rule::Bound(bound, change) => change == Change::Added && bound != Bound::MinContains,
@@ -191,7 +191,7 @@ impl Rule {
         }
     }
 
-    /// Whether sibling keywords of the writer can cancel its data impact.
+    /// Whether other keywords of the writer may already exclude the data that this change rejects.
     pub fn hangs_on_neighbours(self) -> bool {
         match self {
             Rule::NeededAdded | Rule::NeededExtended | Rule::NeededChanged | Rule::DependencyAdded => true,
