@@ -102,10 +102,10 @@ fn blocked(blocked: Blocked) -> Plan {
 }
 
 #[rstest]
-#[case::no_level_of_its_own(observed(), Plan::Set(Level::Full))]
-#[case::another_level(in_force(own(Level::None)), Plan::Set(Level::Full))]
-#[case::the_level_of_spec(in_force(own(Level::Full)), Plan::InSync)]
-#[case::the_level_of_spec_by_inheritance_may_change_any_time(in_force(inherits(Level::Full)), Plan::Set(Level::Full))]
+#[case::level_is_inherited(observed(), Plan::Set(Level::Full))]
+#[case::level_differs(in_force(own(Level::None)), Plan::Set(Level::Full))]
+#[case::level_matches(in_force(own(Level::Full)), Plan::InSync)]
+#[case::matching_inherited_level_is_still_set(in_force(inherits(Level::Full)), Plan::Set(Level::Full))]
 #[case::not_managed(with(|seen| seen.wanted = None), Plan::InSync)]
 #[case::stored_and_in_force(answered(Answer::Stored, own(Level::Full)), Plan::InSync)]
 #[case::stored_and_not_in_force_yet(
@@ -113,7 +113,7 @@ fn blocked(blocked: Blocked) -> Plan {
     Plan::Wait(Wait::Readback)
 )]
 #[case::not_in_force_yet_and_not_written_twice(unread(9, observed()), Plan::Wait(Wait::Readback))]
-#[case::ten_seconds_later_it_is_written_once_more(unread(10, observed()), Plan::Set(Level::Full))]
+#[case::unconfirmed_write_is_retried_after_10_seconds(unread(10, observed()), Plan::Set(Level::Full))]
 #[case::stored_and_not_in_force(
     unread(10, answered(Answer::Stored, inherits(Level::Backward))), blocked(Blocked::NotHeld { in_force: Level::Backward })
 )]
@@ -121,7 +121,7 @@ fn blocked(blocked: Blocked) -> Plan {
     answered(Answer::SubjectMissing, inherits(Level::Backward)),
     Plan::Wait(Wait::SubjectMissing)
 )]
-#[case::level_not_taken(
+#[case::level_rejected(
     answered(Answer::Refused("no".into()), inherits(Level::Backward)), blocked(Blocked::Refused("no".into()))
 )]
 #[case::registry_goes_down_meanwhile(
@@ -129,7 +129,7 @@ fn blocked(blocked: Blocked) -> Plan {
     Plan::Wait(Wait::RegistryAway(failure(true)))
 )]
 #[case::readonly(in_mode(Mode::Readonly), blocked(Blocked::ReadOnly("the mode is READONLY".into())))]
-#[case::import_takes_levels(in_mode(Mode::Import), Plan::Set(Level::Full))]
+#[case::import_mode_accepts_levels(in_mode(Mode::Import), Plan::Set(Level::Full))]
 #[case::readonly_found_out_by_the_write(
     answered(Answer::ReadOnly("read-only".into()), inherits(Level::Backward)), blocked(Blocked::ReadOnly("read-only".into()))
 )]
@@ -137,21 +137,21 @@ fn blocked(blocked: Blocked) -> Plan {
     with(|seen| seen.registry = read_as(Management::Observe, Mode::Readwrite, inherits(Level::Backward))),
     Plan::Planned(Level::Full)
 )]
-#[case::the_registry_fails_over_the_level(failed(2, true), Plan::Wait(Wait::RegistryFailed { message: "500".into() }))]
+#[case::write_fails(failed(2, true), Plan::Wait(Wait::RegistryFailed { message: "500".into() }))]
 #[case::the_registry_fails_a_third_time(failed(3, true), blocked(Blocked::RegistryFails { message: "500".into() }))]
-#[case::after_a_pause_the_registry_is_asked_once_more(failed(3, false), Plan::Set(Level::Full))]
-#[case::a_level_that_was_taken_though_the_registry_failed(
+#[case::retry_after_backoff(failed(3, false), Plan::Set(Level::Full))]
+#[case::write_applied_despite_an_error(
     Observed { failed: failed(1, true).failed, ..in_force(own(Level::Full)) }, Plan::InSync
 )]
-#[case::put_back_for_the_third_time(put_back(2, own(Level::None)), Plan::Set(Level::Full))]
+#[case::third_restore(put_back(2, own(Level::None)), Plan::Set(Level::Full))]
 #[case::changed_again_after_three_times_in_an_hour(
     put_back(3, own(Level::None)), blocked(Blocked::FoughtOver { in_force: Level::None })
 )]
-#[case::the_third_time_does_not_show(unread(10, put_back(3, own(Level::None))), Plan::Set(Level::Full))]
-#[case::the_third_time_held(put_back(3, own(Level::Full)), Plan::InSync)]
+#[case::third_restore_not_yet_read_back(unread(10, put_back(3, own(Level::None))), Plan::Set(Level::Full))]
+#[case::third_restore_confirmed(put_back(3, own(Level::Full)), Plan::InSync)]
 #[case::registry_down_and_work_pending(unavailable(true, false), Plan::Wait(Wait::RegistryAway(failure(true))))]
 #[case::registry_down_and_nothing_pending(unavailable(true, true), Plan::Keep)]
-#[case::trouble_that_does_not_pass(unavailable(false, false), blocked(Blocked::RegistryTrouble(failure(false))))]
+#[case::permanent_error(unavailable(false, false), blocked(Blocked::RegistryTrouble(failure(false))))]
 #[case::registry_missing_at_first(missing(29), Plan::Wait(Wait::RegistryNotFound))]
 #[case::registry_missing(missing(30), blocked(Blocked::RegistryNotFound))]
 #[case::subject_is_owned_by_another(

@@ -45,10 +45,10 @@ mod tests {
     #[case::json_schema_of_an_object(r#"{"type": "object"}"#, Some(SchemaType::Json))]
     #[case::json_schema_without_type(r#"{"properties": {"id": {}}}"#, Some(SchemaType::Json))]
     #[case::avro(r#"{"type": "record", "name": "Order", "fields": []}"#, Some(SchemaType::Avro))]
-    #[case::either(r#"{"type": "string"}"#, None)]
+    #[case::avro_or_json_schema(r#"{"type": "string"}"#, None)]
     #[case::a_name_of_avro("\"message\"", None)]
     #[case::broken("{\"type\": object}", None)]
-    #[case::words("an order", None)]
+    #[case::plain_text("an order", None)]
     #[case::blank("", None)]
     fn schema_type_is_detected_from_syntax_unique_to_it(#[case] text: &str, #[case] expected: Option<SchemaType>) {
         assert_eq!(looks_like(text), expected);

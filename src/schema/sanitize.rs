@@ -122,15 +122,15 @@ mod tests {
 
     #[rstest]
     #[case::lines("a\r\n\tb\u{0}c\u{85}d\u{2028}e\u{7}\u{a0}f", "a b c d e f")]
-    #[case::only_blanks(" \n ", "")]
+    #[case::only_whitespace(" \n ", "")]
     #[case::zero_width("pass\u{200b}word", r"pass\u{200b}word")]
-    #[case::turned_around("see \u{202e}gpj.exe\u{200f}", r"see \u{202e}gpj.exe\u{200f}")]
+    #[case::right_to_left_override("see \u{202e}gpj.exe\u{200f}", r"see \u{202e}gpj.exe\u{200f}")]
     #[case::isolates("\u{2066}a\u{2069}", r"\u{2066}a\u{2069}")]
     #[case::byte_order_mark("\u{feff}a", r"\u{feff}a")]
     #[case::soft_hyphen_and_tags("a\u{ad}b\u{e0041}", r"a\u{ad}b\u{e0041}")]
     #[case::fillers("a\u{3164}\u{2800}\u{fe0f}", r"a\u{3164}\u{2800}\u{fe0f}")]
     #[case::letters_of_all_scripts("größe 値 схема \u{5d0} e\u{301} 🦀", "größe 値 схема \u{5d0} e\u{301} 🦀")]
-    #[case::what_is_told_already(r"a \u{202e}", r"a \u{202e}")]
+    #[case::already_escaped(r"a \u{202e}", r"a \u{202e}")]
     fn one_line_replaces_control_and_invisible_characters(#[case] text: &str, #[case] line: &str) {
         assert_eq!(one_line(text, Limit::Bytes(200)), line);
         assert_eq!(one_line(line, Limit::Bytes(200)), line, "twice is once");
@@ -141,8 +141,8 @@ mod tests {
     #[case::by_bytes("ääää", Limit::Bytes(7), "ää…")]
     #[case::by_characters("ääää", Limit::Characters(3), "ää…")]
     #[case::not_within_a_number("ab\u{202e}c", Limit::Characters(8), "ab…")]
-    #[case::blank_before_the_cut("abc def", Limit::Characters(5), "abc…")]
-    #[case::blanks_do_not_count("abc  \n ", Limit::Characters(3), "abc")]
+    #[case::space_before_the_cut("abc def", Limit::Characters(5), "abc…")]
+    #[case::trailing_whitespace_does_not_count("abc  \n ", Limit::Characters(3), "abc")]
     fn one_line_truncates_at_the_limit(#[case] text: &str, #[case] limit: Limit, #[case] line: &str) {
         assert_eq!(one_line(text, limit), line);
     }
@@ -150,12 +150,12 @@ mod tests {
     #[rstest]
     #[case::plain("orders-value", "orders-value")]
     #[case::any_script(":.ctx:größe/値", ":.ctx:größe/値")]
-    #[case::blank_at_the_end("abc ", r#""abc ""#)]
-    #[case::blank_inside("my orders", r#""my orders""#)]
-    #[case::two_blanks("a  b", r#""a \u{20}b""#)]
-    #[case::odd_blanks("\u{a0}x\u{2028}", r#""\u{a0}x\u{2028}""#)]
+    #[case::trailing_space("abc ", r#""abc ""#)]
+    #[case::inner_space("my orders", r#""my orders""#)]
+    #[case::two_spaces("a  b", r#""a \u{20}b""#)]
+    #[case::unicode_spaces("\u{a0}x\u{2028}", r#""\u{a0}x\u{2028}""#)]
     #[case::line_break("a\nb", r#""a\u{a}b""#)]
-    #[case::turned_around("a\u{202e}b", r"a\u{202e}b")]
+    #[case::right_to_left_override("a\u{202e}b", r"a\u{202e}b")]
     fn name_escapes_invisible_characters_and_ambiguous_spaces(#[case] text: &str, #[case] shown: &str) {
         assert_eq!(name(text), shown);
         assert_eq!(one_line(shown, Limit::Bytes(200)), shown, "a line keeps it");

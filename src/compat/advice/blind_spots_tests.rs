@@ -56,13 +56,13 @@ fn avro_logical_type_change_is_accepted_with_advice(#[case] old: &str, #[case] n
 }
 
 #[rstest]
-#[case::bytes_as_text(
+#[case::bytes_to_string(
     avro_field(r#""bytes""#),
     avro_field(r#""string""#),
     Level::Backward,
     "ValuesMayNotFit /fields/0/type"
 )]
-#[case::text_read_from_bytes(
+#[case::string_to_bytes(
     avro_field(r#""string""#),
     avro_field(r#""bytes""#),
     Level::Full,
@@ -90,11 +90,11 @@ fn avro_logical_type_change_is_accepted_with_advice(#[case] old: &str, #[case] n
     r#"{"type":"record","name":"n.R","fields":[]}"#.into(), r#"{"type":"record","name":"m.R","fields":[]}"#.into(),
     Level::Full, "FullNameChanged /"
 )]
-#[case::an_enum_s_default_hides_what_it_lost(
+#[case::enum_default_hides_a_removed_symbol(
     r#"{"type":"enum","name":"E","symbols":["A","B"]}"#.into(),
     r#"{"type":"enum","name":"E","symbols":["A"],"default":"A"}"#.into(), Level::Backward, "EnumDefaultHides /"
 )]
-#[case::an_enum_s_default_hides_what_is_new(
+#[case::enum_default_hides_a_new_symbol(
     r#"{"type":"enum","name":"E","symbols":["A"],"default":"A"}"#.into(),
     r#"{"type":"enum","name":"E","symbols":["A","B"],"default":"A"}"#.into(), Level::Full, "EnumGrew /"
 )]
@@ -103,7 +103,7 @@ fn avro_logical_type_change_is_accepted_with_advice(#[case] old: &str, #[case] n
     r#"[{"type":"record","name":"n.A","fields":[]},{"type":"record","name":"m.A","fields":[]}]"#.into(),
     Level::Backward, "AmbiguousUnion /"
 )]
-#[case::the_checker_remembers_what_it_assumed(MEMO_OLD.into(), MEMO_NEW.into(), Level::Backward,
+#[case::cached_result_hides_a_break(MEMO_OLD.into(), MEMO_NEW.into(), Level::Backward,
     "AcceptedThoughUnreadable /fields/1/type/fields/0/type/1/fields/1/type")]
 fn risky_avro_change_is_accepted_with_advice(
     #[case] old: String,
@@ -129,9 +129,9 @@ const MEMO_NEW: &str = r#"{"type":"record","name":"R","fields":[
 
 /// Old releases accept any default; all releases accept an unknown enum symbol.
 #[rstest]
-#[case::of_another_type(r#"{"name":"a","type":"int","default":"oops"}"#, &CONFLUENT_7_9)]
-#[case::of_another_branch(r#"{"name":"a","type":["null","int"],"default":1}"#, &CONFLUENT_8_3)]
-#[case::no_symbol(
+#[case::wrong_type(r#"{"name":"a","type":"int","default":"oops"}"#, &CONFLUENT_7_9)]
+#[case::not_the_first_branch(r#"{"name":"a","type":["null","int"],"default":1}"#, &CONFLUENT_8_3)]
+#[case::unknown_symbol(
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"B"}"#, &CONFLUENT_8_3
 )]
 fn invalid_avro_default_is_accepted_with_advice(#[case] field: &str, #[case] profile: &'static Profile) {
@@ -146,7 +146,7 @@ fn protobuf(syntax: &str, old: &str, new: &str) -> Case {
 #[rstest]
 #[case::number_repeated("int32 a = 1;", "repeated int32 a = 1;", Level::Full, "CardinalityChanged #/M/1")]
 #[case::number_single("repeated int32 a = 1;", "int32 a = 1;", Level::Full, "CardinalityChanged #/M/1")]
-#[case::text_repeated("optional string a = 1;", "repeated string a = 1;", Level::Full, "CardinalityChanged #/M/1")]
+#[case::string_repeated("optional string a = 1;", "repeated string a = 1;", Level::Full, "CardinalityChanged #/M/1")]
 #[case::message_single(
     "repeated N a = 1; message N {}",
     "N a = 1; message N {}",
@@ -177,8 +177,8 @@ fn protobuf(syntax: &str, old: &str, new: &str) -> Case {
 #[case::sign_lost("int32 a = 1;", "uint32 a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
 #[case::sign_gained("fixed64 a = 1;", "sfixed64 a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
 #[case::zigzag_narrowed("sint64 a = 1;", "sint32 a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
-#[case::number_as_truth("int32 a = 1;", "bool a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
-#[case::bytes_as_text("bytes a = 1;", "string a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
+#[case::int_to_bool("int32 a = 1;", "bool a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
+#[case::bytes_to_string("bytes a = 1;", "string a = 1;", Level::Backward, "ValuesMayNotFit #/M/1")]
 #[case::widened_for_old_readers("int32 a = 1;", "int64 a = 1;", Level::Full, "ValuesMayNotFit #/M/1")]
 #[case::value_of_a_map(
     "map<string, int64> a = 1;",
@@ -186,15 +186,15 @@ fn protobuf(syntax: &str, old: &str, new: &str) -> Case {
     Level::Backward,
     "ValuesMayNotFit #/M/1"
 )]
-#[case::number_gone("int32 a = 1; int32 b = 2;", "int32 a = 1;", Level::Full, "NumberNotReserved #/M/2")]
+#[case::number_not_reserved("int32 a = 1; int32 b = 2;", "int32 a = 1;", Level::Full, "NumberNotReserved #/M/2")]
 #[case::number_reused("int32 id = 1;", "int64 total = 1;", Level::Full, "NumberReused #/M/1")]
 #[case::field_renumbered("string a = 1;", "string a = 2;", Level::Full, "NumberChanged #/M/2")]
 #[case::unreserved_and_used("reserved 2;", "int32 b = 2;", Level::Full, "ReservedReused #/M/2")]
 #[case::unreserved("reserved 2;", "", Level::Full, "ReservationDropped #/M")]
 #[case::json_name("string a = 1;", "string a = 1 [json_name = \"b\"];", Level::Full, "Renamed #/M/1")]
 #[case::name("string a_b = 1;", "string aB = 1;", Level::Full, "Renamed #/M/1")]
-#[case::perhaps_another_thing("string a = 1;", "string b = 1;", Level::Full, "NumberReused #/M/1")]
-#[case::oneof_renamed_over_another_type(
+#[case::number_possibly_reused("string a = 1;", "string b = 1;", Level::Full, "NumberReused #/M/1")]
+#[case::oneof_rename_hides_a_type_change(
     "oneof o { int32 a = 1; string b = 2; }",
     "oneof p { int32 a = 1; int32 b = 2; }",
     Level::Backward,
@@ -222,7 +222,7 @@ fn risky_proto3_change_is_accepted_with_advice(
 }
 
 #[rstest]
-#[case::required_text("optional string a = 1;", "required string a = 1;", "RequiredChanged #/M/1")]
+#[case::string_required("optional string a = 1;", "required string a = 1;", "RequiredChanged #/M/1")]
 #[case::required_message("optional N a = 1; message N {}", "required N a = 1; message N {}", "RequiredChanged #/M/1")]
 #[case::repeated_message(
     "optional N a = 1; message N {}",
@@ -236,8 +236,8 @@ fn risky_proto3_change_is_accepted_with_advice(
     "NotCompared #/M/1/1"
 )]
 #[case::group_as_field("optional group G = 1 { optional int32 a = 1; }", "optional int32 a = 1;", "NotCompared #/M/1")]
-#[case::constant_gone("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", "EnumDefaultHides #/M/E")]
-#[case::group_gone("optional group G = 1 { optional int32 a = 1; }", "", "NumberNotReserved #/M/1")]
+#[case::constant_removed("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", "EnumDefaultHides #/M/E")]
+#[case::group_removed("optional group G = 1 { optional int32 a = 1; }", "", "NumberNotReserved #/M/1")]
 fn risky_proto2_change_is_accepted_with_advice(#[case] old: &str, #[case] new: &str, #[case] advice: &str) {
     is_covered(&protobuf("proto2", old, new), advice);
 }
@@ -325,12 +325,12 @@ fn json(old: &str, new: &str) -> Case {
     r#"{"$schema":"http://json-schema.org/draft-04/schema#","type":"number","maximum":5,"exclusiveMaximum":true}"#,
     "IgnoredKeyword #/exclusiveMaximum"
 )]
-#[case::type_beside_its_keywords(
+#[case::type_added_to_untyped_object(
     r#"{"properties":{"a":{}}}"#,
     r#"{"type":"object","properties":{"a":{}}}"#,
     "IgnoredKeyword #/type"
 )]
-#[case::beside_a_reference(
+#[case::keyword_beside_a_ref(
     r##"{"properties":{"a":{"$ref":"#/definitions/d"}},"definitions":{"d":{"type":"string"}}}"##,
     r##"{"properties":{"a":{"$ref":"#/definitions/d","maxLength":3}},"definitions":{"d":{"type":"string"}}}"##,
     "IgnoredKeyword #/properties/a/maxLength"
@@ -345,7 +345,7 @@ fn json(old: &str, new: &str) -> Case {
     r#"{"type":"integer","minimum":9007199254740993}"#,
     "IgnoredKeyword #/minimum"
 )]
-#[case::free_beside_patterns(
+#[case::property_added_beside_patterns(
     r#"{"type":"object","patternProperties":{"^x":{}}}"#,
     r#"{"type":"object","patternProperties":{"^x":{}},"properties":{"b":{"type":"string"}}}"#,
     "IgnoredKeyword #/properties/b"
@@ -355,22 +355,22 @@ fn json(old: &str, new: &str) -> Case {
     r#"{"oneOf":[{"type":"string"},{"type":"string","maxLength":3}]}"#,
     "BranchesOverlap #/oneOf/1"
 )]
-#[case::default_taken_for_an_answer(
+#[case::required_with_a_default(
     r#"{"type":"object","properties":{"a":{"type":"integer","default":0}}}"#,
     r#"{"type":"object","properties":{"a":{"type":"integer","default":0}},"required":["a"]}"#,
     "RequiredWithDefault #/required/a"
 )]
-#[case::default_of_a_new_property_taken_for_an_answer(
+#[case::new_required_property_with_a_default(
     r#"{"type":"object","additionalProperties":false}"#,
     r#"{"type":"object","additionalProperties":false,"properties":{"a":{"type":"integer","default":0}},"required":["a"]}"#,
     "RequiredWithDefault #/properties/a"
 )]
-#[case::required_and_takes_anything(
+#[case::new_required_unconstrained_property(
     r#"{"type":"object"}"#,
     r#"{"type":"object","properties":{"a":{}},"required":["a"]}"#,
     "IgnoredKeyword #/required/a"
 )]
-#[case::types_beside_their_keywords(
+#[case::type_list_added_to_untyped_string(
     r#"{"minLength":1}"#,
     r#"{"type":["string","null"],"minLength":1}"#,
     "IgnoredKeyword #/type"
@@ -380,17 +380,17 @@ fn json(old: &str, new: &str) -> Case {
     r#"{"anyOf":[{"type":"null"},{"type":"string","minLength":1}]}"#,
     "IgnoredKeyword #/type"
 )]
-#[case::pieces_of_branches(
+#[case::branch_split_by_the_loader(
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","anyOf":[{"type":"string"},{"type":"integer"}]}"#,
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","anyOf":[{"type":"string","enum":["a"]},{"type":"integer"}]}"#,
     "AcceptedThoughUnreadable #/"
 )]
-#[case::bytes_of_connect(
+#[case::connect_type_bytes(
     r#"{"type":"string","connect.type":"bytes"}"#,
     r#"{"type":"number","connect.type":"bytes"}"#,
     "IgnoredKeyword #/type"
 )]
-#[case::another_draft(
+#[case::draft_changed(
     r#"{"$schema":"http://json-schema.org/draft-04/schema#","type":"array","contains":{"type":"null"}}"#,
     r#"{"$schema":"http://json-schema.org/draft-07/schema#","type":"array","contains":{"type":"null"}}"#,
     "IgnoredKeyword #/$schema"
@@ -400,17 +400,17 @@ fn json(old: &str, new: &str) -> Case {
     r##"{"properties":{"a":{"$ref":"#/definitions/b"}},"definitions":{"b":{"$ref":"#/definitions/c"},"c":{"type":"integer"}}}"##,
     "AcceptedThoughUnreadable #/properties/a"
 )]
-#[case::recursion_that_is_met_again(
+#[case::constraint_inside_recursion(
     r##"{"properties":{"n":{"$ref":"#"}}}"##,
     r##"{"properties":{"n":{"properties":{"n":{"maxProperties":1}}}}}"##,
     "AcceptedThoughUnreadable #/properties/n/properties/n/maxProperties"
 )]
-#[case::whole_parts_of_multiples(
+#[case::fractional_multiple_of(
     r#"{"type":"number","multipleOf":3.5}"#,
     r#"{"type":"number","multipleOf":1.5}"#,
     "AcceptedThoughUnreadable #/multipleOf"
 )]
-#[case::unevaluated_over_parts(
+#[case::unevaluated_properties_over_all_of(
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{"properties":{"a":{},"b":{}}}],"unevaluatedProperties":false}"#,
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{"properties":{"a":{}}}],"unevaluatedProperties":false}"#,
     "IgnoredKeyword #/properties/b"

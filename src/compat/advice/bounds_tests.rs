@@ -213,7 +213,7 @@ fn json_of_long_name(format: &str) -> String {
 #[case::avro_lint(SchemaType::Avro, avro_misfits("null"), avro_misfits("1"))]
 #[case::protobuf_types(SchemaType::Protobuf, protobuf_fields("int64"), protobuf_fields("int32"))]
 #[case::protobuf_presence(SchemaType::Protobuf, protobuf_fields("optional int32"), protobuf_fields("int32"))]
-#[case::protobuf_gone(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|_| String::new()))]
+#[case::protobuf_fields_removed(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|_| String::new()))]
 #[case::protobuf_lint(SchemaType::Protobuf, protobuf_fields("int32"), protobuf_of_long_name(|at| format!("int32 f{at} = 19000;")))]
 #[case::json(SchemaType::Json, json_of_long_name("date"), json_of_long_name("email"))]
 fn total_advice_size_is_bounded_for_very_long_names(

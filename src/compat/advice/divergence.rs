@@ -88,34 +88,34 @@ mod tests {
     }
 
     #[rstest]
-    #[case::both_take(Reply::Takes, Reply::Takes, "")]
-    #[case::both_refuse(refuses("TYPE_MISMATCH"), refuses("FIELD_REMOVED"), "")]
-    #[case::there_refuses(
+    #[case::both_accept(Reply::Takes, Reply::Takes, "")]
+    #[case::both_reject(refuses("TYPE_MISMATCH"), refuses("FIELD_REMOVED"), "")]
+    #[case::only_the_other_rejects(
         Reply::Takes,
         refuses("TYPE_MISMATCH"),
         "here accepts this change under FULL, and there would reject it (TYPE_MISMATCH)"
     )]
-    #[case::here_refuses(
+    #[case::only_ours_rejects(
         refuses("TYPE_MISMATCH"),
         Reply::Takes,
         "here rejects this change under FULL (TYPE_MISMATCH), and there would accept it"
     )]
-    #[case::there_fails(
+    #[case::the_other_fails(
         Reply::Takes,
         Reply::Fails,
         "here accepts this change under FULL, and there would return an error"
     )]
-    #[case::here_fails(
+    #[case::ours_fails(
         Reply::Fails,
         Reply::Takes,
         "here returns an error for this change under FULL, and there would accept it"
     )]
-    #[case::nobody_knows_of_there(
+    #[case::the_other_is_unknown(
         Reply::Takes,
         Reply::Unknown("no rules".into()),
         "there may give a different verdict: no rules"
     )]
-    #[case::nobody_knows_of_here(
+    #[case::ours_is_unknown(
         Reply::Unknown("no rules".into()),
         Reply::Takes,
         "here has an unknown verdict under FULL, and there would accept it"

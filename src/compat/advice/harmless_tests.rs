@@ -22,22 +22,22 @@ const STATUS: &str =
     r#"{"name":"status","type":{"type":"enum","name":"Status","symbols":["NEW","PAID"],"default":"NEW"}}"#;
 
 #[rstest]
-#[case::the_same(avro(ID), avro(ID))]
+#[case::unchanged(avro(ID), avro(ID))]
 #[case::docs(avro(ID), avro(ID).replace("one", "two"))]
 #[case::a_field_with_a_default(avro(ID), avro(&format!(r#"{ID},{{"name":"note","type":"string","default":""}}"#)))]
 #[case::an_optional_field(
     avro(ID), avro(&format!(r#"{ID},{{"name":"note","type":["null","string"],"default":null}}"#))
 )]
-#[case::a_field_with_a_default_goes(avro(&format!(r#"{ID},{{"name":"note","type":"string","default":""}}"#)), avro(ID))]
+#[case::field_with_a_default_removed(avro(&format!(r#"{ID},{{"name":"note","type":"string","default":""}}"#)), avro(ID))]
 #[case::order_of_fields(avro(&format!("{ID},{STATUS}")), avro(&format!("{STATUS},{ID}")))]
 #[case::order_of_symbols(avro(STATUS), avro(STATUS).replace(r#""NEW","PAID""#, r#""PAID","NEW""#))]
 #[case::an_alias_for_the_future(avro(ID), avro(r#"{"name":"id","type":"string","aliases":["key"]}"#))]
 #[case::properties(avro(ID), avro(r#"{"name":"id","type":{"type":"string","avro.java.string":"String"},"team":"a"}"#))]
-#[case::a_default_written_otherwise(
+#[case::equivalent_default_notation(
     avro(r#"{"name":"x","type":"double","default":1.0}"#),
     avro(r#"{"name":"x","type":"double","default":1e0}"#)
 )]
-#[case::a_namespace_written_otherwise(
+#[case::equivalent_namespace_notation(
     avro(r#"{"name":"line","type":{"type":"record","name":"shop.Line","fields":[]}}"#),
     avro(r#"{"name":"line","type":{"type":"record","namespace":"shop","name":"Line","fields":[]}}"#)
 )]
@@ -52,9 +52,9 @@ fn protobuf(body: &str) -> String {
 #[rstest]
 #[case::comments("int32 id = 1;", "/* the key */ int32 id = 1; // of the order\n")]
 #[case::a_field("int32 id = 1;", "int32 id = 1; string note = 2;")]
-#[case::a_field_goes_reserved("int32 id = 1; string note = 2;", "reserved 2; reserved \"note\"; int32 id = 1;")]
+#[case::field_removed_and_reserved("int32 id = 1; string note = 2;", "reserved 2; reserved \"note\"; int32 id = 1;")]
 #[case::more_is_reserved("reserved 2; int32 id = 1;", "reserved 2, 3 to 9; int32 id = 1;")]
-#[case::reserved_written_otherwise("reserved 2, 3; int32 id = 1;", "reserved 2 to 3; int32 id = 1;")]
+#[case::equivalent_reserved_notation("reserved 2, 3; int32 id = 1;", "reserved 2 to 3; int32 id = 1;")]
 #[case::order_of_fields("int32 id = 1; string note = 2;", "string note = 2; int32 id = 1;")]
 #[case::a_constant("enum E { X = 0; } E e = 1;", "enum E { X = 0; Y = 1; } E e = 1;")]
 #[case::presence("int32 id = 1;", "optional int32 id = 1;")]
@@ -93,8 +93,8 @@ fn harmless_protobuf_change_gets_no_advice(#[case] old: &str, #[case] new: &str)
     r#"{"oneOf":[{"type":"string","format":"date"},{"type":"null"}]}"#,
     r#"{"oneOf":[{"type":"null"},{"type":"string","format":"date"}]}"#
 )]
-#[case::null_is_welcome(r#"{"oneOf":[{"type":"string"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#)]
-#[case::a_kind_with_a_tag_of_its_own(
+#[case::null_branch_added(r#"{"oneOf":[{"type":"string"}]}"#, r#"{"oneOf":[{"type":"string"},{"type":"null"}]}"#)]
+#[case::branch_with_a_distinct_discriminator(
     r#"{"oneOf":[{"type":"object","required":["k"],"properties":{"k":{"enum":["a"]}}}]}"#,
     r#"{"oneOf":[{"type":"object","required":["k"],"properties":{"k":{"enum":["a"]}}},{"type":"object","required":["k"],"properties":{"k":{"enum":["b","c"]}}}]}"#
 )]

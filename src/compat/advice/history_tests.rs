@@ -30,20 +30,20 @@ const NOTHING: &str = r#"{"type":"record","name":"R","fields":[]}"#;
 const OTHER: &str = r#"{"type":"record","name":"S","fields":[]}"#;
 
 #[rstest]
-#[case::in_order(Backward, &[NOTHING, A_DEFAULT, NOTHING], &[])]
+#[case::compatible_history(Backward, &[NOTHING, A_DEFAULT, NOTHING], &[])]
 #[case::one_version(Full, &[A], &[])]
 #[case::a_default_that_was_dropped(Backward, &[NOTHING, A_DEFAULT, A], &[Code::NotTransitive])]
 #[case::deleted_and_added_again_as_another_type(Backward, &[A, NOTHING, A_TEXT_DEFAULT], &[Code::NotTransitive])]
 #[case::for_old_readers(Forward, &[A, A_DEFAULT, NOTHING], &[Code::NotTransitive])]
-#[case::a_transitive_level_sees_that(BackwardTransitive, &[NOTHING, A_DEFAULT, A], &[])]
-#[case::a_step_that_nothing_checked(Backward, &[A, A_TEXT], &[Code::UncheckedHistory])]
-#[case::what_is_before_such_a_step_is_no_surprise(Backward, &[A, A_TEXT, A_TEXT], &[Code::UncheckedHistory])]
-#[case::such_a_step_and_another_surprise(
+#[case::dropped_default_under_a_transitive_level(BackwardTransitive, &[NOTHING, A_DEFAULT, A], &[])]
+#[case::incompatible_consecutive_versions(Backward, &[A, A_TEXT], &[Code::UncheckedHistory])]
+#[case::incompatible_step_is_reported_once(Backward, &[A, A_TEXT, A_TEXT], &[Code::UncheckedHistory])]
+#[case::incompatible_step_and_non_transitive_break(
     Backward, &[OTHER, NOTHING, A_DEFAULT, A], &[Code::UncheckedHistory, Code::NotTransitive]
 )]
 #[case::under_a_transitive_level(FullTransitive, &[A, A_TEXT], &[Code::UncheckedHistory])]
 #[case::under_none(Level::None, &[A, A_TEXT], &[Code::UncheckedHistory])]
-#[case::under_none_in_order(Level::None, &[A, A], &[])]
+#[case::compatible_history_under_none(Level::None, &[A, A], &[])]
 fn warns_about_incompatible_versions_in_a_history(
     #[case] level: Level,
     #[case] versions: &[&str],
@@ -78,20 +78,20 @@ const P_N: &str = "syntax = \"proto3\"; package p; message M {} message N {}";
 #[case::avro_a_field_with_a_default_may_be_left_out(SchemaType::Avro, &[A, A_TEXT_DEFAULT], FullTransitive, "")]
 #[case::avro_names(SchemaType::Avro, &[NOTHING, OTHER], FullTransitive,
     "the schema is record R in version 1 and record S in version 2")]
-#[case::avro_a_union_as_a_whole(SchemaType::Avro, &[r#"["null","int"]"#, r#"["string","boolean"]"#], FullTransitive,
+#[case::avro_disjoint_root_unions(SchemaType::Avro, &[r#"["null","int"]"#, r#"["string","boolean"]"#], FullTransitive,
     "the schema is null or int in version 1 and string or boolean in version 2")]
 #[case::avro_a_field_within_a_union(SchemaType::Avro, &[UNION_A, UNION_A_TEXT], FullTransitive,
     r#"field "a" is int in version 1 and string in version 2"#)]
 #[case::avro_int_and_long_share_int(SchemaType::Avro, &[r#""int""#, r#""long""#], ForwardTransitive, "")]
 #[case::protobuf_packages(SchemaType::Protobuf, &[P, Q], BackwardTransitive, "the package is p in version 1 and q in version 2")]
 #[case::protobuf_messages(SchemaType::Protobuf, &[P, P_N], FullTransitive, r#"only version 2 has message "N""#)]
-#[case::protobuf_messages_that_went(SchemaType::Protobuf, &[P_N, P], FullTransitive, r#"only version 1 has message "N""#)]
+#[case::protobuf_message_removed(SchemaType::Protobuf, &[P_N, P], FullTransitive, r#"only version 1 has message "N""#)]
 #[case::protobuf_messages_for_new_readers(SchemaType::Protobuf, &[P, P_N], BackwardTransitive, "")]
 #[case::json_types(SchemaType::Json, &[r#"{"type":"string"}"#, r#"{"type":"object"}"#], FullTransitive,
     "the schema is string in version 1 and object in version 2")]
 #[case::json_types_for_new_readers(SchemaType::Json, &[r#"{"type":"string"}"#, r#"{"type":"object"}"#], BackwardTransitive, "")]
-#[case::the_latest_can_always_come_again(SchemaType::Avro, &[A, A_TEXT], Full, "")]
-#[case::in_order(SchemaType::Avro, &[A, A], FullTransitive, "")]
+#[case::non_transitive_level_never_freezes(SchemaType::Avro, &[A, A_TEXT], Full, "")]
+#[case::compatible_history(SchemaType::Avro, &[A, A], FullTransitive, "")]
 fn explains_why_no_new_version_can_satisfy_a_transitive_level(
     #[case] schema_type: SchemaType,
     #[case] versions: &[&str],
@@ -128,12 +128,12 @@ fn subject_reported_as_frozen_rejects_even_its_existing_versions() {
 }
 
 #[rstest]
-#[case::both_ways(A, A_DEFAULT, Backward, false)]
+#[case::compatible_both_ways(A, A_DEFAULT, Backward, false)]
 #[case::new_readers_only(A, NOTHING, Backward, true)]
 #[case::old_readers_only(NOTHING, A, Forward, true)]
-#[case::neither_way(A, A_TEXT, Backward, false)]
-#[case::the_level_refuses_it_anyway(A, NOTHING, Full, false)]
-#[case::nothing_is_checked(A, NOTHING, Level::None, true)]
+#[case::compatible_neither_way(A, A_TEXT, Backward, false)]
+#[case::rejected_by_the_level(A, NOTHING, Full, false)]
+#[case::level_none(A, NOTHING, Level::None, true)]
 fn warns_about_use_latest_version_if_a_change_is_compatible_one_way_only(
     #[case] old: &str,
     #[case] new: &str,

@@ -16,16 +16,16 @@ fn is_upgraded(mut case: Case, order: UpgradeOrder) {
 }
 
 #[rstest]
-#[case::nothing("int32 a = 1;", "int32 a = 1;", AnyOrder)]
+#[case::unchanged("int32 a = 1;", "int32 a = 1;", AnyOrder)]
 #[case::a_field("int32 a = 1;", "int32 a = 1; int32 b = 2;", AnyOrder)]
-#[case::another_name("int32 a = 1;", "int32 b = 1;", AnyOrder)]
-#[case::more_than_one("int32 a = 1;", "repeated int32 a = 1;", ConsumersFirst)]
-#[case::only_one("repeated int32 a = 1;", "int32 a = 1;", ProducersFirst)]
+#[case::field_renamed("int32 a = 1;", "int32 b = 1;", AnyOrder)]
+#[case::made_repeated("int32 a = 1;", "repeated int32 a = 1;", ConsumersFirst)]
+#[case::made_singular("repeated int32 a = 1;", "int32 a = 1;", ProducersFirst)]
 #[case::wider("int32 a = 1;", "int64 a = 1;", ConsumersFirst)]
 #[case::narrower("int64 a = 1;", "int32 a = 1;", ProducersFirst)]
-#[case::another_number("int32 a = 1;", "int32 a = 2;", Coordinated)]
+#[case::field_renumbered("int32 a = 1;", "int32 a = 2;", Coordinated)]
 #[case::a_new_field_of_a_known_name("int32 a = 1;", "string a = 2; reserved 1;", AnyOrder)]
-#[case::a_type_hidden_by_its_oneof(
+#[case::oneof_rename_hides_a_type_change(
     "oneof k { int32 a = 1; string b = 2; }",
     "oneof l { int32 a = 1; int32 b = 2; }",
     Coordinated
@@ -55,8 +55,8 @@ fn is_upgraded(mut case: Case, order: UpgradeOrder) {
     "google.protobuf.Int64Value a = 1;",
     ConsumersFirst
 )]
-#[case::refused_though_one_way_is_read("optional int32 a = 1;", "repeated int32 a = 1;", ConsumersFirst)]
-#[case::refused_out_of_a_oneof(
+#[case::label_change_rejected_but_readable("optional int32 a = 1;", "repeated int32 a = 1;", ConsumersFirst)]
+#[case::field_leaves_a_oneof(
     "oneof k { int32 a = 1; int32 b = 2; }",
     "oneof k { int32 a = 1; } int32 b = 2;",
     ConsumersFirst
@@ -75,7 +75,7 @@ fn proto3_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new:
 }
 
 #[rstest]
-#[case::all("", "package shop;")]
+#[case::package_added("", "package shop;")]
 #[case::the_outermost_message("message M { int32 a = 1; }", "message Other { int32 a = 1; }")]
 fn renamed_package_or_message_allows_any_upgrade_order(#[case] old: &str, #[case] new: &str) {
     let text = |rest: &str| format!("syntax = \"proto3\"; {rest}");
@@ -85,7 +85,7 @@ fn renamed_package_or_message_allows_any_upgrade_order(#[case] old: &str, #[case
 #[rstest]
 #[case::required("", "required int32 a = 1;", ProducersFirst)]
 #[case::no_longer_required("required string a = 1;", "optional string a = 1;", ConsumersFirst)]
-#[case::constant_gone("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", ProducersFirst)]
+#[case::constant_removed("enum E { A = 0; B = 1; }", "enum E { A = 0; reserved 1; }", ProducersFirst)]
 #[case::constant_new("enum E { A = 0; }", "enum E { A = 0; B = 1; }", ConsumersFirst)]
 fn proto2_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &str, #[case] order: UpgradeOrder) {
     let text = |body: &str| format!("syntax = \"proto2\"; message M {{ {body} }}");
@@ -95,17 +95,17 @@ fn proto2_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new:
 #[rstest]
 #[case::a_default_dropped(r#"{"name":"a","type":"int","default":0}"#, r#"{"name":"a","type":"int"}"#, AnyOrder)]
 #[case::a_field_without_a_default("", r#"{"name":"a","type":"int"}"#, ProducersFirst)]
-#[case::a_field_whose_default_is_no_symbol(
+#[case::field_with_an_invalid_default_added(
     "",
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"a"}"#,
     ProducersFirst
 )]
-#[case::no_more_field_whose_default_is_no_symbol(
+#[case::field_with_an_invalid_default_removed(
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A"]},"default":"a"}"#,
     "",
     ConsumersFirst
 )]
-#[case::text_beside_bytes_went(
+#[case::string_removed_beside_bytes(
     r#"{"name":"a","type":["null","string","bytes"]}"#,
     r#"{"name":"a","type":["null","bytes"]}"#,
     AnyOrder
@@ -115,12 +115,12 @@ fn proto2_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new:
     r#"{"name":"a","type":{"type":"enum","name":"E","symbols":["A","B"],"default":"A"}}"#,
     ConsumersFirst
 )]
-#[case::another_meaning(
+#[case::logical_type_changed(
     r#"{"name":"a","type":{"type":"long","logicalType":"timestamp-millis"}}"#,
     r#"{"name":"a","type":{"type":"long","logicalType":"timestamp-micros"}}"#,
     Coordinated
 )]
-#[case::text_as_a_number(
+#[case::string_to_decimal(
     r#"{"name":"a","type":"string"}"#,
     r#"{"name":"a","type":{"type":"bytes","logicalType":"decimal","precision":10,"scale":2}}"#,
     Coordinated
@@ -130,17 +130,17 @@ fn proto2_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new:
     r#"{"name":"a","type":{"type":"bytes","logicalType":"decimal","precision":12,"scale":2}}"#,
     ConsumersFirst
 )]
-#[case::a_record_that_old_readers_take_for_its_namesake(
+#[case::branch_with_the_same_short_name_added(
     r#"{"name":"a","type":["null",{"type":"record","name":"n.A","fields":[]}]}"#,
     r#"{"name":"a","type":["null",{"type":"record","name":"n.A","fields":[]},{"type":"record","name":"m.A","fields":[]}]}"#,
     ConsumersFirst
 )]
-#[case::a_record_that_new_readers_take_for_its_namesake(
+#[case::branch_with_the_same_short_name_removed(
     r#"{"name":"a","type":["null",{"type":"record","name":"n.A","fields":[]},{"type":"record","name":"m.A","fields":[]}]}"#,
     r#"{"name":"a","type":["null",{"type":"record","name":"n.A","fields":[]}]}"#,
     ProducersFirst
 )]
-#[case::its_meaning_is_told(
+#[case::logical_type_added(
     r#"{"name":"a","type":"long"}"#,
     r#"{"name":"a","type":{"type":"long","logicalType":"timestamp-micros"}}"#,
     AnyOrder
@@ -152,7 +152,7 @@ fn avro_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &
 
 #[rstest]
 #[case::a_format(r#"{"type":"string"}"#, r#"{"type":"string","format":"email"}"#, ProducersFirst)]
-#[case::no_format(r#"{"type":"string","format":"email"}"#, r#"{"type":"string"}"#, ConsumersFirst)]
+#[case::format_removed(r#"{"type":"string","format":"email"}"#, r#"{"type":"string"}"#, ConsumersFirst)]
 #[case::a_title(r#"{"type":"string"}"#, r#"{"type":"string","title":"t"}"#, AnyOrder)]
 #[case::required_with_a_default(
     r#"{"properties":{"a":{"type":"integer","default":0}}}"#,
@@ -170,18 +170,18 @@ fn avro_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &
     r#"{"type":"object","patternProperties":{"^x":{}},"properties":{"a":{"type":"string"}}}"#,
     ProducersFirst
 )]
-#[case::only_one_may_fit_became_any(
+#[case::one_of_becomes_any_of(
     r#"{"oneOf":[{"type":"string"},{"type":"object"}]}"#,
     r#"{"anyOf":[{"type":"string"},{"type":"object"}]}"#,
     AnyOrder
 )]
-#[case::whole_numbers_said_otherwise(r#"{"type":"integer"}"#, r#"{"type":"number","multipleOf":1}"#, AnyOrder)]
-#[case::a_whole_limit_said_otherwise(
+#[case::integer_as_multiple_of_one(r#"{"type":"integer"}"#, r#"{"type":"number","multipleOf":1}"#, AnyOrder)]
+#[case::equivalent_integer_limits(
     r#"{"type":"integer","exclusiveMinimum":0,"maximum":9.5}"#,
     r#"{"type":"integer","minimum":1,"exclusiveMaximum":10}"#,
     AnyOrder
 )]
-#[case::a_lower_whole_limit(
+#[case::integer_minimum_lowered(
     r#"{"type":"integer","minimum":1}"#,
     r#"{"type":"integer","exclusiveMinimum":-1}"#,
     ConsumersFirst
@@ -191,19 +191,19 @@ fn avro_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &
     r#"{"type":"number","minimum":1}"#,
     ProducersFirst
 )]
-#[case::whole_numbers_listed(r#"{"type":"integer","minimum":1,"maximum":3}"#, r#"{"enum":[1,2,3]}"#, AnyOrder)]
-#[case::not_all_whole_numbers_listed(
+#[case::range_becomes_an_equal_enum(r#"{"type":"integer","minimum":1,"maximum":3}"#, r#"{"enum":[1,2,3]}"#, AnyOrder)]
+#[case::range_becomes_a_smaller_enum(
     r#"{"type":"integer","minimum":1,"exclusiveMaximum":5}"#,
     r#"{"enum":[1,2,3]}"#,
     ProducersFirst
 )]
-#[case::more_than_all_whole_numbers_listed(
+#[case::range_becomes_a_larger_enum(
     r#"{"type":"integer","minimum":1,"maximum":3}"#,
     r#"{"enum":[1,2,3,4]}"#,
     ConsumersFirst
 )]
-#[case::yes_and_no_listed(r#"{"type":"boolean"}"#, r#"{"enum":[true,false]}"#, AnyOrder)]
-#[case::texts_listed_that_match(
+#[case::boolean_becomes_an_enum(r#"{"type":"boolean"}"#, r#"{"enum":[true,false]}"#, AnyOrder)]
+#[case::pattern_becomes_an_enum(
     r#"{"type":"string","maxLength":2,"pattern":"^[A-Z]+$"}"#,
     r#"{"enum":["DE","FR"]}"#,
     ProducersFirst
@@ -213,23 +213,23 @@ fn avro_change_gets_the_expected_upgrade_order(#[case] old: &str, #[case] new: &
     r#"{"type":"string","enum":["a"]}"#,
     AnyOrder
 )]
-#[case::a_constant_that_is_not_listed(r#"{"const":"a"}"#, r#"{"const":"a","enum":["b"]}"#, ProducersFirst)]
-#[case::no_more_properties_than_are_listed(
+#[case::const_contradicts_enum(r#"{"const":"a"}"#, r#"{"const":"a","enum":["b"]}"#, ProducersFirst)]
+#[case::redundant_max_properties(
     r#"{"type":"object","properties":{"a":{},"b":{}},"additionalProperties":false}"#,
     r#"{"type":"object","properties":{"a":{},"b":{}},"additionalProperties":false,"maxProperties":2}"#,
     AnyOrder
 )]
-#[case::fewer_properties_than_are_listed(
+#[case::restrictive_max_properties(
     r#"{"type":"object","properties":{"a":{},"b":{}},"additionalProperties":false}"#,
     r#"{"type":"object","properties":{"a":{},"b":{}},"additionalProperties":false,"maxProperties":1}"#,
     ProducersFirst
 )]
-#[case::no_more_items_than_are_listed(
+#[case::redundant_max_items(
     r#"{"type":"array","items":[{},{}],"additionalItems":false}"#,
     r#"{"type":"array","items":[{},{}],"additionalItems":false,"maxItems":2}"#,
     AnyOrder
 )]
-#[case::who_may_write_it(r#"{"type":"string"}"#, r#"{"type":"string","readOnly":true}"#, AnyOrder)]
+#[case::read_only_added(r#"{"type":"string"}"#, r#"{"type":"string","readOnly":true}"#, AnyOrder)]
 fn json_schema_change_gets_the_expected_upgrade_order(
     #[case] old: &str,
     #[case] new: &str,
@@ -244,17 +244,17 @@ fn json_schema_change_gets_the_expected_upgrade_order(
     r#""properties":{"a":{},"b":{}},"unevaluatedProperties":false"#,
     ConsumersFirst
 )]
-#[case::a_property_of_a_part(
+#[case::property_added_in_all_of(
     r#""allOf":[{"properties":{"a":{}}}],"unevaluatedProperties":false"#,
     r#""allOf":[{"properties":{"a":{},"b":{}}}],"unevaluatedProperties":false"#,
     ConsumersFirst
 )]
-#[case::a_property_of_what_it_refers_to(
+#[case::property_removed_behind_a_ref(
     r##""$ref":"#/$defs/B","unevaluatedProperties":false,"$defs":{"B":{"properties":{"a":{},"b":{}}}}"##,
     r##""$ref":"#/$defs/B","unevaluatedProperties":false,"$defs":{"B":{"properties":{"a":{}}}}"##,
     ProducersFirst
 )]
-#[case::closed_in_another_way(
+#[case::additional_becomes_unevaluated(
     r#""properties":{"a":{}},"additionalProperties":false"#,
     r#""properties":{"a":{}},"unevaluatedProperties":false"#,
     AnyOrder
@@ -264,27 +264,27 @@ fn json_schema_change_gets_the_expected_upgrade_order(
     r#""oneOf":[{"type":"object","properties":{"a":{},"b":{}}},{"type":"string"}],"unevaluatedProperties":false"#,
     ConsumersFirst
 )]
-#[case::a_demand_beside_a_reference(
+#[case::required_removed_beside_a_ref(
     r##""$ref":"#/$defs/B","required":["a"],"$defs":{"B":{"type":"object","properties":{"a":{}}}}"##,
     r##""$ref":"#/$defs/B","$defs":{"B":{"type":"object","properties":{"a":{}}}}"##,
     ConsumersFirst
 )]
-#[case::more_items_that_fit(
+#[case::min_contains_raised(
     r#""type":"array","contains":{"type":"string"}"#,
     r#""type":"array","contains":{"type":"string"},"minContains":2"#,
     ProducersFirst
 )]
-#[case::so_many_items_that_fit(
+#[case::max_contains_raised(
     r#""type":"array","contains":{"type":"string"},"minContains":1,"maxContains":3"#,
     r#""type":"array","contains":{"type":"string"},"maxContains":4"#,
     ConsumersFirst
 )]
-#[case::an_item_that_a_part_lists(
+#[case::tuple_item_retyped_in_all_of(
     r#""allOf":[{"prefixItems":[{"type":"string"}]}],"unevaluatedItems":false"#,
     r#""allOf":[{"prefixItems":[{"type":"integer"}]}],"unevaluatedItems":false"#,
     Coordinated
 )]
-#[case::more_of_an_item_that_a_part_lists(
+#[case::tuple_item_widened_in_all_of(
     r#""allOf":[{"prefixItems":[{"type":"string"}]}],"unevaluatedItems":false"#,
     r#""allOf":[{"prefixItems":[{"type":["string","null"]}]}],"unevaluatedItems":false"#,
     ConsumersFirst
@@ -294,12 +294,12 @@ fn json_schema_change_gets_the_expected_upgrade_order(
     r#""prefixItems":[{},{}],"unevaluatedItems":false"#,
     ConsumersFirst
 )]
-#[case::no_more_items_than_parts_list(
+#[case::redundant_max_items_over_all_of(
     r#""allOf":[{"prefixItems":[{},{}]}],"unevaluatedItems":false"#,
     r#""allOf":[{"prefixItems":[{},{}]}],"unevaluatedItems":false,"maxItems":2"#,
     AnyOrder
 )]
-#[case::a_demand_that_was_met(r#""required":["a"]"#, r#""required":["a"],"minProperties":1"#, AnyOrder)]
+#[case::redundant_min_properties(r#""required":["a"]"#, r#""required":["a"],"minProperties":1"#, AnyOrder)]
 fn draft_2020_12_change_gets_the_expected_upgrade_order(
     #[case] old: &str,
     #[case] new: &str,

@@ -63,7 +63,7 @@ fn check(schema_type: SchemaType, old: &str, new: &str, direction: Direction, ru
     Backward,
     "TYPE_MISMATCH"
 )]
-#[case::the_same_for_old_readers(
+#[case::field_type_forward(
     r#"{"type":"record","name":"R","fields":[{"name":"a",«"type":"int"»}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a",«"type":"long"»}]}"#,
     Forward,
@@ -135,13 +135,13 @@ fn check(schema_type: SchemaType, old: &str, new: &str, direction: Direction, ru
     Backward,
     "MISSING_UNION_BRANCH"
 )]
-#[case::branch_of_a_union_that_is_none_any_more(
+#[case::union_becomes_a_plain_type(
     r#"[{"type":"record","name":"R","fields":[]},{"type":"record",«"name":"S"»,"fields":[]}]"#,
     r#"{"type":"record",«"name":"R"»,"fields":[]}"#,
     Backward,
     "NAME_MISMATCH"
 )]
-#[case::thrown(
+#[case::library_exception(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"int"},{«"name":"b"»,"type":"int"}]}"#,
     r#"{"type":"record","name":"R","fields":[{«"name":"b"»,"aliases":["a"],"type":"int"}]}"#,
     Backward,
@@ -162,7 +162,7 @@ fn check(schema_type: SchemaType, old: &str, new: &str, direction: Direction, ru
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"x.S","fields":[{"name":"id","type":"int"}]}},{"name":"b","type":{"type":"record","name":"y.S","fields":[{"name":"id",«"type":"int"»}]}}]}"#,
     Backward, "TYPE_MISMATCH"
 )]
-#[case::by_a_name_in_the_namespace_around(
+#[case::name_from_the_enclosing_namespace(
     r#"{"type":"record","name":"R","namespace":"x","fields":[{"name":"a","type":{"type":"fixed","name":"F",«"size":4»}},{"name":"b","type":["null","F"]}]}"#,
     r#"{"type":"record","name":"R","namespace":"x","fields":[{"name":"a","type":{"type":"fixed","name":"F",«"size":8»}},{"name":"b","type":["null","x.F"]}]}"#,
     Backward, "FIXED_SIZE_MISMATCH"
@@ -287,7 +287,7 @@ fn finding_is_located_in_the_only_file_that_declares_the_message() {
     Backward,
     "FIELD_NUMERIC_LABEL_CHANGED"
 )]
-#[case::label_of_text(
+#[case::string_label(
     "message A { «optional» string a = 1; }",
     "message A { «repeated» string a = 1; }",
     Backward,
@@ -584,7 +584,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     r#"{«"oneOf":[{"type":"string"},{"type":"boolean"}]»}"#,
     "COMBINED_TYPE_SUBSCHEMAS_CHANGED"
 )]
-#[case::enum_of_a_type_is_a_combination_that_nobody_wrote(
+#[case::enum_beside_a_type(
     r#"{"properties":{"a":{"type":"string",«"enum":["A","B"]»}}}"#,
     r#"{"properties":{"a":{"type":"string",«"enum":["A"]»}}}"#,
     "COMBINED_TYPE_SUBSCHEMAS_CHANGED"
@@ -604,7 +604,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     r#"{"anyOf":[{"type":"null"},{"type":"string"},{"properties":{"x":{«"type":"number"»}}}]}"#,
     "COMBINED_TYPE_SUBSCHEMAS_CHANGED"
 )]
-#[case::within_a_branch_that_was_all(
+#[case::plain_schema_becomes_a_branch(
     r#"{"properties":{"a":{"properties":{"x":{«"type":"string"»}}}}}"#,
     r#"{"properties":{"a":{"oneOf":[{"type":"null"},{"properties":{"x":{«"type":"number"»}}}]}}}"#,
     "TYPE_CHANGED"
@@ -614,7 +614,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     r##"{"allOf":[{"$ref":"#/definitions/B"},{"properties":{"y":{}}}],"definitions":{"B":{"properties":{"x":{«"type":"number"»}}}}}"##,
     "COMBINED_TYPE_SUBSCHEMAS_CHANGED"
 )]
-#[case::behind_a_branch_that_falls_into_pieces(
+#[case::after_a_branch_split_by_the_loader(
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{"enum":[{}],"type":"object"},{"properties":{"x":{«"type":"string"»}}}]}"#,
     r#"{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{"enum":[{}],"type":"object"},{"properties":{"x":{«"type":"number"»}}}]}"#,
     "COMBINED_TYPE_SUBSCHEMAS_CHANGED"
@@ -646,7 +646,7 @@ fn protobuf_finding_is_located_in_the_source_text(
 )]
 #[case::not_extended(r#"{«"not":{"type":"integer"}»}"#, r#"{«"not":{"type":"number"}»}"#, "NOT_TYPE_EXTENDED")]
 #[case::not_narrowed(r#"{«"not":{"type":"number"}»}"#, r#"{«"not":{"type":"integer"}»}"#, "NOT_TYPE_NARROWED")]
-#[case::within_a_branch_the_combination_is_told(
+#[case::harmless_change_in_a_branch_marks_the_one_of(
     r#"{«"oneOf":[{"type":"string","maxLength":1},{"type":"number"}]»}"#,
     r#"{«"oneOf":[{"type":"number"},{"type":"string","maxLength":2}]»}"#,
     "MAX_LENGTH_INCREASED"
@@ -656,7 +656,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     r#"{"properties":{"a":{"properties":{"c":{"type":"string"}}},"a/b":{«"type":"number"»}}}"#,
     "TYPE_CHANGED"
 )]
-#[case::a_slash_in_a_name_is_no_step(
+#[case::slash_in_a_name_is_not_a_separator(
     r#"{"properties":{"a":{"properties":{"b":{"type":"string"}}},"a/properties/b":{«"type":"string"»}}}"#,
     r#"{"properties":{"a":{"properties":{"b":{"type":"string"}}},"a/properties/b":{«"type":"number"»}}}"#,
     "TYPE_CHANGED"
@@ -681,7 +681,7 @@ fn protobuf_finding_is_located_in_the_source_text(
     r##"{"properties":{"a":{"$ref":"#x"}},"definitions":{"q":{"$id":"#x",«"type":"number"»}}}"##,
     "TYPE_CHANGED"
 )]
-#[case::by_the_own_id(
+#[case::ref_through_the_root_id(
     r##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"http://x/y","properties":{"a":{"$ref":"http://x/y#/$defs/q"}},"$defs":{"q":{«"type":"string"»}}}"##,
     r##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"http://x/y","properties":{"a":{"$ref":"#/$defs/q"}},"$defs":{"q":{«"type":"number"»}}}"##,
     "TYPE_CHANGED"
@@ -691,17 +691,17 @@ fn protobuf_finding_is_located_in_the_source_text(
     r##"{"properties":{"a":{"type":"array","items":{"$ref":"#"}},"b":{«"type":"number"»}}}"##,
     "TYPE_CHANGED"
 )]
-#[case::compared_with_what_stands_for_all_others(
+#[case::new_property_against_additional_properties(
     r#"{"properties":{"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#,
     r#"{"properties":{"a":{"type":"string",«"maxLength":3»},"b":{"type":"string"}},"additionalProperties":{"type":"string"}}"#,
     "MAX_LENGTH_ADDED"
 )]
-#[case::no_longer_compared_with_it(
+#[case::removed_property_against_additional_properties(
     r#"{"properties":{"a":{"type":"string"}},"additionalProperties":{"type":"string"}}"#,
     r#"{"additionalProperties":{"type":"string",«"maxLength":3»}}"#,
     "MAX_LENGTH_ADDED"
 )]
-#[case::marked(
+#[case::byte_order_mark(
     "\u{feff}{\"properties\":{\"a\":{«\"type\":\"string\"»}}}",
     "\u{feff}{\"properties\":{\"a\":{«\"type\":\"number\"»}}}",
     "TYPE_CHANGED"

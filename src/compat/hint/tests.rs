@@ -75,7 +75,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     r#"{"oneOf":[{"type":"string"},{"type":"integer"}]}"#,
     "revert oneOf of the schema to version 1"
 )]
-#[case::branch_changed_and_its_definition_is_gone(
+#[case::branch_changed_and_its_definition_removed(
     r##"{"properties":{"a":{"anyOf":[{"$ref":"#/definitions/N"},{"type":"string"}]}},"definitions":{"N":{"type":"number"}}}"##,
     r#"{"properties":{"a":{"anyOf":[{"type":"boolean"},{"type":"string"}]}}}"#,
     r#"revert anyOf of property "a" to version 1"#
@@ -140,7 +140,7 @@ fn hints_at(schema_type: SchemaType, level: Level, versions: &[&str], new: &str)
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"type":"null"}],"definitions":{"A":{"properties":{"x":{"type":"number"},"y":{"type":"number"}}}}}"##,
     r#"keep type string for property "x" and keep type string for property "y""#
 )]
-#[case::the_same_in_two_branches(
+#[case::same_change_in_two_branches(
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"}}},"B":{"properties":{"t":{"const":"b"}}}}}"##,
     r##"{"oneOf":[{"$ref":"#/definitions/A"},{"$ref":"#/definitions/B"}],"definitions":{"A":{"properties":{"t":{"const":"a"},"x":{"type":"null"}}},"B":{"properties":{"t":{"const":"b"},"x":{"type":"null"}}}}}"##,
     r#"set the policy to LENIENT, which accepts new optional properties, or declare property "x" of A as {}, without a type; declare property "x" of B as {}, without a type"#
@@ -192,7 +192,7 @@ fn next_is(definition: &str) -> String {
     CLOSED_IN_PARTS,
     "keep the properties of the schema in one object, without allOf, and use additionalProperties instead of unevaluatedProperties"
 )]
-#[case::property_gone(r#"{"properties":{"a":{"type":"string"}}}"#, r#"{"properties":{}}"#, r#"keep property "a""#)]
+#[case::property_removed(r#"{"properties":{"a":{"type":"string"}}}"#, r#"{"properties":{}}"#, r#"keep property "a""#)]
 #[case::the_same_limit_by_the_other_keyword(
     r#"{"type":"integer","exclusiveMinimum":0}"#,
     r#"{"type":"integer","minimum":1}"#,
@@ -271,19 +271,19 @@ fn json_schema_forward_violation_gets_the_expected_hint(#[case] old: &str, #[cas
     Direction::Forward,
     r#"remove record "account.Created" from field "ev""#
 )]
-#[case::field_of_a_record_type_gone(
+#[case::record_field_removed(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"A","fields":[]}}]}"#,
     r#"{"type":"record","name":"R","fields":[]}"#,
     Direction::Forward,
     r#"keep field "a""#
 )]
-#[case::date_that_became_text(
+#[case::date_to_string(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"int","logicalType":"date"}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"string"}]}"#,
     Direction::Backward,
     r#"keep type int date for field "a""#
 )]
-#[case::date_that_became_text_in_a_union(
+#[case::date_to_string_in_a_union(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null",{"type":"int","logicalType":"date"}]}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":["null","string"]}]}"#,
     Direction::Backward,
@@ -301,7 +301,7 @@ fn json_schema_forward_violation_gets_the_expected_hint(#[case] old: &str, #[cas
     Direction::Forward,
     r#"remove int date from field "u""#
 )]
-#[case::dates_that_became_text(
+#[case::map_of_dates_to_string(
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":{"type":"map","values":["null",{"type":"int","logicalType":"date"}]}}]}"#,
     r#"{"type":"record","name":"R","fields":[{"name":"u","type":"string"}]}"#,
     Direction::Backward,
@@ -313,7 +313,7 @@ fn json_schema_forward_violation_gets_the_expected_hint(#[case] old: &str, #[cas
     Direction::Forward,
     r#"remove array of string from field "a""#
 )]
-#[case::the_schema_itself(r#"{"type":"record","name":"R","fields":[]}"#, r#""string""#, Direction::Backward, "-")]
+#[case::root_type_changed(r#"{"type":"record","name":"R","fields":[]}"#, r#""string""#, Direction::Backward, "-")]
 fn avro_violation_gets_the_expected_hint(
     #[case] old: &str,
     #[case] new: &str,
@@ -439,7 +439,7 @@ fn avro_violation_gets_the_expected_hint(
     Direction::Backward,
     r#"revert field "b" of message "M" to version 1"#
 )]
-#[case::another_message_that_was_there(
+#[case::field_switches_to_an_existing_message(
     "syntax = \"proto3\"; message O { N a = 1; } message N { int32 x = 1; } message M { int32 x = 1; }",
     "syntax = \"proto3\"; message O { M a = 1; } message N { int32 x = 1; } message M { int32 x = 1; }",
     Direction::Backward,
@@ -472,9 +472,9 @@ fn order(fields: &str) -> String {
     r#"add alias "order_id" to field "orderId"; add a default to field "orderId""#)]
 #[case::two_fields_that_became_one(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
     r#"{"name":"c","type":"int","default":0,"aliases":["a","b"]}"#, r#"remove alias "b" from field "c""#)]
-#[case::an_alias_that_another_field_is(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
+#[case::alias_names_a_sibling_field(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
     r#"{"name":"b","type":"int"},{"name":"c","type":"int","aliases":["b","a","x"]}"#, r#"remove alias "b" from field "c""#)]
-#[case::aliases_beside_the_name_itself(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"c","type":"int"}"#],
+#[case::alias_and_name_both_match(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"c","type":"int"}"#],
     r#"{"name":"c","type":"int","aliases":["a"]}"#, r#"remove alias "a" from field "c""#)]
 #[case::aliases_of_which_none_is_needed(Level::Backward, &[r#"{"name":"a","type":"int"},{"name":"b","type":"int"}"#],
     r#"{"name":"a","type":"int"},{"name":"b","type":"int"},{"name":"c","type":"int","default":0,"aliases":["a","b"]}"#,
@@ -541,7 +541,7 @@ fn unrelated_replacement_record_gets_a_revert_instead_of_an_alias() {
 
 /// Each removed or renamed branch gets its own hint.
 #[rstest]
-#[case::as_it_was("Card", r#"keep record "Cash" in the schema; keep record "Cheque" in the schema"#)]
+#[case::unchanged_branch("Card", r#"keep record "Cash" in the schema; keep record "Cheque" in the schema"#)]
 #[case::renamed(
     "Payment",
     r#"add alias "Card" to record "Payment", unless it is a different record; add alias "Cash" to record "Payment", unless it is a different record; add alias "Cheque" to record "Payment", unless it is a different record"#

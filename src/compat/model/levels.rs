@@ -121,14 +121,14 @@ mod tests {
     #[rstest]
     #[case::none_compares_nothing(Level::None, &[(Backward, 3), (Forward, 3)], &[])]
     #[case::backward_compares_with_the_latest(Level::Backward, &[(Backward, 3), (Backward, 1)], &[(Backward, 3)])]
-    #[case::backward_does_not_look_further(Level::Backward, &[(Backward, 1)], &[])]
+    #[case::backward_ignores_older_versions(Level::Backward, &[(Backward, 1)], &[])]
     #[case::backward_transitive_compares_with_all(
         Level::BackwardTransitive, &[(Backward, 1), (Backward, 3)], &[(Backward, 3), (Backward, 1)]
     )]
-    #[case::backward_does_not_ask_the_other_way(Level::BackwardTransitive, &[(Forward, 1)], &[])]
+    #[case::backward_ignores_forward_breaks(Level::BackwardTransitive, &[(Forward, 1)], &[])]
     #[case::forward(Level::Forward, &[(Forward, 3), (Backward, 3)], &[(Forward, 3)])]
     #[case::forward_transitive(Level::ForwardTransitive, &[(Forward, 2)], &[(Forward, 2)])]
-    #[case::full_asks_both_ways_forward_first(
+    #[case::full_checks_forward_then_backward(
         Level::Full, &[(Backward, 3), (Forward, 3)], &[(Forward, 3), (Backward, 3)]
     )]
     #[case::full_transitive(Level::FullTransitive, &[(Backward, 1)], &[(Backward, 1)])]

@@ -50,8 +50,8 @@ fn field(written: &str) -> String {
 #[case::unknown_type(r#"{"type":"object","properties":{}}"#)]
 #[case::record_without_name(r#"{"type":"record","fields":[]}"#)]
 #[case::record_without_fields(r#"{"type":"record","name":"A"}"#)]
-#[case::fields_are_no_list(r#"{"type":"record","name":"A","fields":{}}"#)]
-#[case::field_is_no_object(r#"{"type":"record","name":"A","fields":["x"]}"#)]
+#[case::fields_not_a_list(r#"{"type":"record","name":"A","fields":{}}"#)]
+#[case::field_not_an_object(r#"{"type":"record","name":"A","fields":["x"]}"#)]
 #[case::field_without_type(r#"{"type":"record","name":"A","fields":[{"name":"x"}]}"#)]
 #[case::field_without_name(r#"{"type":"record","name":"A","fields":[{"type":"int"}]}"#)]
 #[case::field_of_unknown_type(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"Zed"}]}"#)]
@@ -63,18 +63,18 @@ fn field(written: &str) -> String {
 #[case::empty_name(r#"{"type":"record","name":"","fields":[]}"#)]
 #[case::name_ends_in_a_dot(r#"{"type":"record","name":"a.","fields":[]}"#)]
 #[case::dollar_in_field(r#"{"type":"record","name":"A","fields":[{"name":"x$","type":"int"}]}"#)]
-#[case::aliases_are_no_list(r#"{"type":"record","name":"A","aliases":"B","fields":[]}"#)]
-#[case::alias_is_no_text(r#"{"type":"record","name":"A","aliases":[1],"fields":[]}"#)]
+#[case::aliases_not_a_list(r#"{"type":"record","name":"A","aliases":"B","fields":[]}"#)]
+#[case::alias_not_a_string(r#"{"type":"record","name":"A","aliases":[1],"fields":[]}"#)]
 #[case::named_as_a_primitive(r#"{"type":"record","name":"int","fields":[]}"#)]
 #[case::enum_without_symbols(r#"{"type":"enum","name":"E"}"#)]
 #[case::symbol_twice(r#"{"type":"enum","name":"E","symbols":["A","A"]}"#)]
 #[case::symbol_with_hyphen(r#"{"type":"enum","name":"E","symbols":["a-b"]}"#)]
-#[case::symbol_is_no_text(r#"{"type":"enum","name":"E","symbols":[1]}"#)]
-#[case::enum_default_is_no_symbol(r#"{"type":"enum","name":"E","symbols":["A"],"default":"Z"}"#)]
+#[case::symbol_not_a_string(r#"{"type":"enum","name":"E","symbols":[1]}"#)]
+#[case::enum_default_not_a_symbol(r#"{"type":"enum","name":"E","symbols":["A"],"default":"Z"}"#)]
 #[case::fixed_without_size(r#"{"type":"fixed","name":"F"}"#)]
 #[case::negative_size(r#"{"type":"fixed","name":"F","size":-1}"#)]
 #[case::size_with_a_point(r#"{"type":"fixed","name":"F","size":4.0}"#)]
-#[case::size_beyond_what_is_allocated(r#"{"type":"fixed","name":"F","size":2147483640}"#)]
+#[case::size_too_large(r#"{"type":"fixed","name":"F","size":2147483640}"#)]
 #[case::array_without_items(r#"{"type":"array"}"#)]
 #[case::map_without_values(r#"{"type":"map"}"#)]
 #[case::branch_twice(r#"["int","int"]"#)]
@@ -82,13 +82,13 @@ fn field(written: &str) -> String {
 #[case::record_twice_by_name(r#"[{"type":"record","name":"A","fields":[]},"A"]"#)]
 #[case::union_in_union(r#"["null",["int"]]"#)]
 #[case::unknown_order(r#"{"type":"record","name":"A","fields":[{"name":"x","type":"int","order":"up"}]}"#)]
-#[case::text_that_is_no_number(
+#[case::non_numeric_string_for_float(
     r#"{"type":"record","name":"A","fields":[{"name":"x","type":"float","default":"oops"}]}"#
 )]
 #[case::redefined(
     r#"[{"type":"fixed","name":"F","size":1},{"type":"array","items":{"type":"fixed","name":"F","size":2}}]"#
 )]
-#[case::text_after_it("\"int\" // comment")]
+#[case::trailing_comment("\"int\" // comment")]
 fn invalid_schema_is_rejected_by_every_avro_release(#[case] text: &str) {
     for rules in [new_rules(), old_rules()] {
         assert!(refused(text, Reading::New, rules) && refused(text, Reading::Stored, rules), "{text}");
@@ -100,8 +100,8 @@ fn invalid_schema_is_rejected_by_every_avro_release(#[case] text: &str) {
 #[case::error_is_a_record(r#"{"type":"error","name":"A","fields":[]}"#)]
 #[case::name_begins_with_a_dot(r#"{"type":"record","name":".A","fields":[]}"#)]
 #[case::empty_namespace(r#"{"type":"record","name":"A","namespace":"","fields":[]}"#)]
-#[case::namespace_is_no_text(r#"{"type":"record","name":"A","namespace":5,"fields":[]}"#)]
-#[case::itself(r#"{"type":"record","name":"A","fields":[{"name":"a","type":["null","A"],"default":null}]}"#)]
+#[case::namespace_not_a_string(r#"{"type":"record","name":"A","namespace":5,"fields":[]}"#)]
+#[case::recursive_record(r#"{"type":"record","name":"A","fields":[{"name":"a","type":["null","A"],"default":null}]}"#)]
 #[case::wrapped_name(r#"{"type":"record","name":"A","fields":[{"name":"a","type":["null",{"type":"A"}]}]}"#)]
 #[case::empty_union("[]")]
 #[case::aliases_of_a_primitive(r#"{"type":"int","aliases":5}"#)]
@@ -123,10 +123,10 @@ fn unusual_valid_schema_is_accepted_by_every_avro_release(#[case] text: &str) {
 #[case::dollar_in_namespace(r#"{"type":"record","name":"A","namespace":"a.$b","fields":[]}"#)]
 #[case::namespace_within_the_name(r#"{"type":"record","name":"a-b.C","fields":[]}"#)]
 #[case::digit_in_namespace(r#"{"type":"record","name":"A","namespace":"a.1b","fields":[]}"#)]
-#[case::empty_part(r#"{"type":"record","name":"A","namespace":"a..b","fields":[]}"#)]
+#[case::empty_namespace_part(r#"{"type":"record","name":"A","namespace":"a..b","fields":[]}"#)]
 #[case::trailing_dot(r#"{"type":"record","name":"A","namespace":"a.b.","fields":[]}"#)]
 #[case::other_letters(r#"{"type":"record","name":"é","fields":[]}"#)]
-#[case::text_for_int(&field(r#""type":"int","default":"x""#))]
+#[case::string_for_int(&field(r#""type":"int","default":"x""#))]
 #[case::fraction_for_int(&field(r#""type":"int","default":1.5"#))]
 #[case::too_large_for_int(&field(r#""type":"int","default":2147483648"#))]
 #[case::too_large_for_long(&field(r#""type":"long","default":99999999999999999999"#))]
@@ -136,9 +136,9 @@ fn unusual_valid_schema_is_accepted_by_every_avro_release(#[case] text: &str) {
 #[case::incomplete_record(
     &field(r#""type":{"type":"record","name":"In","fields":[{"name":"x","type":"int"}]},"default":{}"#)
 )]
-#[case::no_branch(&field(r#""type":["null","int"],"default":"x""#))]
-#[case::text_number_in_a_union(&field(r#""type":["null","float"],"default":"NaN""#))]
-#[case::itself(&field(r#""type":"Quay","default":{}"#))]
+#[case::default_matches_no_branch(&field(r#""type":["null","int"],"default":"x""#))]
+#[case::nan_string_in_a_union(&field(r#""type":["null","float"],"default":"NaN""#))]
+#[case::recursive_record(&field(r#""type":"Quay","default":{}"#))]
 fn avro_1_12_validates_names_and_defaults_only_in_new_schemas(#[case] text: &str) {
     assert!(refused(text, Reading::New, new_rules()), "{text}");
     read(text, Reading::Stored, new_rules()).unwrap();
@@ -171,7 +171,7 @@ fn avro_1_12_rejects_custom_attributes_with_integers_beyond_64_bits(#[case] text
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":{"type":"record","name":"In","fields":[
         {"name":"n","type":["null","In"]}]},"default":{"n":{"n":null}}}]}"#
 )]
-#[case::record_that_comes_later(
+#[case::forward_referenced_record(
     r#"{"type":"record","name":"R","fields":[{"name":"a","type":"In","default":{"n":null}},
         {"name":"b","type":{"type":"record","name":"In","fields":[{"name":"n","type":["null","R"]}]}}]}"#
 )]
@@ -236,7 +236,7 @@ fn avro_1_12_accepts_forward_references_and_identical_redefinitions(#[case] text
     r#"{"type":"record","name":"In","fields":[{"name":"x","type":"float","default":0.0}]}"#,
     r#"{"type":"record","name":"In","fields":[{"name":"x","type":"float","default":-0.0}]}"#
 )]
-#[case::itself(
+#[case::recursive_record(
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#,
     r#"{"type":"record","name":"In","fields":[{"name":"n","type":["null","In"]}]}"#
 )]
@@ -324,11 +324,11 @@ fn syntax_error_gives_the_line_and_column() {
 }
 
 #[rstest]
-#[case::an_enum_beside_its_field(
+#[case::enum_not_nested_in_type(
     r#""type":"enum","symbols":["A"]"#,
     r#"in field "a", "enum" is not a type name; write {"type": "enum", "name": …, "symbols": […]} instead"#
 )]
-#[case::an_array_beside_its_field(
+#[case::array_not_nested_in_type(
     r#""type":"array","items":"int""#,
     r#"in field "a", "array" is not a type name; write {"type": "array", "items": …} instead"#
 )]
@@ -339,7 +339,7 @@ fn syntax_error_gives_the_line_and_column() {
     r#"in field "a", "date" is not a type name; write {"type": "int", "logicalType": "date"} instead"#
 )]
 #[case::in_capitals(r#""type":"String""#, r#"in field "a", "String" is not a type name; write "string" instead"#)]
-#[case::of_another_language(
+#[case::type_name_from_another_language(
     r#""type":"integer""#,
     r#"in field "a", "integer" is not a type name; write "int" instead"#
 )]
@@ -347,7 +347,7 @@ fn syntax_error_gives_the_line_and_column() {
     r#""type":"long?""#,
     r#"in field "a", "long?" is not a type name; write ["null", "long"] instead"#
 )]
-#[case::of_another_text(r#""type":{"type":"map","values":"Money"}"#, r#"in field "a", unknown type "Money""#)]
+#[case::undefined_type(r#""type":{"type":"map","values":"Money"}"#, r#"in field "a", unknown type "Money""#)]
 #[case::a_branch_twice(r#""type":["string","string"]"#, r#"in field "a", a union contains string twice"#)]
 #[case::a_branch_twice_by_name(r#""type":["Quay","Quay"]"#, r#"in field "a", a union contains Quay twice"#)]
 #[case::a_symbol(
@@ -364,7 +364,7 @@ fn syntax_error_gives_the_line_and_column() {
     r#""type":"int","default":"0""#,
     r#"the default of field "a" is the string "0"; write 0 without quotes"#
 )]
-#[case::of_no_branch(
+#[case::default_matches_no_branch(
     r#""type":["null","int"],"default":"x""#,
     r#"the default "x" of field "a" is not a valid value of its union"#
 )]
@@ -394,7 +394,7 @@ fn in_namespace(bytes: usize, fields: usize, kind: impl Fn(usize) -> String) -> 
         format!(r#"{{"type":"fixed","name":"F","size":1,"aliases":[{}]}}"#, aliases.join(","))
     })
 )]
-#[case::names_that_come_later(in_namespace(20_000, 500, |_| "\"R\"".to_owned()))]
+#[case::forward_references(in_namespace(20_000, 500, |_| "\"R\"".to_owned()))]
 #[case::uses(in_namespace(200_000, 500, |at| match at {
     0 => r#"{"type":"fixed","name":"F","size":1}"#.to_owned(),
     _ => "\"F\"".to_owned(),

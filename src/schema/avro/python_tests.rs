@@ -23,10 +23,10 @@ fn fields(written: &[&str]) -> String {
 
 #[rstest]
 #[case::comment("/* a */ \"int\"")]
-#[case::name_as_the_whole("\"n.R\"")]
+#[case::root_is_a_bare_name("\"n.R\"")]
 #[case::wrapped_name(&fields(&[r#""type":["null",{"type":"n.R"}]"#]))]
 #[case::leading_dot(r#"{"type":"record","name":".A","fields":[]}"#)]
-#[case::namespace_is_no_text(r#"{"type":"record","name":"A","namespace":5,"fields":[]}"#)]
+#[case::namespace_not_a_string(r#"{"type":"record","name":"A","namespace":5,"fields":[]}"#)]
 #[case::hyphen_in_namespace(r#"{"type":"record","name":"A","namespace":"a-b","fields":[]}"#)]
 #[case::letters_of_other_scripts(r#"{"type":"record","name":"é","fields":[]}"#)]
 #[case::field_without_a_name(r#"{"type":"record","name":"A","fields":[{"name":"","type":"int"}]}"#)]
@@ -49,7 +49,7 @@ fn python_parser_rejects_invalid_schemas(#[case] text: &str) {
 #[case::any_default(&fields(&[r#""type":"int","default":"oops""#, r#""type":"float","default":"oops""#]))]
 #[case::any_name_of_a_field(r#"{"type":"record","name":"A","fields":[{"name":"a-b","type":"int"}]}"#)]
 #[case::any_aliases(r#"{"type":"record","name":"A","aliases":[5,"x-y"],"fields":[]}"#)]
-#[case::aliases_that_are_none(&fields(&[r#""type":"int","aliases":5"#]))]
+#[case::aliases_not_a_list(&fields(&[r#""type":"int","aliases":5"#]))]
 #[case::record_twice_in_a_union(&fields(&[r#""type":["n.R","n.R"]"#]))]
 #[case::dotted_symbol(r#"{"type":"enum","name":"E","symbols":["a-b.C"]}"#)]
 fn python_parser_accepts_schemas_that_it_does_not_validate(#[case] text: &str) {
@@ -58,9 +58,9 @@ fn python_parser_accepts_schemas_that_it_does_not_validate(#[case] text: &str) {
 
 /// Accepted with an effect that is not reproduced, so the registry decides alone.
 #[rstest]
-#[case::aliases_in_one_text(r#"{"type":"record","name":"A","aliases":"B","fields":[]}"#)]
-#[case::aliases_that_are_no_names(&fields(&[r#""type":"int","aliases":[["a"]]"#]))]
-#[case::symbols_in_one_text(r#"{"type":"enum","name":"E","symbols":"AB"}"#)]
+#[case::aliases_as_one_string(r#"{"type":"record","name":"A","aliases":"B","fields":[]}"#)]
+#[case::aliases_not_strings(&fields(&[r#""type":"int","aliases":[["a"]]"#]))]
+#[case::symbols_as_one_string(r#"{"type":"enum","name":"E","symbols":"AB"}"#)]
 #[case::size_true(r#"{"type":"fixed","name":"F","size":true}"#)]
 #[case::size_beyond_32_bits(r#"{"type":"fixed","name":"F","size":2147483648}"#)]
 #[case::union_of_errors(r#"{"type":"error_union","declared_errors":[]}"#)]

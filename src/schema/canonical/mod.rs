@@ -289,7 +289,7 @@ mod tests {
         r#"{"type":"enum","name":"A","doc":"d","symbols":["S"]}"#
     )]
     #[case::another_namespace(r#"{"type":"fixed","name":"x.A","size":1}"#, r#"{"type":"fixed","name":"A","size":1}"#)]
-    #[case::namespace_left_inside(
+    #[case::empty_nested_namespace(
         r#"{"type":"record","name":"x.A","fields":[{"name":"e","type":{"type":"enum","name":"E","namespace":"","symbols":["S"]}}]}"#,
         r#"{"type":"record","name":"x.A","fields":[{"name":"e","type":{"type":"enum","name":"E","symbols":["S"]}}]}"#
     )]

@@ -134,7 +134,7 @@ mod tests {
     #[case::typo(r##"{"$ref":"#/definitions/X","definitions":{"x":{}}}"##, "#/definitions/X")]
     #[case::escaped(r##"{"$ref":"#/definitions/a%20b~1c","definitions":{"a b/c":{}}}"##, "")]
     #[case::plus(r##"{"$ref":"#/definitions/a+b","definitions":{"a+b":{}}}"##, "")]
-    #[case::itself(r##"{"items":{"$ref":"#"}}"##, "")]
+    #[case::root_ref(r##"{"items":{"$ref":"#"}}"##, "")]
     #[case::anchor(r##"{"$ref":"#x","$defs":{"x":{"$anchor":"x"}}}"##, "")]
     #[case::anchor_of_draft_7(r##"{"$ref":"#x","definitions":{"x":{"$id":"#x"}}}"##, "")]
     #[case::no_such_anchor(r##"{"$ref":"#definitions/x","definitions":{"x":{}}}"##, "#definitions/x")]
@@ -145,7 +145,7 @@ mod tests {
     #[case::draft(r##"{"$ref":"http://json-schema.org/draft-07/schema#"}"##, "")]
     #[case::elsewhere(r##"{"$ref":"money.json"}"##, "money.json")]
     #[case::at_a_url(r##"{"$ref":"https://a.org/money.json#/x"}"##, "https://a.org/money.json#/x (URL)")]
-    #[case::beside_a_url(r##"{"$id":"https://a.org/o.json","$ref":"money.json"}"##, "money.json (URL)")]
+    #[case::relative_to_a_url_id(r##"{"$id":"https://a.org/o.json","$ref":"money.json"}"##, "money.json (URL)")]
     #[case::data(r##"{"const":{"$ref":"#/x"},"examples":[{"$ref":"y"}]}"##, "")]
     #[case::second(r##"{"items":[{"$ref":"#"},{"$ref":"#/no"}]}"##, "#/no")]
     fn finds_refs_that_do_not_resolve(#[case] text: &str, #[case] expected: &str) {

@@ -20,9 +20,9 @@ fn comments_are_treated_as_whitespace(#[case] text: &str) {
 }
 
 #[rstest]
-#[case::pair(r#"["\ud83d\ude00"]"#, "😀")]
-#[case::half(r#"["\ud83dx"]"#, "\u{fffd}x")]
-#[case::half_before_another(r#"["\ud83d\u0041"]"#, "\u{fffd}A")]
+#[case::surrogate_pair(r#"["\ud83d\ude00"]"#, "😀")]
+#[case::lone_surrogate(r#"["\ud83dx"]"#, "\u{fffd}x")]
+#[case::lone_surrogate_before_an_escape(r#"["\ud83d\u0041"]"#, "\u{fffd}A")]
 #[case::slash(r#"["a\/b\t\"\\"]"#, "a/b\t\"\\")]
 fn string_escapes_are_decoded(#[case] text: &str, #[case] value: &str) {
     assert_eq!(texts(text), [value]);
@@ -42,12 +42,12 @@ fn last_duplicate_key_wins_in_small_and_large_objects(#[case] keys: usize) {
 }
 
 #[rstest]
-#[case::nothing("  // only a comment")]
+#[case::only_a_comment("  // only a comment")]
 #[case::trailing_comment("\"int\" // a comment")]
 #[case::two_values("\"int\" \"int\"")]
 #[case::trailing_comma("[\"int\",]")]
 #[case::bare_word("int")]
-#[case::nearly_a_word("nullx")]
+#[case::keyword_with_a_suffix("nullx")]
 #[case::single_quotes("'int'")]
 #[case::leading_zero("[01]")]
 #[case::plus("[+1]")]
@@ -70,9 +70,9 @@ fn rejects_json_that_the_java_avro_library_rejects(#[case] text: &str) {
 
 #[rstest]
 #[case::comment("/* a */ [1]")]
-#[case::comment_after_it("[1] // a")]
-#[case::form_feed_after_it("[1]\u{c}")]
-#[case::half_a_pair(r#"["\ud83d"]"#)]
+#[case::comment_after_the_value("[1] // a")]
+#[case::form_feed_after_the_value("[1]\u{c}")]
+#[case::lone_surrogate(r#"["\ud83d"]"#)]
 #[case::too_deep("[[[1]]]")]
 fn strict_mode_rejects_json_that_only_java_accepts(#[case] text: &str) {
     assert!(Json::read_strictly(text, 2).is_err());
@@ -80,14 +80,14 @@ fn strict_mode_rejects_json_that_only_java_accepts(#[case] text: &str) {
 
 #[rstest]
 #[case::white_space(" [1]\n\t\r ")]
-#[case::pair(r#"["\ud83d\ude00"]"#)]
+#[case::surrogate_pair(r#"["\ud83d\ude00"]"#)]
 #[case::two_levels("[[1]]")]
 fn strict_mode_accepts_standard_json(#[case] text: &str) {
     Json::read_strictly(text, 2).unwrap();
 }
 
 #[rstest]
-#[case::whole("", 1000, "")]
+#[case::integer("", 1000, "")]
 #[case::signs_and_point("-1.", 997, "e+10")]
 #[case::fraction_alone("0.", 1000, "")]
 #[case::exponent_alone("0e", 1000, "")]
@@ -143,7 +143,7 @@ fn nesting_is_bounded() {
 #[rstest]
 #[case::order_of_keys(r#"{"a":1,"b":2}"#, r#"{"b":2,"a":1}"#, true)]
 #[case::one_number(r#"[1.0]"#, r#"[1e0]"#, true)]
-#[case::whole_or_not("1", "1.0", false)]
+#[case::integer_and_fraction("1", "1.0", false)]
 #[case::sign_of_zero("0.0", "-0.0", false)]
 #[case::order_of_items("[1,2]", "[2,1]", false)]
 #[case::escapes(r#""\u0061""#, r#""a""#, true)]

@@ -117,11 +117,11 @@ fn syntax_value_may_use_escapes_and_concatenated_strings(#[case] syntax: &str) {
     "enum E { A = 0; /* b */\r\n }",
     "expected a line feed after the comment at line 1, column 24"
 )]
-#[case::text_after_a_comment_behind_what_is_reserved(
+#[case::text_after_a_comment_after_reserved(
     "message A { reserved 1; /* b */ }",
     "expected a line feed after the comment at line 1, column 33"
 )]
-#[case::nothing_after_what_is_reserved("reserved 1;", "the text ends too early at line 1, column 12")]
+#[case::file_ends_after_reserved("reserved 1;", "the text ends too early at line 1, column 12")]
 #[case::required_in_proto3(
     "syntax = \"proto3\";\nmessage A { required string a = 1; }",
     "required is not allowed in proto3 at line 2, column 13"
@@ -211,11 +211,11 @@ fn syntax_error_in_a_reference_names_the_reference() {
 }
 
 #[rstest]
-#[case::that_is_imported(
+#[case::imported(
     "import \"b.proto\"; message A { optional B b = 1; }",
     Some("reference b.proto: unknown type \"C\" at line 1, column 13")
 )]
-#[case::that_is_not("message A {}", None)]
+#[case::not_imported("message A {}", None)]
 fn undefined_type_in_a_reference_is_an_error_only_if_it_is_imported(
     #[case] text: &str,
     #[case] expected: Option<&str>,

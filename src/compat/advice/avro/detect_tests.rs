@@ -24,7 +24,7 @@ fn order(fields: &[&str]) -> String {
 }
 
 #[rstest]
-#[case::nothing(order(&["a: int"]), order(&["a: int", "b: int = 0"]), "")]
+#[case::field_added_with_default(order(&["a: int"]), order(&["a: int", "b: int = 0"]), "")]
 #[case::alias(order(&["currency: string"]), order(&["curr: string aka currency"]),
     r#"NeedsAlias /fields/0 field "curr": curr ← currency"#)]
 #[case::type_alias(record("n.A", &[]), aka(&record("n.B", &[]), "A"),
@@ -42,7 +42,7 @@ fn order(fields: &[&str]) -> String {
 #[case::default_of_a_wider_type(order(&["a: int = 1"]), order(&["a: double = 1.0"]), "")]
 #[case::string_removed_beside_bytes(union(&["null", "string", "bytes"]), union(&["null", "bytes"]), "")]
 #[case::string_added_beside_bytes(union(&["null", "bytes"]), union(&["null", "string", "bytes"]), "")]
-#[case::text_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 the schema: bytes ← string")]
+#[case::string_became_bytes(union(&["null", "string"]), union(&["null", "bytes"]), "ValuesMayNotFit /1 the schema: bytes ← string")]
 #[case::long_branch_removed(union(&["long", "double"]), union(&["double"]), "PrecisionLost /0 the schema: double ← long")]
 #[case::long_branch_added(union(&["double"]), union(&["double", "long"]), "PrecisionLost /0 the schema: long ← double")]
 #[case::float_to_int(order(&["a: float"]), order(&["a: int"]), r#"PrecisionLost /fields/0/type field "a": int ← float"#)]
@@ -71,7 +71,7 @@ fn order(fields: &[&str]) -> String {
     order(&[&format!("a: {}", logical("bytes", r#""decimal","precision":10"#))]), "")]
 #[case::a_renamed_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["x: int"])]),
     r#"FullNameChanged /1 record "B": n.B ← n.A"#)]
-#[case::another_branch(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["y: int"])]), "")]
+#[case::branch_replaced(union(&["null", &record("n.A", &["x: int"])]), union(&["null", &record("n.B", &["y: int"])]), "")]
 #[case::old_readers_promote_branch(
     union(&["null", &logical("long", r#""timestamp-millis""#)]), union(&["null", &logical("int", r#""date""#)]),
     "LogicalTypeChanged /1 the schema: int date ← long timestamp-millis")]
@@ -81,14 +81,14 @@ fn order(fields: &[&str]) -> String {
 #[case::long_captured_by_alias(order(&["amount: long"]), order(&["amount: double = 0.0", "cents: long aka amount"]),
     r#"NeedsAlias /fields/1 field "cents": cents ← amount"#)]
 #[case::an_alias_of_two_fields(order(&["c: int"]), order(&["f: int aka c", "g: int = 0 aka c"]), r#"NeedsAlias /fields/1 field "g": g ← c"#)]
-#[case::old_readers_know_no_alias(order(&[&format!("k: {}", symbols_or("K", "A", "A"))]), order(&[&format!("k: {} = \"A\"", symbols("K", "A B")), "l: K aka k"]),
+#[case::old_readers_ignore_new_aliases(order(&[&format!("k: {}", symbols_or("K", "A", "A"))]), order(&[&format!("k: {} = \"A\"", symbols("K", "A B")), "l: K aka k"]),
     r#"NeedsAlias /fields/1 field "l": l ← k, EnumGrew /fields/0/type enum "K": "B" ← A"#)]
 #[case::types_swapped(
     order(&[&format!("u: {}", record("x.A", &[])), &format!("v: {}", record("y.A", &[])), "w: x.A"]),
     order(&[&format!("u: {}", record("y.A", &[])), "v: y.A", &format!("w: {}", record("x.A", &[]))]), "")]
 #[case::int_as_double_is_exact(order(&["a: int"]), order(&["a: double"]), "")]
 #[case::long_as_double_in_a_union(union(&["null", "long"]), union(&["null", "double"]), "PrecisionLost /1 the schema: double ← long")]
-#[case::bytes_as_text(order(&["a: bytes"]), order(&["a: string"]), r#"ValuesMayNotFit /fields/0/type field "a": string ← bytes"#)]
+#[case::bytes_to_string(order(&["a: bytes"]), order(&["a: string"]), r#"ValuesMayNotFit /fields/0/type field "a": string ← bytes"#)]
 #[case::two_records_of_one_name(union(&[&record("A", &["x: int"])]), union(&[&record("n.A", &["x: int"]), &record("m.A", &["x: int"])]),
     r#"AmbiguousUnion / the schema:  ← record "A", FullNameChanged /0 record "n.A": n.A ← A"#)]
 #[case::two_records_merged(union(&[&record("A", &["a: int"]), &record("B", &["b: int"])]), union(&[&aka(&record("B", &["a: int = 1", "b: int = 1"]), "A")]),
@@ -132,17 +132,17 @@ fn renames(old: &[&str], new: &[&str]) -> String {
 #[case::now_wider(&["sum: int"], &["total: long = 0"], r#""total" ← "sum""#)]
 #[case::one_of_two_has_an_alias(&["order_id: int", "customer_id: int"], &["orderId: int = 0 aka order_id", "customerId: int = 0"],
     r#""customerId" ← "customer_id""#)]
-#[case::by_the_words_that_they_share(&[r#"shipStreet: string = """#, r#"shipCity: string = """#],
+#[case::shared_words(&[r#"shipStreet: string = """#, r#"shipCity: string = """#],
     &[r#"deliveryCity: string = """#, r#"deliveryStreet: string = """#], r#""deliveryCity" ← "shipCity", "deliveryStreet" ← "shipStreet""#)]
-#[case::none_that_only_begin_alike(&["id: int", "order_note: string", "sum: int"], &["id: int", "sum: int", r#"order_channel: string = """#], "")]
+#[case::none_if_only_a_prefix_is_shared(&["id: int", "order_note: string", "sum: int"], &["id: int", "sum: int", r#"order_channel: string = """#], "")]
 #[case::none_where_one_became_two(&["name: string"], &[r#"first_name: string = """#, r#"last_name: string = """#], "")]
 #[case::of_a_type_that_cannot_be_read(&["order_id: string"], &["orderId: int = 0"], r#""orderId" ← "order_id""#)]
 #[case::no_longer_nullable(&[r#"userName: ["null","string"] = null"#], &[r#"user_name: string = """#], r#""user_name" ← "userName""#)]
-#[case::with_its_type(&[r#"status: {"type":"enum","name":"Status","symbols":["A"]}"#], &[r#"state: ["null",{"type":"enum","name":"State","symbols":["A"]}] = null"#],
+#[case::renamed_with_its_type(&[r#"status: {"type":"enum","name":"Status","symbols":["A"]}"#], &[r#"state: ["null",{"type":"enum","name":"State","symbols":["A"]}] = null"#],
     r#""state" ← "status""#)]
-#[case::none_of_another_type_and_word(&["note: string"], &["sum: int = 0"], "")]
+#[case::none_if_type_and_name_differ(&["note: string"], &["sum: int = 0"], "")]
 #[case::none_at_different_position(&["id: int", "note: string", "sum: int"], &["id: int", "sum: int", r#"channel: string = """#], "")]
-#[case::two_that_may_each_be_either(&["tel: string", "nm: string"], &[r#"phone: string = """#, r#"name: string = """#],
+#[case::two_interchangeable_candidates(&["tel: string", "nm: string"], &[r#"phone: string = """#, r#"name: string = """#],
     r#""phone" ← "tel", "nm", "name" ← "tel", "nm""#)]
 #[case::two_at_distinct_positions(&["tel: string", "id: int", "nm: string"], &[r#"phone: string = """#, "id: int", r#"name: string = """#],
     r#""phone" ← "tel", "name" ← "nm""#)]

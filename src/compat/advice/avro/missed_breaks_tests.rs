@@ -40,7 +40,7 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
     events(r#",{"name":"mail","type":"string"}"#),
     r#"field "account.Created.mail" was added without a default, so data written with version 3 cannot be read: add a default to field "account.Created.mail""#
 )]
-#[case::kept_beside_its_successor(
+#[case::alias_captures_a_kept_field(
     user(EMAIL),
     user(&format!(r#"{EMAIL},{{"name":"address","type":"string","default":"","aliases":["email"]}}"#)),
     r#"field "email" of version 3 is read as field "address" because of alias "email", and field "email" has no default, so data written with version 3 cannot be read: remove alias "email" from field "address""#
@@ -53,7 +53,7 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
     ),
     r#"field "email" of version 3 is read as field "address" because of alias "email", and field "mail" falls back to its default "": remove alias "email" from field "address" and give it a default"#
 )]
-#[case::a_field_s_alias_in_another_namespace(
+#[case::field_alias_after_a_namespace_change(
     r#"{"type":"record","name":"a.User","fields":[{"name":"email","type":"string"}]}"#.to_owned(),
     r#"{"type":"record","name":"b.User","fields":[{"name":"mail","type":"string","default":"","aliases":["email"]}]}"#.to_owned(),
     r#"alias "email" of field "mail" is ignored because record "b.User" has no alias "a.User", and field "mail" falls back to its default "": add alias "a.User" to record "b.User""#
@@ -63,7 +63,7 @@ const EMAIL: &str = r#"{"name":"email","type":"string"}"#;
     user(r#"{"name":"kind","type":["null",{"type":"enum","name":"b.Kind","symbols":["X","Y"]}]}"#),
     r#"in field "kind", enum "a.Kind" was renamed to "b.Kind" without an alias, so data written with version 3 cannot be read: add alias "a.Kind" to enum "Kind""#
 )]
-#[case::an_alias_of_a_type_that_is_still_there(
+#[case::alias_captures_a_kept_type(
     user(r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}}"#),
     user(
         r#"{"name":"kind","type":{"type":"enum","name":"Kind","symbols":["X"]}},

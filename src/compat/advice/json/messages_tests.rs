@@ -39,7 +39,7 @@ fn any_of_that_the_registry_rejects_gets_no_extra_advice() {
 
 #[rstest]
 #[case::a_property(r#""properties":{"b":{"type":"integer"}}"#, "type from property \"b\"")]
-#[case::others(r#""additionalProperties":false"#, "additionalProperties from the schema")]
+#[case::additional_properties(r#""additionalProperties":false"#, "additionalProperties from the schema")]
 fn lenient_remedy_suggests_removing_a_keyword_absent_from_the_old_schema(#[case] new: &str, #[case] left_out: &str) {
     let case = json(r#"{"type":"object"}"#, &format!(r#"{{"type":"object",{new}}}"#));
     let remedies: Vec<String> =
@@ -48,7 +48,7 @@ fn lenient_remedy_suggests_removing_a_keyword_absent_from_the_old_schema(#[case]
 }
 
 #[rstest]
-#[case::beside_patterns(
+#[case::property_beside_patterns(
     r#""patternProperties":{"^x":{}}"#,
     r#""patternProperties":{"^x":{}},"properties":{"b":{"type":"integer"}}"#,
     "remove property \"b\""
@@ -70,10 +70,10 @@ fn remedy_suggests_removing_a_new_property_or_pattern(#[case] old: &str, #[case]
 }
 
 #[rstest]
-#[case::spelled_otherwise("first_name", "firstName", true)]
-#[case::shorter("phone_number", "phone", true)]
-#[case::the_same_thing("customer_mail", "mail", true)]
-#[case::two_things("note", "total", false)]
+#[case::different_case_style("first_name", "firstName", true)]
+#[case::suffix_dropped("phone_number", "phone", true)]
+#[case::prefix_dropped("customer_mail", "mail", true)]
+#[case::unrelated_names("note", "total", false)]
 fn similar_property_names_are_reported_as_a_possible_rename(
     #[case] was: &str,
     #[case] is: &str,
@@ -114,8 +114,8 @@ fn shared_definition_is_reported_at_its_first_use() {
 }
 
 #[rstest]
-#[case::counts_now("07", "2020-12", Level::Backward, "remove a keyword beside $ref")]
-#[case::counts_no_more("2020-12", "07", Level::Forward, "move a keyword beside $ref into an allOf")]
+#[case::keyword_starts_to_apply("07", "2020-12", Level::Backward, "remove a keyword beside $ref")]
+#[case::keyword_stops_applying("2020-12", "07", Level::Forward, "move a keyword beside $ref into an allOf")]
 fn draft_change_suggests_removing_or_moving_keywords_beside_a_ref(
     #[case] was: &str,
     #[case] is: &str,
@@ -135,7 +135,7 @@ fn draft_change_suggests_removing_or_moving_keywords_beside_a_ref(
 }
 
 #[rstest]
-#[case::listed_properties("properties", r#"{"x":VALUES}"#)]
+#[case::declared_properties("properties", r#"{"x":VALUES}"#)]
 #[case::patterns("patternProperties", r#"{"^x":VALUES}"#)]
 #[case::names("propertyNames", "VALUES")]
 fn warns_about_use_latest_version_even_for_keywords_the_registry_ignores(#[case] keyword: &str, #[case] value: &str) {

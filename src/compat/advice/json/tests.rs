@@ -146,8 +146,8 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "IgnoredKeyword #/type"
 )]
-#[case::type_added_to_anything_is_refused(r#"{}"#, r#"{"type":"object"}"#, Level::Backward, "")]
-#[case::beside_a_reference(
+#[case::type_added_to_empty_schema_is_rejected(r#"{}"#, r#"{"type":"object"}"#, Level::Backward, "")]
+#[case::keyword_beside_a_ref(
     r##"{"properties":{"a":{"$ref":"#/definitions/d"}},"definitions":{"d":{"type":"string"}}}"##,
     r##"{"properties":{"a":{"$ref":"#/definitions/d","maxLength":3}},"definitions":{"d":{"type":"string"}}}"##,
     Level::Backward,
@@ -171,13 +171,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "IgnoredKeyword #/maximum"
 )]
-#[case::beyond_doubles_the_other_way(
+#[case::beyond_doubles_loosened(
     r#"{"type":"integer","maximum":9007199254740992}"#,
     r#"{"type":"integer","maximum":9007199254740993}"#,
     Level::Backward,
     ""
 )]
-#[case::free_beside_patterns(
+#[case::property_added_beside_patterns(
     r#"{"type":"object","patternProperties":{"^x":{}}}"#,
     r#"{"type":"object","patternProperties":{"^x":{}},"properties":{"b":{"type":"string"}}}"#,
     Level::Backward,
@@ -188,25 +188,25 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     r#"{"type":"object","additionalProperties":false,"patternProperties":{"^x":{"type":"string"}},"properties":{"xb":{"type":"string"}}}"#,
     Level::Full, ""
 )]
-#[case::a_property_of_what_was_the_rest(
+#[case::additional_property_becomes_declared(
     r#"{"type":"object","additionalProperties":{"type":"string"}}"#,
     r#"{"type":"object","additionalProperties":{"type":"string"},"properties":{"b":{"type":"string","format":"date"}}}"#,
     Level::Backward,
     "IgnoredKeyword #/properties/b/format"
 )]
-#[case::a_property_that_becomes_one_of_the_rest(
+#[case::declared_property_becomes_additional(
     r#"{"type":"object","additionalProperties":true,"properties":{"b":{"type":"string"}}}"#,
     r#"{"type":"object","additionalProperties":{"type":"string","format":"date"}}"#,
     Level::Backward,
     "IgnoredKeyword #/properties/b/format"
 )]
-#[case::a_property_that_a_pattern_finds(
+#[case::property_matched_by_a_pattern(
     r#"{"type":"object","patternProperties":{"^d":{"type":"string","format":"date"}},"additionalProperties":{"type":"string"}}"#,
     r#"{"type":"object","patternProperties":{"^d":{"type":"string","format":"date"}},"additionalProperties":{"type":"string"},"properties":{"da":{"type":"string","format":"date"}}}"#,
     Level::Backward,
     ""
 )]
-#[case::a_branch_that_takes_all_before_others(
+#[case::first_branch_accepts_all_data(
     r#"{"type":"string"}"#,
     r#"{"anyOf":[{"type":"string","minLength":0},{"oneOf":[{"type":"string","format":"date"},{"type":"number"}]}]}"#,
     Level::Backward,
@@ -224,13 +224,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "IgnoredKeyword #/properties/b"
 )]
-#[case::anything_that_became_a_combination_of_combinations(
+#[case::empty_schema_becomes_nested_combination(
     r#"{"properties":{"a":{}}}"#,
     r#"{"properties":{"a":{"anyOf":[{"oneOf":[{},{"not":{"type":"string"}}]},{"type":"null"}]}}}"#,
     Level::Backward,
     "BranchesOverlap #/properties/a/oneOf/1"
 )]
-#[case::a_limit_of_zero_before_a_branch_that_takes_all(
+#[case::zero_limit_branch_before_a_required_branch(
     r#"{"type":"object"}"#,
     r#"{"anyOf":[{"type":"object","maxProperties":0},{"type":"object","required":["c"]}]}"#,
     Level::Backward,
@@ -248,7 +248,7 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "BranchesOverlap #/oneOf/0"
 )]
-#[case::a_branch_that_takes_all_after_one_that_does_not(
+#[case::closed_branch_before_a_required_branch(
     r#"{"type":"object"}"#,
     r#"{"anyOf":[{"type":"object","additionalProperties":false},{"type":"object","required":["c"]}]}"#,
     Level::Backward,
@@ -260,13 +260,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "BranchesOverlap #/oneOf/1"
 )]
-#[case::items_beside_nothing(
+#[case::additional_items_without_a_tuple(
     r#"{"type":"array","additionalItems":false}"#,
     r#"{"type":"array","additionalItems":false,"items":[{"type":"string"}]}"#,
     Level::Backward,
     "IgnoredKeyword #/items"
 )]
-#[case::a_pattern_that_matches_what_is_listed(
+#[case::pattern_matches_a_declared_property(
     r#"{"type":"object","additionalProperties":false,"properties":{"a":{"type":"string"}}}"#,
     r#"{"type":"object","additionalProperties":false,"properties":{"a":{"type":"string"}},"patternProperties":{"^a":{"maxLength":0}}}"#,
     Level::Backward,
@@ -296,7 +296,7 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "OpenModel #/properties/b"
 )]
-#[case::open_model_is_no_matter_of_forward(
+#[case::open_model_under_forward(
     r#"{"type":"object"}"#,
     r#"{"type":"object","properties":{"b":{"type":"string"}}}"#,
     Level::Forward,
@@ -343,13 +343,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "BranchesOverlap #/oneOf/0"
 )]
-#[case::an_integer_or_nothing_that_becomes_a_number(
+#[case::nullable_integer_becomes_a_number(
     r#"{"oneOf":[{"type":["integer","null"]},{"type":"number","minimum":0.4,"maximum":0.5}]}"#,
     r#"{"oneOf":[{"type":["number","null"]},{"type":"number","minimum":0.4,"maximum":0.5}]}"#,
     Level::Backward,
     "BranchesOverlap #/oneOf/0"
 )]
-#[case::an_integer_that_becomes_a_number_apart_from_the_others(
+#[case::integer_becomes_a_number_without_overlap(
     r#"{"oneOf":[{"type":"integer","minimum":1},{"type":"number","minimum":0.4,"maximum":0.5}]}"#,
     r#"{"oneOf":[{"type":"number","minimum":1},{"type":"number","minimum":0.4,"maximum":0.5}]}"#,
     Level::Backward,
@@ -385,13 +385,13 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     Level::Backward,
     "BranchesOverlap #/oneOf/1"
 )]
-#[case::within_a_branch_that_plain_became(
+#[case::change_while_becoming_a_branch(
     r#"{"type":"string"}"#,
     r#"{"anyOf":[{"type":"null"},{"type":"string","format":"email"}]}"#,
     Level::Backward,
     "IgnoredKeyword #/format"
 )]
-#[case::within_a_branch_of_no_type_that_plain_became(
+#[case::plain_schema_becomes_an_untyped_branch(
     r#"{"not":{"not":{"type":"object"}}}"#,
     r#"{"anyOf":[{"type":"null"},{"not":{"not":{"type":"object","patternProperties":{"^a":{"type":"string"}}}}}]}"#,
     Level::Backward,
@@ -408,37 +408,37 @@ const OF_FORMAT: &str = r#"{"properties":{"a":{"type":"string","format":"email"}
     r##"{"properties":{"a":{"$ref":"#/definitions/b"}},"definitions":{"b":{"$ref":"#/definitions/c"},"c":{"type":"integer"}}}"##,
     Level::Backward, "AcceptedThoughUnreadable #/properties/a"
 )]
-#[case::recursion_that_is_met_again(
+#[case::constraint_inside_recursion(
     r##"{"properties":{"n":{"$ref":"#"}}}"##,
     r##"{"properties":{"n":{"properties":{"n":{"maxProperties":1}}}}}"##,
     Level::Backward,
     "AcceptedThoughUnreadable #/properties/n/properties/n/maxProperties"
 )]
-#[case::a_type_asked_for_by_a_branch(
+#[case::type_required_by_a_new_branch(
     r#"{"additionalProperties":{"type":"string"},"allOf":[{"type":"array"},{"type":"array","minItems":1}]}"#,
     r#"{"allOf":[{"type":"array"},{"type":"object"}]}"#,
     Level::Backward,
     "IgnoredKeyword #/type"
 )]
-#[case::a_type_that_the_only_branch_left_asks_for(
+#[case::type_required_by_the_remaining_branch(
     r#"{"additionalProperties":{"type":"string"},"oneOf":[{"type":"object"},{"type":"string"}]}"#,
     r#"{"oneOf":[{"type":"object"}]}"#,
     Level::Backward,
     "IgnoredKeyword #/type"
 )]
-#[case::a_branch_that_another_one_has_to_do_for(
+#[case::remaining_branch_is_stricter(
     r#"{"additionalProperties":{"type":"string"},"oneOf":[{"type":"object","required":["c"]},{"type":"object"}]}"#,
     r#"{"oneOf":[{"type":"object","required":["c"]}]}"#,
     Level::Backward,
     "IgnoredKeyword #/oneOf/1/required/c"
 )]
-#[case::a_type_that_a_branch_asked_for_already(
+#[case::type_already_required_by_a_branch(
     r#"{"properties":{"a":{"type":"string"}},"allOf":[{"type":"object"},{"minProperties":1}]}"#,
     r#"{"type":"object","properties":{"a":{"type":"string"}},"allOf":[{"type":"object"},{"minProperties":1}]}"#,
     Level::Backward,
     ""
 )]
-#[case::multiples_compared_by_their_whole_parts(
+#[case::fractional_multiple_of(
     r#"{"type":"number","multipleOf":3.5}"#,
     r#"{"type":"number","multipleOf":1.5}"#,
     Level::Backward,
@@ -474,25 +474,25 @@ fn draft_7_change_gets_the_expected_advice(
     r#"{"type":"array","contains":{"const":2}}"#,
     "IgnoredKeyword #/contains"
 )]
-#[case::beside_a_reference_it_counts(
+#[case::format_beside_a_ref_applies(
     "2020-12",
     r##"{"properties":{"a":{"$ref":"#/$defs/d","format":"email"}},"$defs":{"d":{"type":"string"}}}"##,
     r##"{"properties":{"a":{"$ref":"#/$defs/d","format":"date"}},"$defs":{"d":{"type":"string"}}}"##,
     "IgnoredKeyword #/properties/a/format"
 )]
-#[case::unevaluated_over_parts(
+#[case::unevaluated_properties_over_all_of(
     "2020-12",
     r#"{"allOf":[{"properties":{"a":{},"b":{}}}],"unevaluatedProperties":false}"#,
     r#"{"allOf":[{"properties":{"a":{}}}],"unevaluatedProperties":false}"#,
     "IgnoredKeyword #/properties/b"
 )]
-#[case::items_that_became_the_whole_schema(
+#[case::items_become_a_recursive_ref(
     "2019-09",
     r#"{"properties":{"kids":{"items":{"type":"string"}}}}"#,
     r##"{"$recursiveAnchor":true,"properties":{"kids":{"items":{"$recursiveRef":"#"}}}}"##,
     "AcceptedThoughUnreadable #/properties/kids/items/$recursiveRef"
 )]
-#[case::items_that_were_the_whole_schema_already(
+#[case::unchanged_recursive_ref(
     "2019-09",
     r##"{"$recursiveAnchor":true,"properties":{"a":{"type":"string"},"kids":{"items":{"$recursiveRef":"#"}}}}"##,
     r##"{"$recursiveAnchor":true,"properties":{"a":{"type":["string","null"]},"kids":{"items":{"$recursiveRef":"#"}}}}"##,
@@ -521,7 +521,7 @@ fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
 
 /// Under LENIENT, advice appears where data can become invalid, and not where all data is proven valid.
 #[rstest]
-#[case::a_branch_that_takes_less(
+#[case::branch_narrowed(
     r#"{"anyOf":[{"type":"string"},{"type":"object","additionalProperties":{"type":"string"}}]}"#,
     r#"{"anyOf":[{"type":"string"},{"type":"object","additionalProperties":false}]}"#,
     "AcceptedThoughUnreadable #/anyOf"
@@ -546,7 +546,7 @@ fn remedy_suggests_the_lenient_policy_only_if_the_registry_supports_it() {
     r#"{"type":"object","properties":{"a":{"type":"string"}},"additionalProperties":false}"#,
     ""
 )]
-#[case::null_is_welcome(
+#[case::null_allowed(
     r#"{"properties":{"a":{"type":"string"}}}"#,
     r#"{"properties":{"a":{"type":["string","null"]}}}"#,
     ""
@@ -557,18 +557,11 @@ fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case]
 
 /// The advice and upgrade order for a changed `$schema`, which the registry ignores.
 #[rstest]
-#[case::it_means_the_same("4", r#"{"type":"string"}"#, "7", r#"{"type":"string"}"#, "", AnyOrder)]
+#[case::no_keyword_changes_meaning("4", r#"{"type":"string"}"#, "7", r#"{"type":"string"}"#, "", AnyOrder)]
 #[case::conditions("6", CONDITION, "7", CONDITION, "IgnoredKeyword #/$schema", ProducersFirst)]
-#[case::conditions_the_other_way("7", CONDITION, "6", CONDITION, "", ConsumersFirst)]
+#[case::conditions_stop_applying("7", CONDITION, "6", CONDITION, "", ConsumersFirst)]
 #[case::a_format_that_draft_4_does_not_have("4", DATE, "7", DATE, "IgnoredKeyword #/$schema", ProducersFirst)]
-#[case::a_format_where_the_registry_does_not_look_either(
-    "4",
-    OF_DATES,
-    "7",
-    OF_DATES,
-    "IgnoredKeyword #/$schema",
-    ProducersFirst
-)]
+#[case::format_inside_an_ignored_keyword("4", OF_DATES, "7", OF_DATES, "IgnoredKeyword #/$schema", ProducersFirst)]
 #[case::a_format_of_names("6", NAMED_BY_DATE, "7", NAMED_BY_DATE, "IgnoredKeyword #/$schema", ProducersFirst)]
 #[case::a_format_that_both_have("6", OF_FORMAT, "7", OF_FORMAT, "", AnyOrder)]
 #[case::a_constant("4", CONSTANT, "7", CONSTANT, "IgnoredKeyword #/$schema", ProducersFirst)]
@@ -580,8 +573,8 @@ fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case]
     "",
     ProducersFirst
 )]
-#[case::items_by_their_new_name("7", r#"{"items":[{"type":"string"}]}"#, "2020-12", PREFIX_ITEMS, "", AnyOrder)]
-#[case::items_that_nobody_heeded(
+#[case::tuple_becomes_prefix_items("7", r#"{"items":[{"type":"string"}]}"#, "2020-12", PREFIX_ITEMS, "", AnyOrder)]
+#[case::prefix_items_starts_to_apply(
     "7",
     PREFIX_ITEMS,
     "2020-12",
@@ -589,7 +582,7 @@ fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case]
     "IgnoredKeyword #/$schema",
     ProducersFirst
 )]
-#[case::needed_by_its_new_name(
+#[case::dependencies_become_dependent_required(
     "7",
     NEEDED,
     "2020-12",
@@ -597,7 +590,7 @@ fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case]
     "",
     AnyOrder
 )]
-#[case::needed_by_its_old_name("7", NEEDED, "2020-12", NEEDED, "", ConsumersFirst)]
+#[case::dependencies_stop_applying("7", NEEDED, "2020-12", NEEDED, "", ConsumersFirst)]
 #[case::an_exclusive_limit(
     "4",
     r#"{"type":"number","maximum":5,"exclusiveMaximum":true}"#,
@@ -606,7 +599,7 @@ fn warns_about_breaks_that_the_lenient_policy_accepts(#[case] old: &str, #[case]
     "",
     AnyOrder
 )]
-#[case::beside_a_reference("7", BESIDE, "2020-12", BESIDE, "IgnoredKeyword #/$schema", ProducersFirst)]
+#[case::keyword_beside_a_ref("7", BESIDE, "2020-12", BESIDE, "IgnoredKeyword #/$schema", ProducersFirst)]
 fn changing_the_draft_warns_about_keywords_that_change_meaning(
     #[case] was: &str,
     #[case] old: &str,

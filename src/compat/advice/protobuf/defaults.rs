@@ -100,8 +100,8 @@ mod tests {
     #[case::a_fraction("0.50", Some("0.5"))]
     #[case::zero("0", None)]
     #[case::zero_as_double("-0.0", None)]
-    #[case::no("false", None)]
-    #[case::yes("true", Some("true"))]
+    #[case::boolean_false("false", None)]
+    #[case::boolean_true("true", Some("true"))]
     fn numeric_defaults_are_normalized(#[case] written: &str, #[case] expected: Option<&str>) {
         assert_eq!(number(written).as_deref(), expected);
     }

@@ -47,7 +47,7 @@ fn messages(text: &str) -> String {
     "message M { google.protobuf.Timestamp a = 1; }",
     r#"field "M.a": "google.protobuf.Timestamp" is declared in "google/protobuf/timestamp.proto", which is not imported"#
 )]
-#[case::another_import(
+#[case::wrong_import(
     "import 'google/protobuf/struct.proto'; message M { map<string, google.protobuf.Int64Value> a = 1; }",
     r#"field "M.a": "google.protobuf.Int64Value" is declared in "google/protobuf/wrappers.proto", which is not imported"#
 )]
@@ -66,11 +66,11 @@ fn messages(text: &str) -> String {
     "enum A { M = 0; } message M {}",
     r#"message "M": value "M" of enum "A" has the same name in the same scope"#
 )]
-#[case::a_field_and_its_type(
+#[case::field_and_type_share_a_name(
     "message M { int32 N = 1; message N {} }",
     r#"message "M.N": field "M.N" has the same name in the same scope"#
 )]
-#[case::a_field_and_its_oneof(
+#[case::field_and_oneof_share_a_name(
     "message M { oneof a { int32 a = 1; } }",
     r#"oneof "M.a": field "M.a" has the same name in the same scope"#
 )]

@@ -285,7 +285,7 @@ mod tests {
     #[case::nothing_subtracted((2, 5), &[], &[(2, 5)])]
     #[case::all_subtracted((2, 5), &[(1, 9)], &[])]
     #[case::a_hole((2, 9), &[(4, 5)], &[(2, 3), (6, 9)])]
-    #[case::the_ends((2, 9), &[(8, 12), (1, 3)], &[(4, 7)])]
+    #[case::both_ends_subtracted((2, 9), &[(8, 12), (1, 3)], &[(4, 7)])]
     #[case::to_max((2, i32::MAX), &[(10, i32::MAX)], &[(2, 9)])]
     #[case::single((2, 2), &[(3, 3)], &[(2, 2)])]
     fn subtracts_ranges(#[case] range: (i32, i32), #[case] others: &[(i32, i32)], #[case] left: &[(i32, i32)]) {

@@ -42,7 +42,7 @@ fn codes_and_paths(case: &Case) -> String {
     "NumberChanged #/M/3, NumberChanged #/M/4"
 )]
 #[case::reused("string email = 1;", "bytes hash = 1;", "NumberReused #/M/1")]
-#[case::a_secret_becomes_a_name("string password = 1;", "string display_name = 1;", "NumberReused #/M/1")]
+#[case::number_reused_for_an_unrelated_name("string password = 1;", "string display_name = 1;", "NumberReused #/M/1")]
 #[case::perhaps_renamed("int32 qty = 1;", "int64 quantity = 1;", "NumberReused #/M/1")]
 #[case::renamed("string order_id = 1;", "string orderId = 1;", "Renamed #/M/1")]
 #[case::renamed_and_widened("int32 order_id = 1;", "int64 orderId = 1;", "Renamed #/M/1")]
@@ -69,8 +69,8 @@ fn codes_and_paths(case: &Case) -> String {
 #[case::presence_gained("int32 a = 1;", "optional int32 a = 1;", "")]
 #[case::narrowed("int64 a = 1;", "int32 a = 1;", "ValuesMayNotFit #/M/1")]
 #[case::widened("int32 a = 1;", "int64 a = 1;", "")]
-#[case::bytes_as_text("bytes a = 1;", "string a = 1;", "ValuesMayNotFit #/M/1")]
-#[case::text_as_bytes("string a = 1;", "bytes a = 1;", "")]
+#[case::bytes_to_string("bytes a = 1;", "string a = 1;", "ValuesMayNotFit #/M/1")]
+#[case::string_to_bytes("string a = 1;", "bytes a = 1;", "")]
 #[case::number_as_bool("uint32 a = 1;", "bool a = 1;", "ValuesMayNotFit #/M/1")]
 #[case::number_as_enum("int32 a = 1; enum E { X = 0; }", "E a = 1; enum E { X = 0; }", "ValuesMayNotFit #/M/1")]
 #[case::enum_as_number("E a = 1; enum E { X = 0; }", "int32 a = 1; enum E { X = 0; }", "")]
@@ -111,7 +111,7 @@ fn proto3_change_gets_the_expected_advice(#[case] old: &str, #[case] new: &str, 
 
 /// JSON parsers accept both the field name and its JSON name.
 #[rstest]
-#[case::set(
+#[case::json_name_added(
     "string note = 1;",
     "string note = 1 [json_name = \"remark\"];",
     r#"the JSON name of field "M.note" changed from "note" to "remark"; readers using version 3 do not find it in new JSON data; remove json_name"#
@@ -121,7 +121,7 @@ fn proto3_change_gets_the_expected_advice(#[case] old: &str, #[case] new: &str, 
     "string note = 1;",
     r#"the JSON name of field "M.note" changed from "remark" to "note"; new readers do not find it in JSON written with version 3; keep json_name = "remark""#
 )]
-#[case::set_beside_that_of_protoc(
+#[case::json_name_replaces_a_camel_case_default(
     "string a_b = 1;",
     "string a_b = 1 [json_name = \"c\"];",
     r#"the JSON name of field "M.a_b" changed from "aB" to "c"; neither version finds it in the other's JSON; remove json_name"#
@@ -134,7 +134,7 @@ fn warns_about_a_changed_json_name(#[case] old: &str, #[case] new: &str, #[case]
 }
 
 #[rstest]
-#[case::required_text("optional string a = 1;", "required string a = 1;", "RequiredChanged #/M/1")]
+#[case::string_required("optional string a = 1;", "required string a = 1;", "RequiredChanged #/M/1")]
 #[case::no_longer_required("required string a = 1;", "optional string a = 1;", "RequiredChanged #/M/1")]
 #[case::required_message("optional N a = 1; message N {}", "required N a = 1; message N {}", "RequiredChanged #/M/1")]
 #[case::required_number_is_rejected("optional int32 a = 1;", "required int32 a = 1;", "")]
@@ -145,10 +145,14 @@ fn warns_about_a_changed_json_name(#[case] old: &str, #[case] new: &str, #[case]
     "DefaultChanged #/M/1"
 )]
 #[case::default_dropped("optional string a = 1 [default = \"x\"];", "optional string a = 1;", "DefaultChanged #/M/1")]
-#[case::default_of_its_type("optional int32 a = 1;", "optional int32 a = 1 [default = 0];", "")]
-#[case::default_written_otherwise("optional int32 a = 1 [default = 0x10];", "optional int32 a = 1 [default = 16];", "")]
+#[case::explicit_zero_default("optional int32 a = 1;", "optional int32 a = 1 [default = 0];", "")]
+#[case::equivalent_default_notation(
+    "optional int32 a = 1 [default = 0x10];",
+    "optional int32 a = 1 [default = 16];",
+    ""
+)]
 #[case::default_with_a_point("optional double a = 1 [default = 1];", "optional double a = 1 [default = 1.0];", "")]
-#[case::text_of_a_number(
+#[case::string_default_is_not_normalized(
     "optional string a = 1 [default = \"0x10\"];",
     "optional string a = 1 [default = \"16\"];",
     "DefaultChanged #/M/1"
@@ -288,7 +292,7 @@ fn new_message_or_oneof_member_gets_no_advice() {
 #[rstest]
 #[case::widened("int32 a = 1;", "int64 a = 1;", "WireTypeChanged #/M/1")]
 #[case::text("string a = 1;", "bytes a = 1;", "WireTypeChanged #/M/1")]
-#[case::nothing("string a = 1;", "string a = 1;", "")]
+#[case::unchanged("string a = 1;", "string a = 1;", "")]
 fn wire_compatible_type_change_is_informational_advice(#[case] old: &str, #[case] new: &str, #[case] expected: &str) {
     let mut collected = case("proto3", &message(old), &message(new)).standing();
     collected.retain(|advice| advice.code != Code::UpgradeOrder);
@@ -299,10 +303,10 @@ fn wire_compatible_type_change_is_informational_advice(#[case] old: &str, #[case
 #[case::number_twice("int32 a = 1; int32 b = 1;", "InvalidElsewhere #/M/1")]
 #[case::name_twice("int32 a = 1; int32 a = 2;", "InvalidElsewhere #/M/2")]
 #[case::zero("int32 a = 0;", "InvalidElsewhere #/M/0")]
-#[case::of_protobuf_itself("int32 a = 19000;", "InvalidElsewhere #/M/19000")]
+#[case::number_reserved_by_protobuf("int32 a = 19000;", "InvalidElsewhere #/M/19000")]
 #[case::reserved("reserved 1; int32 a = 1;", "InvalidElsewhere #/M/1")]
 #[case::enum_without_zero("enum E { X = 1; }", "InvalidElsewhere #/M/E")]
-#[case::fine("reserved 2; int32 a = 1; oneof o { string b = 3; } enum E { X = 0; }", "")]
+#[case::valid("reserved 2; int32 a = 1; oneof o { string b = 3; } enum E { X = 0; }", "")]
 fn reports_protoc_errors(#[case] body: &str, #[case] expected: &str) {
     let text = format!("syntax = \"proto3\"; {}", message(body));
     let schema = crate::compat::advice::notation::read(SchemaType::Protobuf, &text);
@@ -336,7 +340,7 @@ fn reports_breaks_hidden_by_oneof_rename(#[case] old: &str, #[case] new: &str, #
     "package c; message N { int32 a = 1; }",
     "ValuesMayNotFit #/N/1"
 )]
-#[case::the_same("enum N { Z = 0; A = 1; }", "enum N { Z = 0; A = 1; }", "")]
+#[case::unchanged("enum N { Z = 0; A = 1; }", "enum N { Z = 0; A = 1; }", "")]
 fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #[case] expected: &str) {
     let text = |body: &str| format!("syntax = \"proto3\"; {body}");
     let package = if imported.starts_with("package") { "c." } else { "" };
@@ -351,7 +355,7 @@ fn type_moved_to_import_is_compared(#[case] old: &str, #[case] imported: &str, #
 
 /// The registry treats both types as the same, so the advice is reported on the field.
 #[rstest]
-#[case::of_its_own(
+#[case::well_known_type_replaced_by_a_local_one(
     "google.protobuf.Timestamp at = 1;",
     "Timestamp at = 1; } message Timestamp { int64 millis = 1;",
     r#"field "M.at" changed from "google.protobuf.Timestamp" to "Timestamp" since version 3; number 1 changed from "seconds" to "millis", so data is misread in both directions"#

@@ -61,7 +61,7 @@ fn in_union(fields: &[&str]) -> String {
 #[case::enum_field_added(order(&[]), order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]),
     r#"field "k" was added without a default (the default of enum "Kind" does not count), so data written with version 3 cannot be read"#,
     r#"add a default to field "k""#)]
-#[case::field_of_a_similar_name_is_another_one(order(&["charge: double"]), order(&["chargeback: double"]),
+#[case::similar_name_is_only_a_possible_rename(order(&["charge: double"]), order(&["chargeback: double"]),
     r#"field "chargeback" was added without a default, so data written with version 3 cannot be read"#,
     r#"add a default to field "chargeback", unless it was renamed from charge"#)]
 #[case::record_added(order(&[]), order(&[&format!("a: {}", record("Address", &["zip: int"]))]),
@@ -85,7 +85,7 @@ fn in_union(fields: &[&str]) -> String {
 #[case::items_changed(order(&[&format!("tags: {}", array("string"))]), order(&[&format!("tags: {}", array("int"))]),
     r#"items of field "tags" changed from string to int, so data written with version 3 cannot be read"#,
     r#"keep type string for items of field "tags""#)]
-#[case::whole_type_changed("\"int\"".into(), "\"string\"".into(),
+#[case::root_type_changed("\"int\"".into(), "\"string\"".into(),
     "the schema changed from int to string, so data written with version 3 cannot be read",
     "keep type int for the schema")]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
@@ -100,19 +100,19 @@ fn in_union(fields: &[&str]) -> String {
     r#"fixed "Hash" changed from 16 to 32 bytes, so data written with version 3 cannot be read"#,
     r#"keep size 16 for fixed "Hash""#
 )]
-#[case::symbols_gone(
+#[case::symbols_removed(
     symbols("Kind", "A C B"),
     symbols("Kind", "A"),
     r#"enum "Kind" lost "B", "C" and has no default, so data written with version 3 cannot be read"#,
     r#"keep "B", "C" in enum "Kind""#
 )]
-#[case::branch_gone(order(&[&format!("s: {}", union(&["null", "int", "string"]))]), order(&[&format!("s: {}", union(&["null", "int"]))]),
+#[case::branch_removed(order(&[&format!("s: {}", union(&["null", "int", "string"]))]), order(&[&format!("s: {}", union(&["null", "int"]))]),
     r#"field "s" can no longer be string (now null or int), so data written with version 3 cannot be read"#,
     r#"keep string in field "s""#)]
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
     r#"in field "s", record "shop.One" was renamed to "shop.Two" without an alias, so data written with version 3 cannot be read"#,
     r#"add alias "shop.One" to record "Two", unless it is a different record"#)]
-#[case::branch_gone_beside_another_one(union(&[&record("One", &[]), &record("Two", &[])]), union(&[&record("One", &[]), "null"]),
+#[case::one_of_two_record_branches_removed(union(&[&record("One", &[]), &record("Two", &[])]), union(&[&record("One", &[]), "null"]),
     r#"the schema can no longer be record "Two" (now record "One" or null), so data written with version 3 cannot be read"#,
     r#"keep record "Two" in the schema"#)]
 #[case::branch_changed_inside(in_union(&["n: int"]), in_union(&["n: int", "z: int"]),
@@ -138,13 +138,13 @@ fn backward_violation_has_the_expected_message_and_hint(
 }
 
 #[rstest]
-#[case::field_gone(order(&["id: int", "status: string"]), order(&["id: int"]),
+#[case::field_removed(order(&["id: int", "status: string"]), order(&["id: int"]),
     r#"field "status" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some(r#"keep field "status""#))]
-#[case::last_field_gone(order(&["tags: {\"type\":\"array\",\"items\":[\"null\",\"int\"]}"]), order(&[]),
+#[case::last_field_removed(order(&["tags: {\"type\":\"array\",\"items\":[\"null\",\"int\"]}"]), order(&[]),
     r#"field "tags" was removed and had no default, so readers with version 3 cannot read new data"#,
     Some(r#"keep field "tags""#))]
-#[case::enum_field_gone(order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]), order(&[]),
+#[case::enum_field_removed(order(&[&format!("k: {}", symbols_or("Kind", "A B", "B"))]), order(&[]),
     r#"field "k" was removed and had no default (the default of enum "Kind" does not count), so readers with version 3 cannot read new data"#,
     None)]
 #[case::type_changed(order(&["amount: int"]), order(&["amount: long = 1"]),
@@ -162,7 +162,7 @@ fn backward_violation_has_the_expected_message_and_hint(
 #[case::branch_renamed(order(&[&format!("s: {}", union(&["null", &record("shop.One", &["n: int"])]))]), order(&[&format!("s: {}", union(&["null", &record("shop.Two", &["n: int"])]))]),
     r#"in field "s", record "shop.One" was renamed to "shop.Two", so readers with version 3 cannot read new data"#,
     Some(r#"keep the name "shop.One", unless it is a different record"#))]
-#[case::nothing_but_null_would_be_left(order(&["s: [\"null\",\"int\"]"]), order(&["s: [\"null\",\"string\"]"]),
+#[case::no_hint_leaves_only_null(order(&["s: [\"null\",\"int\"]"]), order(&["s: [\"null\",\"string\"]"]),
     r#"field "s" can now be string (previously null or int), so readers with version 3 cannot read new data"#,
     None)]
 #[case::renamed(record("shop.One", &[]), record("shop.Two", &[]),
@@ -204,7 +204,7 @@ fn forward_violation_has_the_expected_message_and_hint(
 
 /// The registry compares with the remaining branch, but the message says that one was removed.
 #[rstest]
-#[case::all_of_it(kind("Payment"), "the schema")]
+#[case::root(kind("Payment"), "the schema")]
 #[case::a_field(order(&["p: Payment"]), "field \"p\"")]
 #[case::items(order(&[&format!("p: {}", array("Payment"))]), "items of field \"p\"")]
 fn union_reduced_to_one_type_is_reported_as_a_removed_branch(#[case] schema: String, #[case] place: &str) {

@@ -26,7 +26,7 @@ const OK: &str = "";
 
 #[rstest]
 #[case::ambiguous_alias(record("R", &["x: int", "y: int"]), record("R", &["y: int aka x"]), "EXCEPTION ", OK, "fails")]
-#[case::the_first_is_taken(
+#[case::karapace_uses_the_first_alias_match(
     record("R", &["x: int", "y: string"]),
     record("R", &["y: int aka x"]),
     "EXCEPTION ",
@@ -42,7 +42,7 @@ const OK: &str = "";
 #[case::record_for_error(error("R"), record("R", &[]), OK, "TYPE_MISMATCH /", OK)]
 #[case::error_for_error(error("R"), error("R"), OK, "fails", OK)]
 #[case::error_in_a_union(union(&["null", "int"]), union(&[&error("R"), "null", "int"]), OK, "fails", OK)]
-#[case::error_behind_what_reads(union(&["null", "int"]), union(&["null", "int", &error("R")]), OK, OK, OK)]
+#[case::error_after_the_matching_branch(union(&["null", "int"]), union(&["null", "int", &error("R")]), OK, OK, OK)]
 #[case::error_never_compared(union(&[]), error("R"), OK, OK, OK)]
 fn confluent_karapace_and_apicurio_each_get_their_own_verdict(
     #[case] old: String,

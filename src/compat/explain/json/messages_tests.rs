@@ -708,7 +708,7 @@ fn applying_a_hint_causes_no_new_advice() {
 
 /// The data impact needs the whole schema, not only the difference.
 #[rstest]
-#[case::needed_beside_what_is_always_there(
+#[case::dependency_on_a_required_property(
     r#"{"properties":{"b":{},"c":{}},"required":["c"]}"#,
     r#"{"properties":{"b":{},"c":{}},"required":["c"],"dependencies":{"b":["c"]}}"#
 )]

@@ -85,7 +85,7 @@ fn message_moved_unchanged_to_an_import_has_no_data_impact() {
     "(MESSAGE_MOVED #/A), (MESSAGE_MOVED #/B)",
     "(MESSAGE_MOVED #/A), (MESSAGE_MOVED #/B)"
 )]
-#[case::enums_do_not_count_as_places(
+#[case::enums_do_not_affect_message_order(
     "message A {} message B {}",
     "message A {} enum E { X = 0; } message B {}",
     "(ENUM_ADDED #/E)",
@@ -124,14 +124,14 @@ fn package_message_and_enum_changes_get_the_expected_findings(
 #[case::varints("int32 a = 1;", "uint64 a = 1;", "")]
 #[case::bool_is_a_varint("uint32 a = 1;", "bool a = 1;", "")]
 #[case::enum_is_a_varint("bool a = 1;", "E a = 1;", "")]
-#[case::one_enum_is_as_good_as_another("E a = 1;", "F a = 1;", "")]
+#[case::enums_are_interchangeable("E a = 1;", "F a = 1;", "")]
 #[case::zigzag("sint32 a = 1;", "sint64 a = 1;", "")]
-#[case::zigzag_is_no_varint("int32 a = 1;", "sint32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
+#[case::varint_to_zigzag("int32 a = 1;", "sint32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
 #[case::fixed32("fixed32 a = 1;", "sfixed32 a = 1;", "")]
 #[case::fixed64("fixed64 a = 1;", "sfixed64 a = 1;", "")]
-#[case::fixed32_is_no_varint("int32 a = 1;", "fixed32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
+#[case::varint_to_fixed32("int32 a = 1;", "fixed32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
 #[case::fixed_widths("fixed32 a = 1;", "fixed64 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
-#[case::float_is_no_fixed32("float a = 1;", "fixed32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
+#[case::float_to_fixed32("float a = 1;", "fixed32 a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
 #[case::float_and_double("float a = 1;", "double a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
 #[case::string_and_bytes("string a = 1;", "bytes a = 1;", "")]
 #[case::enum_to_string("E a = 1;", "string a = 1;", "FIELD_SCALAR_KIND_CHANGED #/M/1")]
@@ -202,26 +202,21 @@ fn field_changes_get_the_same_findings_in_both_directions(#[case] old: &str, #[c
 )]
 #[case::message_becomes_required("optional M a = 1;", "required M a = 1;", "", "")]
 #[case::map_removed("map<string, int32> a = 1;", "", "(FIELD_REMOVED #/M/1)", "(FIELD_ADDED #/M/1)")]
-#[case::groups_are_not_seen(
+#[case::groups_are_ignored(
     "optional group G = 1 { optional int32 x = 1; }",
     "optional int32 g = 1;",
     "(FIELD_ADDED #/M/1)",
     "(FIELD_REMOVED #/M/1)"
 )]
-#[case::extensions_are_not_seen(
+#[case::extensions_are_ignored(
     "extensions 100 to 199; extend M { optional int32 x = 100; }",
     "extensions 150 to 160;",
     "",
     ""
 )]
-#[case::reserved_is_not_seen("reserved 1, 4 to 6; reserved 'x';", "reserved 1 to 3;", "", "")]
-#[case::reserved_numbers_may_come_back(
-    "reserved 1;",
-    "optional int32 a = 1;",
-    "(FIELD_ADDED #/M/1)",
-    "(FIELD_REMOVED #/M/1)"
-)]
-#[case::defaults_are_not_seen("optional int32 a = 1 [default = 3];", "optional int32 a = 1 [default = 4];", "", "")]
+#[case::reservations_are_ignored("reserved 1, 4 to 6; reserved 'x';", "reserved 1 to 3;", "", "")]
+#[case::reserved_number_reused("reserved 1;", "optional int32 a = 1;", "(FIELD_ADDED #/M/1)", "(FIELD_REMOVED #/M/1)")]
+#[case::defaults_are_ignored("optional int32 a = 1 [default = 3];", "optional int32 a = 1 [default = 4];", "", "")]
 #[case::order_of_fields(
     "optional int32 a = 1; optional int32 b = 2;",
     "optional int32 b = 2; optional int32 a = 1;",
@@ -280,7 +275,12 @@ fn message_body_changes_get_the_expected_findings(
     "FIELD_SCALAR_KIND_CHANGED #/M/o/1",
     "FIELD_SCALAR_KIND_CHANGED #/M/o/1"
 )]
-#[case::dropped_whole("oneof o { int32 a = 1; int32 b = 2; }", "", "(ONEOF_REMOVED #/M/o)", "(ONEOF_REMOVED #/M/o)")]
+#[case::removed_with_all_members(
+    "oneof o { int32 a = 1; int32 b = 2; }",
+    "",
+    "(ONEOF_REMOVED #/M/o)",
+    "(ONEOF_REMOVED #/M/o)"
+)]
 #[case::renamed(
     "oneof o { int32 a = 1; }",
     "oneof p { int32 a = 1; }",
@@ -305,7 +305,7 @@ fn message_body_changes_get_the_expected_findings(
     "ONEOF_FIELD_REMOVED #/M/o/2, (FIELD_ADDED #/M/2)",
     "(ONEOF_FIELD_MOVED_TO_TOP_LEVEL #/M/2)"
 )]
-#[case::a_member_is_left_of_a_dropped_one(
+#[case::removed_except_one_member(
     "oneof o { int32 a = 1; int32 b = 2; }",
     "int32 a = 1;",
     "(ONEOF_REMOVED #/M/o), (FIELD_ADDED #/M/1)",
@@ -317,7 +317,7 @@ fn message_body_changes_get_the_expected_findings(
     "(ONEOF_REMOVED #/M/p), (ONEOF_ADDED #/M/q), (ONEOF_REMOVED #/M/o)",
     "FIELD_MOVED_TO_EXISTING_ONEOF #/M/q, (ONEOF_REMOVED #/M/o), (ONEOF_REMOVED #/M/p), (ONEOF_ADDED #/M/q)"
 )]
-#[case::kind_changes_on_the_way_in(
+#[case::retyped_while_moving_into_a_oneof(
     "int32 a = 1;",
     "oneof o { string a = 1; }",
     "(ONEOF_ADDED #/M/o)",
@@ -345,7 +345,7 @@ fn oneof_changes_get_the_expected_findings_before_and_after_confluent_8_3_1(
 #[case::file_options("option java_package = 'x'; message A {}", "message A {}")]
 #[case::imports("import 'google/protobuf/any.proto'; message A {}", "message A {}")]
 #[case::comments("// a\nmessage A {}", "/* b */ message A { /* c */ }")]
-#[case::content_of_messages_is_compared_where_they_stand(
+#[case::leading_dot_in_a_type_name(
     "message A { optional B b = 1; } message B {}",
     "message A { optional .B b = 1; } message B {}"
 )]
@@ -377,9 +377,9 @@ fn referring(text: &str, reference: &str, rules: ProtobufRules, old: (&str, &str
     "package p; message T { optional U u = 1; } message U { optional string x = 1; }",
     "FIELD_SCALAR_KIND_CHANGED #/U/1, FIELD_NAMED_TYPE_CHANGED #/T/1, FIELD_NAMED_TYPE_CHANGED #/M/1"
 )]
-#[case::what_is_not_used_is_not_compared("package p; message T {} message U {}", "package p; message T {}", "")]
+#[case::unused_type_removed("package p; message T {} message U {}", "package p; message T {}", "")]
 #[case::recursive("package p; message T { optional T t = 1; }", "package p; message T { repeated T t = 1; }", "")]
-#[case::of_another_package_name("package q.p; message T {}", "package p; message T {}", "")]
+#[case::package_changed("package q.p; message T {}", "package p; message T {}", "")]
 fn changes_in_imported_messages_get_the_expected_findings(
     #[case] old: &str,
     #[case] new: &str,
@@ -526,7 +526,7 @@ fn verdict(old: &str, new: &str, direction: Direction, rules: ProtobufRules) -> 
 #[case::buf_1610_number_repeated("message A { optional int32 a = 1; }", "message A { repeated int32 a = 1; }", Backward, [false, false])]
 #[case::buf_1610_string_repeated("message A { optional string a = 1; }", "message A { repeated string a = 1; }", Backward, [true, true])]
 #[case::buf_2167_superset("message A { optional E a = 1; } message E {} message V {}", "message A { optional V a = 1; } message E {} message V {}", Backward, [false, false])]
-#[case::not_all_of_64_bits_are_alike("message A { optional fixed64 a = 1; }", "message A { optional int64 a = 1; }", Backward, [false, false])]
+#[case::not_all_64_bit_types_are_compatible("message A { optional fixed64 a = 1; }", "message A { optional int64 a = 1; }", Backward, [false, false])]
 #[case::a_removed_number_need_not_be_reserved("message A { optional int32 a = 1; }", "message A {}", Backward, [true, true])]
 #[case::one_field_may_move_into_a_new_oneof("message A { optional int32 a = 1; }", "message A { oneof o { int32 a = 1; } }", Backward, [true, true])]
 #[case::a_new_message_is_not_forward("", "message A {}", Forward, [false, false])]
