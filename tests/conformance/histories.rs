@@ -7,7 +7,7 @@ use schema_registrar::compat::{CONFLUENT_8_3, CONFLUENT_NEXT, Profile};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::subject::{Against, Subject, Text, Which};
+use crate::subject_model::{Against, Subject, Text, Which};
 use crate::vectors;
 
 const RELEASES: [(&str, &Profile); 2] = [("8.3.1", &CONFLUENT_8_3), ("head", &CONFLUENT_NEXT)];

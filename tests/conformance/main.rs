@@ -4,15 +4,14 @@
 //! prints its case count.
 
 mod avro;
-mod field_tables;
+mod bug_reports;
+mod documented_changes;
 mod histories;
 mod json;
-mod locate;
-mod others;
+mod karapace_apicurio;
 mod protobuf;
-mod reports;
-mod rows;
-mod subject;
+mod source_locations;
+mod subject_model;
 #[path = "../support/tables/mod.rs"]
 mod tables;
 mod vectors;

@@ -8,9 +8,9 @@ use serde_json::Value;
 
 use crate::generate::for_all;
 use crate::generate::json::{Json, changes, drafts};
-use crate::instances::Instances;
-use crate::json_places::{self, Step};
-use crate::json_spots::known_to_pass_wrongly;
+use crate::json_advice_paths::{self, Step};
+use crate::json_instances::Instances;
+use crate::json_known_gaps::known_to_pass_wrongly;
 use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts};
 
@@ -82,13 +82,13 @@ fn proves(
                 // finding.
                 let is_about = match (reader.text.contains("$ref"), policy) {
                     (true, Policy::Lenient) => |_: &str, _: &[Step]| true,
-                    (true, Policy::Strict) => json_places::is_about_what_recurs,
-                    (false, _) => json_places::is_about,
+                    (true, Policy::Strict) => json_advice_paths::is_about_what_recurs,
+                    (false, _) => json_advice_paths::is_about,
                 };
                 let places: Vec<_> = new_valid
                     .iter_errors(&instance)
                     .map(|error| {
-                        let place = json_places::of_instance(&error.instance_path().to_string());
+                        let place = json_advice_paths::of_instance(&error.instance_path().to_string());
                         move |path: &str| is_about(path, &place)
                     })
                     .collect();

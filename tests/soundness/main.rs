@@ -9,15 +9,15 @@ mod generate;
 #[path = "../conformance/vectors.rs"]
 mod vectors;
 
-mod aliases;
 mod avro;
+mod avro_aliases;
+mod avro_data_loss;
 mod consumers;
-mod instances;
-mod java;
+mod java_decoding;
 mod json;
-mod json_places;
-mod json_spots;
+mod json_advice_paths;
+mod json_instances;
+mod json_known_gaps;
 mod protobuf;
-mod resolution;
 mod tally;
 mod verdict;

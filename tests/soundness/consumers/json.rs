@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 use super::{CONFIRMED, Case, Counts, HARMLESS, Outcome, RECORDS};
 use crate::generate::for_all;
 use crate::generate::json::{Draft, Json, changes, drafts, schemas};
-use crate::instances::Instances;
 use crate::json::validator;
+use crate::json_instances::Instances;
 use crate::verdict;
 
 /// Instances generated per schema. Many are invalid, and are not used.

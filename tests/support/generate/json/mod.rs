@@ -2,7 +2,7 @@
 
 mod changes;
 mod nodes;
-mod words;
+mod render;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use self::changes::{Edit, change_one, edit};
 use self::nodes::{defined, node};
-use self::words::{in_later_words, write_shuffled};
+use self::render::{use_newer_draft_keywords, write_shuffled};
 use super::shuffle;
 
 const PROPERTIES: [&str; 4] = ["a", "b", "c", "d"];
@@ -228,7 +228,7 @@ impl Json {
             Draft::Unnamed => {}
             Draft::Draft7 => whole["$schema"] = json!("http://json-schema.org/draft-07/schema#"),
             Draft::Draft2020 => {
-                in_later_words(&mut whole);
+                use_newer_draft_keywords(&mut whole);
                 whole["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
             }
         }

@@ -2,11 +2,11 @@
 
 use schema_registrar::api::SchemaType;
 
-use crate::rows::{self, Row, row};
+use super::table::{self, Row, row};
 
 #[test]
 fn protobuf_bug_report_cases_match_the_registry() {
-    rows::check(SchemaType::Protobuf, ROWS);
+    table::check(SchemaType::Protobuf, ROWS);
 }
 
 #[rustfmt::skip]

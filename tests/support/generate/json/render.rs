@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 
 use super::{LISTED, NAMED, ONE, set};
 
-pub fn in_later_words(whole: &mut Value) {
+pub fn use_newer_draft_keywords(whole: &mut Value) {
     let rename = |node: &mut Value| {
         let Value::Object(keywords) = node else { return };
         if let Some(Value::String(reference)) = keywords.get_mut("$ref") {

@@ -6,11 +6,11 @@ use schema_registrar::compat::engine::{self, Parsed};
 use schema_registrar::compat::{CONFLUENT_8_3, Policy};
 use schema_registrar::schema::{Form, Reading};
 
-use crate::rows::{self, Row, row};
+use super::table::{self, Row, row};
 
 #[test]
 fn avro_bug_report_cases_match_the_registry() {
-    rows::check(SchemaType::Avro, ROWS);
+    table::check(SchemaType::Avro, ROWS);
 }
 
 #[rustfmt::skip]

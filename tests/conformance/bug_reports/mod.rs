@@ -3,3 +3,4 @@
 mod avro;
 mod json;
 mod protobuf;
+mod table;
