@@ -63,21 +63,21 @@ impl Side {
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     match verdict::reads(SchemaType::Avro, reader, writer, PROFILE) {
         Some(true) => {}
-        Some(false) => return tally.skip("it does not read by verdict"),
+        Some(false) => return tally.skip("the verdict is not compatible"),
         None => return tally.skip("there is no verdict"),
     }
     if [reader, writer].into_iter().any(has_endless_default) {
-        return tally.skip("apache-avro takes a map's default for a record that has it, for ever");
+        return tally.skip("apache-avro loops forever on a map default in a union");
     }
     if [reader, writer].into_iter().any(has_alias_of_another) {
-        return tally.skip("apache-avro takes an alias for the name of another type");
+        return tally.skip("apache-avro confuses an alias with another type's name");
     }
     let (Some(new), Some(old)) = (Side::read(reader), Side::read(writer)) else {
-        return tally.skip("apache-avro does not read the schema");
+        return tally.skip("apache-avro cannot parse the schema");
     };
     for at in 0..VALUES {
         let Some(value) = any_value(&old, seed.wrapping_add(at)) else {
-            return tally.skip("no value of it ends");
+            return tally.skip("the schema has no finite value");
         };
         let bytes = written(&old, value.clone())?;
         if let Err(why) = decoded(&new, &old, &bytes) {
@@ -154,16 +154,17 @@ pub fn decoded(new: &Side, old: &Side, bytes: &[u8]) -> Result<Value, String> {
 
 const LOGICAL_TYPE: Spot = Spot::new("the logical type changed", &[Code::LogicalTypeChanged]);
 /// A limitation of apache-avro, which causes a failure although no logical type changed.
-const DECIMAL: Spot = Spot::new("apache-avro does not tell a decimal in a union from bytes", &[]);
+const DECIMAL: Spot = Spot::new("apache-avro cannot distinguish a decimal in a union from bytes", &[]);
 /// Decoding needs an alias. Either only Java applies it (`NeedsAlias`), or Java fails too (`AcceptedThoughUnreadable`).
 const ALIAS: Spot = Spot::new(
-    "an alias is needed, which apache-avro does not know",
+    "decoding needs an alias, which apache-avro ignores",
     &[Code::NeedsAlias, Code::AcceptedThoughUnreadable],
 );
-const NO_TEXT: Spot = Spot::new("bytes that are no text are read as a string", &[Code::ValuesMayNotFit]);
+const NO_TEXT: Spot = Spot::new("non-UTF-8 bytes are read as a string", &[Code::ValuesMayNotFit]);
 const SEVERAL: Spot =
-    Spot::new("several of these", &[Code::LogicalTypeChanged, Code::NeedsAlias, Code::ValuesMayNotFit]);
-const REMEMBERED: Spot = Spot::new("the library remembers what it assumed", &[Code::AcceptedThoughUnreadable]);
+    Spot::new("several known gaps combined", &[Code::LogicalTypeChanged, Code::NeedsAlias, Code::ValuesMayNotFit]);
+const REMEMBERED: Spot =
+    Spot::new("Java caches a result that rests on a failed assumption", &[Code::AcceptedThoughUnreadable]);
 const AMBIGUOUS: Spot = Spot::new("another branch of an ambiguous union is chosen", &[Code::AmbiguousUnion]);
 
 /// Known cases in which an accepted change fails to decode, each with a rewrite of the reader that removes the cause. A

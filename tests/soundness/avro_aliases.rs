@@ -18,7 +18,8 @@ use crate::generate::for_all;
 use crate::tally::Tally;
 use crate::verdict::{self, Spot, Texts, text};
 
-const UNREAD: Spot = Spot::new("the library reads it otherwise", &[Code::AcceptedThoughUnreadable]);
+const UNREAD: Spot =
+    Spot::new("Java's decoder applies aliases differently from its checker", &[Code::AcceptedThoughUnreadable]);
 /// Values generated per pair.
 const VALUES: u64 = 6;
 
@@ -35,23 +36,23 @@ fn fields_matched_by_alias_keep_their_values() {
 
 fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     if verdict::reads(SchemaType::Avro, reader, writer, &CONFLUENT_8_3) != Some(true) {
-        return tally.skip("it does not read by verdict");
+        return tally.skip("the verdict is not compatible");
     }
     if UNREAD.is_advised(SchemaType::Avro, reader, writer, &CONFLUENT_8_3).is_ok() {
         tally.excused(UNREAD);
         return Ok(());
     }
     if [reader, writer].into_iter().any(has_endless_default) {
-        return tally.skip("apache-avro takes a map's default for a record that has it, for ever");
+        return tally.skip("apache-avro loops forever on a map default in a union");
     }
     let seen = seen_by(&reader.text, &writer.text);
     if has_namesakes(&seen, &mut HashSet::new()) {
-        return tally.skip("two types have one name then, which no text can say");
+        return tally.skip("the aliases give two types the same name");
     }
     let seen = text(seen.to_string());
     let [plain, written_with] = [reader, writer].map(|side| text(without_aliases(&side.text).to_string()));
     let (Some(new), Some(old)) = (Side::read(&plain), Side::read(&written_with)) else {
-        return tally.skip("apache-avro does not read the schema");
+        return tally.skip("apache-avro cannot parse the schema");
     };
     let reported = |why: &str| format!("{why}\n{reader:#?}\n{writer:#?}\nseen as {}", seen.text);
     let Some(under_new_names) = Side::read(&seen) else {
@@ -59,7 +60,7 @@ fn proves(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<()
     };
     for at in 0..VALUES {
         let Some(value) = any_value(&old, seed.wrapping_add(at)) else {
-            return tally.skip("no value of it ends");
+            return tally.skip("the schema has no finite value");
         };
         let bytes = written(&old, value.clone())?;
         match decoded(&new, &under_new_names, &bytes) {

@@ -9,7 +9,7 @@ use serde_json::Value;
 use crate::verdict::{self, Spot};
 
 const RECORDED: &str = include_str!("java.jsonl");
-const UNREAD: Spot = Spot::new("Java does not read it", &[Code::AcceptedThoughUnreadable]);
+const UNREAD: Spot = Spot::new("Java cannot decode the data", &[Code::AcceptedThoughUnreadable]);
 /// The library's release, and a registry that has it.
 const RELEASES: [(&str, &Profile); 2] = [("1.11", &CONFLUENT_7_9), ("1.12", &CONFLUENT_8_3)];
 

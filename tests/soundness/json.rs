@@ -55,15 +55,15 @@ fn proves(
 ) -> Result<(), String> {
     match verdict::reads_under(policy, SchemaType::Json, reader, writer, profile) {
         Some(true) => {}
-        Some(false) => return tally.skip("it does not read by verdict"),
+        Some(false) => return tally.skip("the verdict is not compatible"),
         None => return tally.skip("there is no verdict"),
     }
     let value = |texts: &Texts| serde_json::from_str::<Value>(&texts.text).ok();
     let (Some(new), Some(old)) = (value(reader), value(writer)) else {
-        return tally.skip("serde_json does not read the schema");
+        return tally.skip("serde_json cannot parse the schema");
     };
     let (Some(new_valid), Some(old_valid)) = (validator(&new, reader), validator(&old, writer)) else {
-        return tally.skip("the validator does not read the schema");
+        return tally.skip("the validator cannot load the schema");
     };
     let mut instances = Instances::new([&old, &new], seed);
     let mut tried = 0;
@@ -124,20 +124,20 @@ fn rejected_change_described_as_harmless_invalidates_no_data() {
         let proof = rules_out_none(&reader, &writer, seed, &tally);
         assert!(proof.is_ok(), "{id}: {}", proof.err().unwrap_or_default());
     }
-    tally.report("JSON Schema that the registry refuses for nothing", 500);
+    tally.report("harmless JSON Schema changes that the registry rejects", 500);
 }
 
 fn rules_out_none(reader: &Texts, writer: &Texts, seed: u64, tally: &Tally) -> Result<(), String> {
     let breaking = verdict::breaking(SchemaType::Json, reader, writer, &CONFLUENT_8_3).unwrap_or_default();
     if breaking.is_empty() || breaking.iter().any(|difference| difference.harm != Harm::None) {
-        return tally.skip("nothing is refused, or not for nothing");
+        return tally.skip("the change is accepted, or affects data");
     }
     let value = |texts: &Texts| serde_json::from_str::<Value>(&texts.text).ok();
     let Some((new, old)) = value(reader).zip(value(writer)) else {
-        return tally.skip("serde_json does not read the schema");
+        return tally.skip("serde_json cannot parse the schema");
     };
     let Some((new_valid, old_valid)) = validator(&new, reader).zip(validator(&old, writer)) else {
-        return tally.skip("the validator does not read the schema");
+        return tally.skip("the validator cannot load the schema");
     };
     let mut instances = Instances::new([&old, &new], seed);
     let valid = (0..INSTANCES).map(|_| instances.any(&old)).filter(|instance| old_valid.is_valid(instance));

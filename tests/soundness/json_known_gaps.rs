@@ -9,9 +9,9 @@ use crate::json::validator;
 use crate::verdict::{self, Spot, Texts};
 
 const RECURSION: Spot = Spot::new("recursion, up to 8.3.1", &[Code::AcceptedThoughUnreadable]);
-const LENIENT: Spot = Spot::new("what LENIENT lets pass", &[Code::IgnoredKeyword, Code::RequiredWithDefault]);
+const LENIENT: Spot = Spot::new("accepted only under LENIENT", &[Code::IgnoredKeyword, Code::RequiredWithDefault]);
 const SEVERAL: Spot =
-    Spot::new("several of these", &[Code::IgnoredKeyword, Code::RequiredWithDefault, Code::BranchesOverlap]);
+    Spot::new("several known gaps combined", &[Code::IgnoredKeyword, Code::RequiredWithDefault, Code::BranchesOverlap]);
 
 /// In a oneOf, an ignored keyword may be all that kept two branches disjoint.
 const IN_A_BRANCH: &[Code] = &[Code::IgnoredKeyword, Code::BranchesOverlap];
@@ -51,7 +51,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
         let declared = node.get("properties").cloned().unwrap_or_default();
         keep_required(node, |name| declared[name].get("default").is_none());
     }),
-    (Spot::new("required, and takes anything", &[Code::IgnoredKeyword]), |node, _| {
+    (Spot::new("required, with an unconstrained schema", &[Code::IgnoredKeyword]), |node, _| {
         let declared = node.get("properties").cloned().unwrap_or_default();
         keep_required(node, |name| declared[name] != json!(true) && declared[name] != json!({}));
     }),
@@ -62,7 +62,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
             }
         }
     }),
-    (Spot::new("a type for what had none", IN_A_BRANCH), |node, loose| {
+    (Spot::new("a type added to an untyped schema", IN_A_BRANCH), |node, loose| {
         let names = node.get("type").map(type_names).unwrap_or_default();
         if names.iter().any(|name| loose.classes.contains(name)) {
             node.remove("type");
@@ -97,7 +97,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
         }
     }),
     // The registry splits a branch by keyword class and treats the pieces as branches.
-    (Spot::new("2020-12: pieces of a branch are branches", &[Code::AcceptedThoughUnreadable]), |node, loose| {
+    (Spot::new("2020-12: the loader splits a branch", &[Code::AcceptedThoughUnreadable]), |node, loose| {
         for keyword in ["oneOf", "anyOf"] {
             if let Some(Value::Array(branches)) = node.get(keyword).filter(|_| loose.is_translated) {
                 let pieces = json!({ "anyOf": branches.iter().flat_map(pieces).collect::<Vec<_>>() });
@@ -109,7 +109,7 @@ const BLIND_SPOTS: &[(Spot, Rewrite)] = &[
             }
         }
     }),
-    (Spot::new("patternProperties that are gone", &[Code::IgnoredKeyword]), |node, loose| {
+    (Spot::new("removed patternProperties", &[Code::IgnoredKeyword]), |node, loose| {
         if loose.had_patterns && !node.contains_key("patternProperties") {
             drop(node.remove("additionalProperties"));
         }

@@ -51,12 +51,12 @@ fn data_decodes_without_loss_if_recorded_schemas_are_judged_compatible() {
 fn proves(reader: &Texts, writer: &Texts, seed: u64, profile: &Profile, tally: &Tally) -> Result<(), String> {
     let reads_by_order = verdict::reads_by_order(SchemaType::Protobuf, reader, writer, (profile, Policy::Strict));
     match verdict::reads(SchemaType::Protobuf, reader, writer, profile) {
-        Some(false) if !reads_by_order => return tally.skip("it does not read by verdict"),
+        Some(false) if !reads_by_order => return tally.skip("the verdict is not compatible"),
         Some(_) => {}
         None => return tally.skip("there is no verdict"),
     }
     let (Some(new), Some(old)) = (compiled(reader), compiled(writer)) else {
-        return tally.skip("the compiler does not read the file");
+        return tally.skip("protox cannot compile the file");
     };
     let mut rng = fastrand::Rng::with_seed(seed);
     let mut values = 0;
@@ -126,10 +126,10 @@ fn is_part(pool: &DescriptorPool, message: &MessageDescriptor) -> bool {
 }
 
 const CARDINALITY: Spot =
-    Spot::new("one of many, or many of one", &[Code::CardinalityChanged, Code::AcceptedThoughUnreadable]);
-const SCALAR: Spot = Spot::new("another scalar of its group", &[Code::ValuesMayNotFit]);
+    Spot::new("changed between singular and repeated", &[Code::CardinalityChanged, Code::AcceptedThoughUnreadable]);
+const SCALAR: Spot = Spot::new("a different wire-compatible scalar", &[Code::ValuesMayNotFit]);
 const GROUP: Spot = Spot::new("groups are not compared", &[Code::NotCompared]);
-const CLOSED_ENUM: Spot = Spot::new("what a closed enum lacks", &[Code::EnumDefaultHides, Code::NumberChanged]);
+const CLOSED_ENUM: Spot = Spot::new("a value that a closed enum lacks", &[Code::EnumDefaultHides, Code::NumberChanged]);
 const ONEOFS: Spot = Spot::new("oneofs by name, up to 8.3.1", &[Code::AcceptedThoughUnreadable]);
 
 /// The name without the package, which is not encoded.

@@ -46,8 +46,8 @@ impl Tally {
     pub fn report(&self, what: &str, at_least: u32) {
         let counts = self.counts.borrow();
         let Counts { readable, values, excused, unused } = &*counts;
-        println!("{what}: {readable} pairs that read by verdict, {values} values; known to pass wrongly: {excused:?}");
-        println!("{what}: pairs that prove nothing: {unused:?}");
+        println!("{what}: {readable} compatible pairs, {values} values; known registry gaps: {excused:?}");
+        println!("{what}: skipped pairs: {unused:?}");
         // Most skipped pairs are simply incompatible, as are about three quarters of the recorded Avro cases.
         let skipped: u32 = unused.values().sum();
         assert!(skipped <= 4 * *readable, "{what}: {skipped} pairs were skipped and only {readable} tested");

@@ -189,10 +189,13 @@ impl Code {
 
     /// Whether the advice is informational rather than caused by a change. Only the command line shows it.
     pub fn is_standing(self) -> bool {
-        matches!(self.row(), Some(2 | 8 | 17 | 18)) || self == Code::WireTypeChanged
+        matches!(
+            self,
+            Code::NeedsAlias | Code::PrecisionLost | Code::WireTypeChanged | Code::StreamsState | Code::UpgradeOrder
+        )
     }
 
-    /// A stable group number from 1 to 24, which related codes share.
+    /// A group number from 1 to 24, which related codes share. It is kept only because it is released API.
     pub fn row(self) -> Option<u8> {
         Some(match self {
             Code::RenameWithoutAlias => 1,
@@ -252,10 +255,9 @@ impl FromStr for Code {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
 
     #[test]
-    fn every_code_is_read_as_it_is_written() {
+    fn every_code_round_trips_through_its_name() {
         for code in Code::ALL {
             assert_eq!(code.to_string().parse(), Ok(code));
         }
@@ -263,13 +265,41 @@ mod tests {
     }
 
     #[test]
-    fn every_row_of_the_reference_has_a_code() {
-        let rows: BTreeSet<u8> = Code::ALL.into_iter().filter_map(Code::row).collect();
-        assert_eq!(rows, (1..=24).collect());
+    fn every_code_keeps_its_released_group_number() {
+        let released = [
+            "RenameWithoutAlias",
+            "NeedsAlias",
+            "FullNameChanged",
+            "EnumGrew EnumDefaultHides",
+            "DefaultChanged DefaultRemoved",
+            "LogicalTypeChanged",
+            "AmbiguousUnion AcceptedThoughUnreadable",
+            "PrecisionLost",
+            "NumberNotReserved NumberReused NumberChanged ReservedReused ReservationDropped",
+            "CardinalityChanged RequiredChanged PresenceDropped NotCompared",
+            "ValuesMayNotFit WireTypeChanged",
+            "Renamed",
+            "LevelRefusesAdditions",
+            "OpenModel",
+            "IgnoredKeyword RequiredWithDefault",
+            "BranchesOverlap",
+            "StreamsState",
+            "UpgradeOrder",
+            "NotTransitive",
+            "UncheckedHistory",
+            "ReferenceBump",
+            "RegistriesDiffer",
+            "RegistryFails RegistrySlow",
+            "InvalidElsewhere",
+        ];
+        for code in Code::ALL {
+            let group = (1..).zip(released).find(|(_, names)| names.split(' ').any(|name| name == code.as_str()));
+            assert_eq!(code.row(), group.map(|(number, _)| number), "{code}");
+        }
     }
 
     #[test]
-    fn standing_is_what_no_change_caused() {
+    fn only_informational_codes_are_standing() {
         let standing: Vec<Code> = Code::ALL.into_iter().filter(|code| code.is_standing()).collect();
         let expected =
             [Code::NeedsAlias, Code::PrecisionLost, Code::WireTypeChanged, Code::StreamsState, Code::UpgradeOrder];

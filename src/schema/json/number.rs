@@ -103,7 +103,7 @@ impl Number {
         }
     }
 
-    /// An exact divisibility test by a non-zero number. None if the magnitudes differ too much.
+    /// An exact divisibility test by a non-zero number. None if aligning the two needs too many digits.
     pub fn is_multiple_of(&self, other: &Number) -> Option<bool> {
         let (a, b) = (Decimal::of(&self.java_text()), Decimal::of(&other.java_text()));
         if b.digits == "0" {

@@ -118,8 +118,8 @@ impl Checker<'_> {
             if b.double() == 0.0 {
                 return Err(Failure::RegistryError("its checker divides by multipleOf 0".to_owned()));
             }
-            let too_far = || Failure::Unsupported("the values of multipleOf are too far apart".to_owned());
-            return a.is_multiple_of(b).ok_or_else(too_far);
+            let why = "multipleOf has too many digits to be compared; round it";
+            return a.is_multiple_of(b).ok_or_else(|| Failure::Unsupported(why.to_owned()));
         }
         self.took_shortcut = true;
         if b.int() == 0 {

@@ -242,6 +242,17 @@ fn hint_for_a_newly_required_ref_property_only_makes_it_optional() {
 }
 
 #[test]
+fn multiple_of_with_thousands_of_digits_is_reported_as_unsupported() {
+    let with = |value: &str| read(&format!(r#"{{"type":"number","multipleOf":{value}}}"#));
+    let (old, new) = (with("0.5"), with(&format!("0.{}", "3".repeat(5_000))));
+    let failure = differences(&new, &old, &rules(&CONFLUENT_NEXT), Policy::Strict).unwrap_err();
+    assert_eq!(
+        failure.to_string(),
+        "cannot determine compatibility: multipleOf has too many digits to be compared; round it"
+    );
+}
+
+#[test]
 fn changes_that_crash_the_registry_are_reported_as_registry_errors() {
     let rows = [
         (r#"{"const":null}"#, r#"{"const":"a"}"#, true, true),
