@@ -40,10 +40,10 @@ pub enum Unreadable {
     /// The registry rejects it too (422).
     #[error("{0}")]
     Invalid(String),
-    /// It uses a name that neither it nor its references define. The registry rejects it too.
+    /// The schema uses a name that neither it nor its references define. The registry rejects it too.
     #[error("{0}")]
     Undefined(String),
-    /// It references a URL that only the registry may be able to fetch.
+    /// The schema references a URL that only the registry may be able to fetch.
     #[error("{0}")]
     Elsewhere(String),
     /// The engine does not support it, but the registry may.

@@ -159,7 +159,7 @@ fn backward_compatible_steps_can_fail_backward_transitive() {
 
 const NOTHING: [Answer; 3] = [Refused, Refused, Refused];
 const BOTH: [Answer; 3] = [Passes, Passes, Passes];
-/// Scalars are interchangeable only within their group.
+/// Scalars are interchangeable only if they have the same wire encoding.
 #[test]
 fn protobuf_scalars_are_interchangeable_only_within_their_group() {
     let groups: &[&[&str]] = &[

@@ -10,7 +10,7 @@ use crate::verdict::{self, Spot};
 
 const RECORDED: &str = include_str!("java.jsonl");
 const UNREAD: Spot = Spot::new("Java cannot decode the data", &[Code::AcceptedThoughUnreadable]);
-/// The library's release, and a registry that has it.
+/// Each release of Java's Avro library, and a registry release that uses it.
 const RELEASES: [(&str, &Profile); 2] = [("1.11", &CONFLUENT_7_9), ("1.12", &CONFLUENT_8_3)];
 
 #[test]

@@ -2,11 +2,11 @@
 //!
 //! Advice paths are schema paths, so both are converted to paths through the data.
 
-/// One step into data.
+/// One segment of a path through JSON data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     Property(String),
-    /// A property that is not named, or any item.
+    /// Any array item, or a property whose name the schema path does not give.
     Any,
 }
 

@@ -1,4 +1,4 @@
-//! Each change that the registry accepts although it breaks or reinterprets data gets advice.
+//! Tests that advice covers each change that the registry accepts although it breaks or reinterprets data.
 
 use rstest::rstest;
 

@@ -12,7 +12,7 @@ pub enum Code {
     /// A field or property appears to be renamed, and readers silently lose its values. An Avro alias helps only new
     /// readers.
     RenameWithoutAlias,
-    /// Avro, standing: a field or type matches only by alias, which some clients ignore.
+    /// Avro, informational: a field or type matches only by alias, which some clients ignore.
     NeedsAlias,
     /// Avro: a type's full name changed, which affects generated classes and record-named subjects.
     FullNameChanged,
@@ -30,7 +30,7 @@ pub enum Code {
     AmbiguousUnion,
     /// The registry's check misses a change that makes data unreadable.
     AcceptedThoughUnreadable,
-    /// Avro, standing: large integers lose precision when read as floating point.
+    /// Avro, informational: large integers lose precision when read as floating point.
     PrecisionLost,
     /// Protobuf: a removed field's number is not reserved.
     NumberNotReserved,
@@ -50,7 +50,7 @@ pub enum Code {
     PresenceDropped,
     /// Avro and Protobuf: values of the old type may overflow or change meaning in the new one.
     ValuesMayNotFit,
-    /// Protobuf, standing: a type changed to a wire-compatible one. Generated code and JSON differ.
+    /// Protobuf, informational: a type changed to a wire-compatible one. Generated code and JSON differ.
     WireTypeChanged,
     /// Protobuf: a field, enum value or oneof was renamed, which affects JSON, field masks and generated code.
     Renamed,
@@ -66,9 +66,9 @@ pub enum Code {
     RequiredWithDefault,
     /// JSON Schema: data may match two branches of a oneOf, which makes it invalid.
     BranchesOverlap,
-    /// Standing: the level is unsafe for Kafka Streams and ksqlDB, whose state contains old records.
+    /// Informational: the level is unsafe for Kafka Streams and ksqlDB, whose state contains old records.
     StreamsState,
-    /// Standing: the upgrade order that the level implies.
+    /// Informational: the upgrade order that the level implies.
     UpgradeOrder,
     /// Each version passed the level, but the latest is incompatible with an older one.
     NotTransitive,

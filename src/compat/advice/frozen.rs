@@ -15,7 +15,7 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::model::rule::{Rule, json, protobuf};
 use crate::compat::verdicts::Past;
 
-/// Only the newest versions are examined.
+/// The maximum number of versions examined, newest first.
 const MAX_VERSIONS: usize = 200;
 
 /// Finds two live versions that no schema can be compatible with at once.

@@ -13,7 +13,7 @@ use crate::compat::model::profile::{Policy, Profile};
 use crate::compat::verdicts::Past;
 use crate::schema::Version;
 
-/// Only the newest versions are examined.
+/// The maximum number of versions examined, newest first.
 const MAX_VERSIONS: usize = 1_000;
 
 /// Returns `UncheckedHistory` and `NotTransitive` advice for the live versions, given in any order.

@@ -1,4 +1,5 @@
-//! Reproduces the registry's checkers, quirks and traversal order included. May use `model`.
+//! Reproduces the registry's checkers, including their quirks and traversal order. Within `compat`, it depends only on
+//! `model`.
 
 pub mod avro;
 pub mod json;

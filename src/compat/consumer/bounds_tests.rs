@@ -8,8 +8,8 @@ use super::{Effect, Parsed, breaks, fields, fields_read, problems};
 use crate::api::SchemaType::{self, Avro, Json, Protobuf};
 use crate::schema::{Reading, Reference};
 
-/// A schema whose type `at` has the fields `members(at)`: a name, and the index of a type or none for an integer.
-/// In Avro, a type can use only itself and later ones.
+/// Builds a schema of `types` types. `members(at)` gives the fields of type `at`, each as a name and the index of its
+/// type, or `None` for an integer. In Avro, a type can use only itself and later ones.
 fn schema(format: SchemaType, types: usize, members: impl Fn(usize) -> Vec<(String, Option<usize>)>) -> Parsed {
     let text = match format {
         Avro => {

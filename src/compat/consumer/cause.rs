@@ -64,8 +64,8 @@ pub(super) enum Cause {
     Forbidden,
     /// The reader rejects the keys of the writer's map.
     KeysForbidden,
-    /// The writer does not guarantee a JSON Schema keyword. `unproven` is set if no violation is proven either, and
-    /// identifies the writer's constraints, so that changing them warns again.
+    /// The writer may violate one of the reader's JSON Schema keywords. If that is only possible and not certain,
+    /// `unproven` holds a hash of the writer's constraints, so that changing them warns again.
     Keyword { keyword: String, value: Option<String>, unproven: Option<u64> },
     /// A work limit was reached.
     TooComplex,

@@ -248,7 +248,7 @@ fn weight(node: &Node) -> usize {
     1 + edges.chain(node.causes.iter().map(|cause| cause.size() / 64)).sum::<usize>()
 }
 
-/// Adds a cause to another at the same place, if one message can state both.
+/// Merges a cause into another at the same location, if one message can state both.
 fn merge(into: &mut Cause, cause: &Cause) -> bool {
     let (all, more) = match (into, cause) {
         (Cause::Type { reader, writer, .. }, Cause::Type { reader: other, writer: more, .. }) if reader == other => {

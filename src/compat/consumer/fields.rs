@@ -65,7 +65,7 @@ impl<'g> Lister<'g> {
         lister
     }
 
-    /// Lists the fields below `nodes` of the outline. `read` has the nodes of `graph` at the same path.
+    /// Lists the writer's fields below `nodes`. `read` has the reader's graph nodes at the same path.
     fn visit(&mut self, prefix: &str, depth: usize, nodes: &[NodeId], read: &[NodeId]) {
         let (_, mut entered) = self.outline.named_edges(nodes, Step::writer_name, &mut self.work);
         entered.retain(|id| self.ancestors.insert(*id));

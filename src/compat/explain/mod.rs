@@ -1,4 +1,5 @@
-//! Adds root cause, data impact, message and location to the checkers' results. May use `model`, `check` and `source`.
+//! Adds root cause, data impact, message and source location to the checkers' results. Within `compat`, it depends only
+//! on `model`, `check` and `source`.
 
 pub mod avro;
 pub mod json;

@@ -16,7 +16,7 @@ pub struct Finding {
     pub breaks: bool,
     /// The arguments of its message.
     pub facts: Operands,
-    /// The root cause, for a mismatch of unions or combinations.
+    /// The root cause, if this is a mismatch in a union, allOf, anyOf or oneOf.
     pub because: Option<Box<Finding>>,
     /// If this finding results from replacing a type with an unrelated one, the finding for that replacement, which is
     /// reported instead.

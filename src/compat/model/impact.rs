@@ -21,7 +21,7 @@ pub enum Coverage {
     All,
     /// Some data may be rejected.
     NotAll,
-    /// It was not computed.
+    /// Whether the data is accepted was not computed.
     Unknown,
 }
 

@@ -33,7 +33,7 @@ pub fn name(segment: &str) -> Cow<'_, str> {
     if segment.contains('~') { segment.replace("~1", "/").replace("~0", "~").into() } else { segment.into() }
 }
 
-/// Whether a path leads into a branch of a combination.
+/// Whether a path leads into a branch of an allOf, anyOf or oneOf.
 pub fn is_in_branch(path: &str) -> bool {
     let mut segments = path.split('/');
     while let Some(segment) = segments.next() {

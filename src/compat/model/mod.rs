@@ -1,4 +1,5 @@
-//! The data that all layers share: findings, rules, levels and registry profiles. Uses no other layer.
+//! The data that all layers of `compat` share: findings, rules, levels and registry profiles. It depends on no other
+//! layer.
 
 pub mod budget;
 pub mod direction;

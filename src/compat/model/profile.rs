@@ -176,7 +176,7 @@ impl Policy {
     /// Both policies, the default first.
     pub const ALL: [Policy; 2] = [Policy::Strict, Policy::Lenient];
 
-    /// The registry's spelling.
+    /// The policy's name in the registry's API.
     pub fn spelling(self) -> &'static str {
         match self {
             Policy::Strict => "STRICT",

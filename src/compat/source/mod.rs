@@ -1,4 +1,4 @@
-//! Finds a schema element in the schema's text. May use `model`.
+//! Finds a schema element in the schema's text. Within `compat`, it depends only on `model`.
 
 pub mod avro;
 pub mod json;

@@ -21,7 +21,7 @@ pub struct Difference {
     pub breaks: bool,
     /// The arguments of its message.
     pub facts: Facts,
-    /// The root cause, for a mismatch of unions or combinations.
+    /// The root cause, if this is a mismatch in a union, allOf, anyOf or oneOf.
     pub because: Option<Box<Difference>>,
     /// If this difference results from replacing a type with an unrelated one, the difference for that replacement,
     /// which is reported instead.

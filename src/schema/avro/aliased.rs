@@ -9,7 +9,7 @@ use super::graph::{Index, Kind, Schema, TypeId};
 use super::name::Name;
 use super::repeated;
 
-/// A conflict caused by applying aliases. The library then reads no data at all.
+/// A conflict caused by applying aliases. Java's Avro library then reads no data at all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Clash {
     /// Two fields get the same name; holds the index of the second.

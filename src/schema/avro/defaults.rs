@@ -1,5 +1,5 @@
-//! Validates defaults as the library does: any string for bytes, enums and fixed types, a range for int and long, and
-//! all fields for records.
+//! Validates defaults as Java's Avro library does: any string for bytes, enums and fixed types, a range for int and
+//! long, and all fields for records.
 
 use super::copies::Copies;
 use super::error::ParseError;

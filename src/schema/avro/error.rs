@@ -134,7 +134,7 @@ pub enum ParseError {
         /// The default.
         default: String,
     },
-    /// A negative size, or one beyond what the library allocates.
+    /// A fixed type's size is negative, or larger than Java can allocate.
     #[error("fixed \"{name}\" cannot have size {size}")]
     BadSize {
         /// The full name.

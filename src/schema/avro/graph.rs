@@ -80,7 +80,7 @@ pub enum Primitive {
 pub struct Record {
     /// Its name.
     pub name: Name,
-    /// Its aliases, as the library lists them.
+    /// Its aliases, in the form in which the registry's checker compares them.
     pub aliases: Aliases,
     /// The fields, in source order.
     pub fields: Box<[Field]>,
@@ -117,7 +117,7 @@ pub(super) enum Order {
 pub struct Enum {
     /// Its name.
     pub name: Name,
-    /// Its aliases, as the library lists them.
+    /// Its aliases, in the form in which the registry's checker compares them.
     pub aliases: Aliases,
     /// The symbols, in source order.
     pub symbols: Box<[Box<str>]>,
@@ -131,7 +131,7 @@ pub struct Enum {
 pub struct Fixed {
     /// Its name.
     pub name: Name,
-    /// Its aliases, as the library lists them.
+    /// Its aliases, in the form in which the registry's checker compares them.
     pub aliases: Aliases,
     /// The size in bytes. Never negative.
     pub size: i32,

@@ -1,5 +1,5 @@
-//! The library's type equality, which ignores docs and aliases. It allows redefinitions in 1.12, and skips alias
-//! resolution.
+//! Type equality as in Java's Avro library, which ignores docs and aliases. Avro 1.12 allows an equal redefinition, and
+//! equal schemas skip alias resolution.
 
 use std::collections::{HashMap, HashSet};
 

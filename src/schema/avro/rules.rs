@@ -3,7 +3,7 @@
 /// The behaviour of a registry's Avro parser.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ParsingRules {
-    /// The library that parses.
+    /// The Avro library that the registry parses with.
     pub library: Library,
     /// `{"type": "Name"}` resolves to that type (Java up to 1.12.1).
     pub unwraps_names: bool,

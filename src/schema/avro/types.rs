@@ -16,7 +16,7 @@ const TYPE_KEYS: [&str; 10] =
     ["doc", "fields", "items", "name", "namespace", "size", "symbols", "values", "type", "aliases"];
 /// Keys that Avro defines for fields.
 const FIELD_KEYS: [&str; 6] = ["default", "doc", "name", "order", "type", "aliases"];
-/// The largest array that the library allocates.
+/// The largest size of a fixed type, which is the largest array that Java allocates.
 const MAX_SIZE: i32 = i32::MAX - 8;
 /// The maximum length of schema text quoted in an error.
 const SHOWN: usize = 80;

@@ -38,16 +38,16 @@ pub enum ParseError {
     /// Nested deeper than any registry accepts.
     #[error("the schema nests deeper than {MAX_DEPTH} levels")]
     TooDeep,
-    /// It expands to too many subschemas.
+    /// The schema expands to too many subschemas.
     #[error("the schema expands to more than {0} subschemas when its references are followed")]
     TooLarge(usize),
     /// Its resolved URIs exceed the size limit.
     #[error("the schema's names have more than {0} bytes once they are resolved against its $id")]
     LongNames(usize),
-    /// It uses a feature that is not reproduced.
+    /// The schema uses a feature that the engine does not support.
     #[error("the operator cannot check schemas with {0}")]
     NotKnown(&'static str),
-    /// It refers to a schema elsewhere, which only the registry may be able to fetch.
+    /// The schema refers to a remote one, which only the registry may be able to fetch.
     #[error("the schema refers to {0}, which is not among its references")]
     Elsewhere(String),
 }

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use super::number::Number;
 use super::value::{Object, Value};
 
-/// The key of null.
+/// The comparison key of `null`.
 pub const NULL: &str = "n";
 
 /// Returns the comparison key of a value. `number` parses numbers as the loader does.
@@ -58,7 +58,7 @@ fn write_text(text: &mut String, string: &str) {
     text.push_str(string);
 }
 
-/// Renders a key: a string without quotes, and lists and objects as JSON.
+/// Renders the value behind a comparison key: a string without quotes, and lists and objects as JSON.
 pub fn shown(key: &str) -> String {
     match key.strip_prefix('s') {
         Some(text) => text.split_once(':').map_or(text, |(_, text)| text).to_owned(),
@@ -130,7 +130,8 @@ fn write_number<'k>(json: &mut String, key: &'k str) -> &'k str {
     rest
 }
 
-/// A key under which a top-level 1 and 1.0 are equal, as in validation.
+/// Normalizes a comparison key so that the numbers 1 and 1.0 are equal, as they are in validation. Nested numbers are
+/// unchanged.
 pub fn by_value(key: &str) -> Cow<'_, str> {
     if key.starts_with(['i', 'd']) { Number::plain(&shown(key)).key().into() } else { key.into() }
 }

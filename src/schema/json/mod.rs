@@ -86,7 +86,8 @@ fn load<'v>(
 }
 
 impl Schema {
-    /// Reloads the schema with unsplit branches and collapsed `$ref` chains, which the registry follows only one step.
+    /// Reloads the schema without two quirks of the registry: it splits some branches, and follows `$ref` chains for
+    /// only one step.
     pub(crate) fn without_shortcuts(&self) -> Schema {
         let whole = if self.has_split { read(&self.source.text, &self.source.references(), false).ok() } else { None };
         let mut schema = whole.unwrap_or_else(|| self.clone());

@@ -15,7 +15,7 @@ pub(crate) type Text = Box<str>;
 pub struct Schema {
     pub(super) nodes: Vec<Node>,
     pub(super) root: NodeId,
-    /// The loader split a branch of anyOf or oneOf into several.
+    /// Whether loading split a branch of an anyOf or oneOf into several, as the registry does in newer drafts.
     pub(super) has_split: bool,
     pub(super) source: Source,
 }
@@ -33,7 +33,8 @@ pub(crate) struct Node {
     pub unprocessed: Box<[(Text, Text)]>,
     /// `connect.type` is `bytes`.
     pub is_connect_bytes: bool,
-    /// The address of its source, shared by copies of a `$ref` target. None for a synthetic node.
+    /// The address of the JSON object that this node was loaded from, shared by copies of a `$ref` target. `None` for a
+    /// node that only the loader created.
     pub written: Option<usize>,
     /// Its constraints.
     pub kind: Kind,
@@ -90,7 +91,7 @@ pub(crate) struct StringNode {
     pub min_length: Option<i32>,
     pub max_length: Option<i32>,
     pub pattern: Option<Text>,
-    /// A format that the loader knows.
+    /// The `format`, if the registry recognises it.
     pub format: Option<Text>,
 }
 
@@ -222,7 +223,7 @@ impl Schema {
         &self.nodes[id.0 as usize]
     }
 
-    /// Whether the loader split a branch of anyOf or oneOf into several.
+    /// Whether loading split a branch of an anyOf or oneOf into several, as the registry does in newer drafts.
     pub(crate) fn has_split_branches(&self) -> bool {
         self.has_split
     }
@@ -271,7 +272,7 @@ impl CombinedNode {
         CombinedNode { criterion, branches, is_synthetic: true, pieces_of: None }
     }
 
-    /// The source index of a branch. None in a synthetic combination.
+    /// Returns a branch's index in the source text. `None` if the loader created this combination itself.
     pub fn written_at(&self, branch: usize) -> Option<usize> {
         match &self.pieces_of {
             _ if self.is_synthetic => None,

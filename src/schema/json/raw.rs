@@ -75,7 +75,7 @@ enum Place {
 }
 
 impl<'v> RawSchema<'v> {
-    /// None if the references cannot be opened.
+    /// Opens the root schema. Returns `None` if its references cannot be loaded.
     pub(crate) fn open(texts: &'v Texts<'v>) -> Option<RawSchema<'v>> {
         let Texts { root, references, values } = texts;
         let keyword = |name: &str| root.as_object().and_then(|object| object.get(name)).and_then(Value::as_str);

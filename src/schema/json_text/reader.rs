@@ -68,7 +68,7 @@ pub(crate) enum Node<'t, T: Tree<'t>> {
 pub(crate) trait Tree<'t>: Sized {
     type Member;
     fn member(key: Cow<'t, str>, start: u32, value: Self) -> Self::Member;
-    /// None if a number cannot be represented.
+    /// Builds a value from a parsed node. Returns `None` if a number cannot be represented.
     fn build(node: Node<'t, Self>, span: Range<u32>) -> Option<Self>;
 }
 

@@ -33,7 +33,7 @@ pub(super) struct Risk {
     pub(super) detail: RiskDetail,
 }
 
-/// Data about a risk that its operands cannot express.
+/// Extra data for a risk's message, beyond the element and its old and new values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RiskDetail {
     /// No additional data.

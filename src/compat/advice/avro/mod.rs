@@ -21,7 +21,7 @@ use logical::LogicalEffect;
 
 pub(super) use missed_breaks::find_missed_breaks;
 
-/// Returns the advice for a change, including standing advice, and the directions that it breaks.
+/// Returns all advice for a change, including informational advice, and the directions that the change breaks.
 pub(super) fn of_change(change: &Change<'_>, new: &Schema, old: &Schema) -> (Vec<Advice>, Breaks) {
     let risk = risks(new, old);
     let mut breaks = Breaks::NOBODY;
@@ -39,7 +39,8 @@ pub(super) fn of_schema(schema: &Schema) -> Vec<Advice> {
     lint(schema)
 }
 
-/// Whether a risk adds to the verdict, in a direction that the level guarantees.
+/// Whether a risk deserves advice: the registry does not already reject it, and it affects a direction that the level
+/// guarantees.
 fn is_relevant(change: &Change<'_>, risk: &Risk) -> bool {
     let is_rejected = |breaks: Breaks| directions(change.level).iter().any(|one| breaks.has(*one));
     match risk.detail {
@@ -50,8 +51,8 @@ fn is_relevant(change: &Change<'_>, risk: &Risk) -> bool {
         RiskDetail::Loss(direction) => change.promises(direction),
         // The linter reports invalid defaults in the new schema.
         RiskDetail::InvalidDefault(direction) => direction == Direction::Forward && change.promises(direction),
-        // A transitive level already checks a removed default against earlier versions.
         RiskDetail::Moved(_) => true,
+        // A transitive level already checks a removed default against earlier versions.
         RiskDetail::Plain => risk.code != Code::DefaultRemoved || !change.level.is_transitive(),
     }
 }
@@ -85,7 +86,7 @@ fn render(change: &Change<'_>, risk: Risk) -> Option<Advice> {
     Some(advice(code, path, message, remedy))
 }
 
-/// Returns the message and remedy for a risk that its code and operands fully describe.
+/// Returns the message and remedy for a risk that needs no [`RiskDetail`].
 fn message_and_remedy(code: Code, operands: &Operands, change: &Change<'_>) -> Option<(String, String)> {
     let Operands { subject, reader, writer } = operands;
     let old = change.old_name;

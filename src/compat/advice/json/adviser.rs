@@ -248,7 +248,7 @@ impl<'a, 'v> Adviser<'a, 'v> {
         (breaks.forward && self.change.promises(Direction::Forward)).then_some(Direction::Forward)
     }
 
-    /// Reports `Code::IgnoredKeyword` if the change breaks a guaranteed direction.
+    /// Reports `Code::IgnoredKeyword` if the change breaks a direction that the level guarantees.
     pub(super) fn ignored(&mut self, pair: &Pair<'_>, last: &str, keyword: &str, breaks: Breaks, what: &str) {
         let Some(direction) = self.broken(pair, breaks) else { return };
         let so = self.rejected(direction);

@@ -74,7 +74,7 @@ impl<'v> Adviser<'_, 'v> {
         false
     }
 
-    /// A combination is disjoint from the other subschema.
+    /// Whether the allOf, anyOf or oneOf of one subschema rules out every value of the other.
     fn combination_excludes(
         &mut self,
         side: Side,

@@ -50,7 +50,7 @@ pub fn check(
 
 /// Why a comparison ends early.
 pub enum Stop {
-    /// The library throws if a reader's field matches several writer's fields.
+    /// Java's Avro library throws if a reader's field matches several of the writer's fields.
     Throws { record: TypeId, at: usize, writer: TypeId },
     /// Python's library throws if the reader's type is an Avro `error` record.
     ErrorReads,

@@ -1,5 +1,5 @@
-//! An arena of findings. The library repeats a pair's result wherever the pair recurs, so results are shared, and paths
-//! are rendered only at the end.
+//! An arena of Avro findings. Java's checker repeats the result for a pair of types wherever the pair recurs, so
+//! results are shared, and paths are rendered only at the end.
 
 use crate::schema::avro::TypeId;
 

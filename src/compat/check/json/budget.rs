@@ -43,7 +43,7 @@ impl Limits {
         (whole.steps - self.steps) * WORK_OF_STEP + (whole.work - self.work)
     }
 
-    /// Charges work. Exhaustion shows at the next step.
+    /// Subtracts work from the budget. Exhaustion is detected by the next call of `step`.
     pub fn work(&mut self, work: usize) {
         self.work = self.work.saturating_sub(work);
     }

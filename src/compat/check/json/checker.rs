@@ -137,8 +137,8 @@ impl<'s> Checker<'s> {
         }
     }
 
-    /// Falls back to frugal mode if the registry's order is too slow. The verdict is the same, except that the
-    /// registry's own errors are not reproduced.
+    /// Compares the roots in the registry's order, and restarts in the cheaper frugal mode if that takes too long. The
+    /// verdict is the same, except that the registry's own errors are not reproduced.
     fn compare_roots(&mut self) -> Result<Outcome, Stop> {
         let (old, new) = (Side::Writer.at(self.writer.root()), Side::Reader.at(self.reader.root()));
         let mut result = match self.is_in_rounds {

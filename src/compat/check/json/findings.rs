@@ -15,7 +15,7 @@ pub struct RawFinding {
     pub rule: Rule,
     /// Segments below the root, joined by `/`, with names as [`crate::compat::model::json_path`] writes them.
     pub path: String,
-    /// The compared nodes. None if a side has nothing there.
+    /// The compared nodes of the old and the new schema. `None` if that schema has nothing at the path.
     pub old: Option<At>,
     pub new: Option<At>,
 }
@@ -47,7 +47,7 @@ impl Segment<'_> {
         }
     }
 
-    /// An identity key based on the text's address.
+    /// Returns a cache key for this segment, using the address of its text rather than the content.
     fn key(self) -> (usize, usize) {
         match self {
             Segment::Name(name) => (name.as_ptr() as usize, name.len()),
@@ -101,7 +101,7 @@ enum What {
     All(ListId),
 }
 
-/// A node of one side, or none.
+/// A compact reference to a node in either schema, or to no node.
 #[derive(Clone, Copy)]
 struct NodeRef(u32);
 

@@ -26,9 +26,9 @@ impl Key for i32 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Pair<K> {
     pub key: K,
-    /// Its index on the writer's side; the last one, where it occurs twice.
+    /// The key's index in the writer's list. For a duplicate key, the last index.
     pub writer: Option<usize>,
-    /// Its index on the reader's side.
+    /// The key's index in the reader's list.
     pub reader: Option<usize>,
 }
 
@@ -70,7 +70,7 @@ impl<K: Key> Pairs<K> {
         Pairs { pairs: Vec::with_capacity(capacity), indexes }
     }
 
-    /// The pair of this key, which is added if it is new.
+    /// Returns the entry for a key, and adds one if the key is new.
     fn at(&mut self, key: K) -> &mut Pair<K> {
         let next = self.pairs.len();
         let at = match &mut self.indexes {

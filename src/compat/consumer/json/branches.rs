@@ -119,7 +119,7 @@ fn choose<'b, 'v>(
     accepting
 }
 
-/// The properties of one case of the writer.
+/// The properties that one branch of the writer declares and requires.
 struct Written<'v> {
     /// The writer's declared properties. `None` if it can also write undeclared ones.
     declared: Option<HashSet<&'v str>>,

@@ -19,7 +19,7 @@ pub(super) enum UnknownNumber {
     Rejected,
 }
 
-/// Each enum is given with its name.
+/// Returns the reader's problems with the writer's enum values. Each enum is given with its name.
 pub(super) fn compare(reader: (&str, &Enum), writer: (&str, &Enum), unknown: UnknownNumber) -> Vec<Cause> {
     let (read, written) = (Table::of(reader), Table::of(writer));
     let (mut causes, mut values) = (Vec::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! Converts raw findings into typed ones, with the library's paths.
+//! Converts the checker's raw findings into typed ones, with the paths that Java's Avro library reports.
 
 use std::collections::HashMap;
 
@@ -14,13 +14,13 @@ use crate::compat::model::operands::{Operand, Operands};
 use crate::compat::model::rule::avro::Rule;
 use crate::schema::avro::{Kind, Schema, TypeId};
 
-/// The limit on findings. The library's list repeats itself, and can be exponentially long.
+/// The limit on findings. Java's checker repeats findings for shared types, so its list can be exponentially long.
 const MAX_FINDINGS: usize = 10_000;
 
 /// The maximum number of branches or symbols named in one finding. Thousands of findings may each have a long list.
 const MAX_LISTED: usize = 20;
 
-/// The differences of an outcome, in the library's order.
+/// Returns the findings of a comparison, in the order of Java's checker.
 pub(crate) fn differences(
     reader: &Schema,
     writer: &Schema,
@@ -101,7 +101,7 @@ pub(crate) fn difference(
         .describe_one(finding)
 }
 
-/// The only finding if the library throws. It has no path.
+/// Builds the finding for an exception in Java's checker. It replaces all others, and has no path.
 pub(crate) fn exception(reader: &Schema, writer: &Schema, record: TypeId, at: usize, found: TypeId) -> Finding {
     let mut operands = Operands::default();
     if let (Kind::Record(record_kind), Kind::Record(writer)) = (reader.kind(record), writer.kind(found)) {
@@ -198,7 +198,8 @@ impl Describer<'_> {
         }
     }
 
-    /// The missing field that made the library compare an enum with a record ([`rules::falls_back_on_enum`]).
+    /// Returns the missing field that made Java's checker compare an enum with a record (see
+    /// [`rules::falls_back_on_enum`]).
     fn field_of_enum(&self, finding: &RawFinding, steps: &[Step]) -> Option<(TypeId, u32)> {
         let (Kind::Enum(_), Kind::Record(writer)) =
             (self.reader.kind(finding.reader), self.writer.kind(finding.writer))
@@ -308,7 +309,7 @@ pub(crate) fn describe(schema: &Schema, id: TypeId) -> String {
     }
 }
 
-/// The first symbols in alphabetical order, as the library lists them.
+/// Lists the first few symbols, in alphabetical order as Java's checker does.
 pub(crate) fn listed_symbols<'s>(symbols: impl Iterator<Item = &'s str>) -> Operand {
     let mut symbols: Vec<&str> = symbols.collect();
     symbols.sort_unstable();

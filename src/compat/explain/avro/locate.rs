@@ -1,7 +1,8 @@
 //! Locates an Avro finding in both texts.
 //!
-//! The library's path can be misleading: a repeated pair keeps its first path, and 1.11 restarts inside a writer's
-//! union. So the target must have the finding's name; otherwise the name is searched for.
+//! The path from Java's checker can be misleading: a repeated pair of types keeps its first path, and Avro 1.11
+//! restarts the path inside a writer's union. So the element at the path must have the finding's name; otherwise the
+//! name is searched for.
 
 use std::collections::HashMap;
 use std::ops::Range;

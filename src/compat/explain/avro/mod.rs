@@ -27,7 +27,7 @@ pub(crate) use crate::compat::source::avro::Source;
 pub(crate) use locate::{Outline, spans};
 pub use messages::{lacks_field, render};
 
-/// Compares two schemas. The findings are in the library's order, repeats included; all are breaking, at most 10,000.
+/// Compares two schemas and returns at most 10,000 findings, all breaking. Order and repeats are as in Java's checker.
 pub fn differences(
     reader: &Schema,
     writer: &Schema,

@@ -200,7 +200,7 @@ fn cases_from_public_bug_reports_get_the_expected_findings(
     says(&old, &new, backward, forward);
 }
 
-/// Changes that the library ignores. Each gets advice.
+/// Java's checker ignores these changes. The advice module covers the risky ones.
 #[rstest]
 #[case::date_to_millis(logical("int", r#""date""#), logical("int", r#""time-millis""#))]
 #[case::millis_to_micros(logical("long", r#""timestamp-millis""#), logical("long", r#""timestamp-micros""#))]

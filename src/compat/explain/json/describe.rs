@@ -74,7 +74,7 @@ pub fn only_value(schema: &Schema, id: NodeId) -> Option<&str> {
     }
 }
 
-/// The JSON text of a value, from the key that the loader stores for it.
+/// Converts a value's comparison key back to JSON text.
 pub fn value(key: &str) -> String {
     let value = shown(key);
     if key.starts_with('s') { serde_json::Value::from(value).to_string() } else { value }

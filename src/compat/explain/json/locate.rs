@@ -89,7 +89,7 @@ impl<'t> Source<'t> {
                 let mut combinations = COMBINATIONS.into_iter().filter_map(|name| schema.member(name));
                 combinations.next().filter(|_| combinations.next().is_none())
             }
-            // These paths include the keyword.
+            // For these rules, the path already ends in the keyword.
             Rule::SchemaAdded
             | Rule::SchemaRemoved
             | Rule::Bound(..)

@@ -46,7 +46,7 @@ fn is_about_one_branch(found: &RawFinding) -> bool {
     is_about_listing && is_in_branch(&found.path) && !found.rule.breaks(Policy::Strict)
 }
 
-/// A part of one of the two schemas.
+/// A subschema node and the schema that it belongs to.
 #[derive(Clone, Copy)]
 struct Part<'s> {
     schema: &'s Schema,

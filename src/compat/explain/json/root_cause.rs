@@ -50,7 +50,7 @@ struct Branch {
 struct Like {
     branch: Branch,
     breach: RawFinding,
-    /// Each is the other's closest counterpart.
+    /// Whether the two branches are each other's closest counterpart.
     is_mutual: bool,
 }
 

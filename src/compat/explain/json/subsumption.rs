@@ -1,5 +1,5 @@
-//! A conservative subschema test on the registry's model: true only if all old data is certainly valid under the new
-//! node.
+//! A conservative test of whether a new JSON Schema node accepts all data of an old one. It returns true only if that
+//! is certain.
 
 use std::borrow::Cow;
 use std::collections::HashSet;

@@ -467,7 +467,7 @@ fn every_finding_has_a_message_and_its_fix_removes_it() {
     assert!(changes > 30, "{changes}");
 }
 
-/// The registry turns `enum` beside `type` into a synthetic allOf.
+/// The registry models `enum` beside `type` as an allOf of the two.
 #[test]
 fn values_removed_from_a_typed_enum_are_named() {
     let old = r#"{"properties":{"a":{"type":"string","enum":["A","B","C"]}}}"#;

@@ -242,7 +242,7 @@ fn truncate_path(path: &str, keywords: &[&str], further: usize) -> Option<String
     Some(segments[..segments.len().min(at + further)].join("/"))
 }
 
-/// Keywords that determine whether a schema is a combination.
+/// Keywords that determine whether the registry models a schema as an allOf, anyOf or oneOf.
 const COMBINATION_KEYWORDS: &[&str] = &["allOf", "anyOf", "oneOf", "type", "enum", "const", "if", "then", "else"];
 
 /// Keywords whose subschemas may declare more properties.

@@ -15,12 +15,12 @@ pub enum Rule {
     TypeMismatch,
     /// No branch of the reader's union reads what the writer may write.
     MissingBranch,
-    /// The library throws, which registries report as incompatible. The rule name is ours.
+    /// Java's checker throws, which registries report as incompatible. The rule name is ours.
     Exception,
 }
 
 impl Rule {
-    /// The rule's name as the library writes it.
+    /// The rule's name as Java's Avro library reports it.
     pub fn name(self) -> &'static str {
         match self {
             Rule::NameMismatch => "NAME_MISMATCH",

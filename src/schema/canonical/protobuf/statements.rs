@@ -9,7 +9,7 @@ pub struct Statement<'a> {
     pub body: Option<Vec<Statement<'a>>>,
 }
 
-/// None if the text is malformed. The caller has checked its depth.
+/// Parses tokens into statements, or returns `None` if they are malformed. The caller has already checked their depth.
 pub fn parse(text: &str) -> Option<Vec<Statement<'_>>> {
     block(&mut Scanner::new(text), None)
 }

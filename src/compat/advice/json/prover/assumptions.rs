@@ -85,7 +85,7 @@ impl<'v> Assumptions<'v> {
         Assumptions { types: self.types & types, ..self.clone() }
     }
 
-    /// A cache key.
+    /// Returns a key that identifies these assumptions in a cache.
     pub(crate) fn id(&self) -> Box<[usize]> {
         let address = |(_, part): &SideSchema<'v>| std::ptr::from_ref(part.value) as usize;
         let mut ids: Vec<usize> = self.parts.iter().map(address).collect();

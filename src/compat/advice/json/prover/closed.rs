@@ -25,7 +25,7 @@ const MAX_STEPS: usize = 300_000;
 /// How many levels of nested allOf, anyOf and oneOf are searched for `enum` and `const` values.
 const MAX_ENUMERATION_DEPTH: usize = 3;
 
-/// The values that are valid under several subschemas of one side.
+/// A set of JSON values, described by subschemas of one schema that the values must all satisfy.
 pub(crate) type Shape<'v> = Assumptions<'v>;
 
 pub(crate) struct ClosedProver<'p, 'a, 'v>(Prover<'p, 'a, 'v>);
@@ -72,7 +72,7 @@ impl<'v> ClosedProver<'_, '_, 'v> {
         self.0.known(Vec::new())
     }
 
-    /// Charges steps. Returns true once a limit is reached, after which no answer can be trusted.
+    /// Charges steps to the work limit. Returns true once a limit is reached, after which no answer can be trusted.
     pub(crate) fn spend(&mut self, steps: usize) -> bool {
         self.0.adviser.spent(steps) || self.0.is_cut
     }

@@ -22,7 +22,7 @@ use crate::compat::model::direction::Direction;
 use crate::schema::json::{Object, Subschema, Value};
 use assumptions::Assumptions;
 
-/// A subschema and the side that it belongs to.
+/// A subschema, and whether it belongs to the old or the new schema.
 type SideSchema<'v> = (Side, Subschema<'v>);
 
 /// The depth limit. Deeper constraints are assumed to hold.
@@ -140,7 +140,7 @@ impl<'p, 'a, 'v> Prover<'p, 'a, 'v> {
             && self.adviser.beside(side, part).is_none_or(|target| self.fits(known, target))
     }
 
-    /// Proves a constraint directly, or in each case of a split.
+    /// Whether the assumptions imply a constraint, either directly or for each possible branch and type in turn.
     fn is_met(&mut self, known: &Assumptions<'v>, constraint: Constraint<'v>) -> bool {
         if self.meets(known, constraint) {
             return true;

@@ -8,7 +8,7 @@ use crate::schema::json::Object;
 /// Properties in the data that the reader may leave unevaluated.
 #[derive(Clone, Copy)]
 pub(crate) enum Left<'v> {
-    /// This property.
+    /// The property with this name.
     Property(&'v str),
     /// Properties that match this pattern.
     Matching(&'v str),

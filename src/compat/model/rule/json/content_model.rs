@@ -13,13 +13,13 @@ pub enum Part {
 /// A property or item that only one side declares, classified by how the other side treats undeclared ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Listing {
-    /// An unconstrained member was added to an open model.
+    /// A property or item with the schema `{}` was added where undeclared ones were allowed.
     AnythingAddedToOpen,
     AddedToOpen,
     AddedToClosed,
     AddedIsCovered,
     AddedNotCovered,
-    /// A forbidden member was removed from a closed model.
+    /// A property or item with the schema `false` was removed where undeclared ones are forbidden.
     NothingRemovedFromClosed,
     RemovedFromClosed,
     RemovedFromOpen,

@@ -169,7 +169,7 @@ impl Rule {
         )
     }
 
-    /// Whether only one side lists a property.
+    /// Whether the rule is about a property that only one schema declares.
     pub fn is_about_property(self) -> bool {
         matches!(
             self,
