@@ -30,7 +30,7 @@ denyNamespacedRegistries: false
 
 # One replica reconciles; the others take over and serve the webhook.
 replicaCount: 2
-# Release 0.1.0 takes no lease, so choose RollingUpdate only after upgrading from it.
+# Recreate or RollingUpdate. Early builds of 0.1.0 take no lease, so choose RollingUpdate only after upgrading from them.
 strategy: Recreate
 # Without a labelSelector, a constraint selects this release's pods.
 topologySpreadConstraints:

@@ -91,6 +91,12 @@ async fn a_release_comes_changes_and_goes_and_the_resources_stay() {
 
     helm(&install).await;
     assert_eq!(versions("demo", "registrar").await.len(), 13, "the same release takes its definitions back");
+
+    helm(&["uninstall", "demo", "--namespace", "registrar"]).await;
+    let renamed = ["install", "renamed", &chart, "--namespace", "registrar"];
+    assert!(server().await.helm(&renamed).await.rejected().contains("invalid ownership metadata"));
+    helm(&[&renamed[..], &["--take-ownership"]].concat()).await;
+    assert_eq!(versions("renamed", "registrar").await.len(), 13, "another release can take the definitions over");
 }
 
 /// Applies the example from the chart's install notes.

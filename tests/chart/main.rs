@@ -8,6 +8,7 @@ mod installed;
 mod names;
 mod pod_security;
 mod rendered;
+mod upgrades;
 mod values;
 
 use std::path::PathBuf;

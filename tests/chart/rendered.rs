@@ -40,6 +40,7 @@ async fn definitions_are_those_of_the_types_and_stay_when_the_release_goes() {
     let mut found: Vec<Value> =
         rendered(&[]).await.into_iter().filter(|it| it["kind"] == "CustomResourceDefinition").collect();
     found.sort_by_key(|definition| definition["metadata"]["name"].as_str().unwrap().to_owned());
+    assert_eq!(found.len(), crds().len());
     for (found, wanted) in found.iter_mut().zip(crds()) {
         let annotations = found["metadata"]["annotations"].as_object_mut().unwrap();
         assert_eq!(annotations.remove("helm.sh/resource-policy"), Some(json!("keep")));

@@ -4,8 +4,8 @@
 {{- end -}}
 
 {{/*
-What everything is named after: the release and the chart, or the release alone where it says the chart already.
-A release may be named 1.2; a Service begins with a letter and has no dots.
+The name of most objects: RELEASE-CHART, or only RELEASE if that contains the chart's name.
+A release may be named 1.2, but a Service's name must begin with a letter and have no dots.
 */}}
 {{- define "schema-registrar.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
@@ -21,12 +21,12 @@ A release may be named 1.2; a Service begins with a letter and has no dots.
 {{- include "schema-registrar.cut" (replace "." "-" $full) -}}
 {{- end -}}
 
-{{/* The name of what has no namespace: two releases of one name in two namespaces must not share it. */}}
+{{/* The name of cluster-scoped objects. It includes the namespace, because two releases may have the same name. */}}
 {{- define "schema-registrar.clustername" -}}
 {{- printf "%s-%s" .Release.Namespace (include "schema-registrar.fullname" .) -}}
 {{- end -}}
 
-{{/* What tells the pods of this release from all others. It never changes: a Deployment's selector cannot. */}}
+{{/* The labels that select this release's pods. Never change them: a Deployment's selector is immutable. */}}
 {{- define "schema-registrar.selector" -}}
 app.kubernetes.io/name: {{ include "schema-registrar.cut" (default .Chart.Name .Values.nameOverride) | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -72,9 +72,16 @@ subjects:
 {{- if include "schema-registrar.replacesUnelected" . }}{{ min 1 $wanted }}{{ else }}{{ $wanted }}{{ end -}}
 {{- end -}}
 
-{{/* Not empty if the running pod takes no lease. Kubernetes would scale that pod up before replacing it. */}}
+{{/*
+Not empty if the running pod takes no lease. Kubernetes would scale that pod up before replacing it.
+Argo CD cannot look up objects, but passes the cluster's kinds: the release without a lease had no ClusterSchemaRegistry.
+*/}}
 {{- define "schema-registrar.replacesUnelected" -}}
-{{- with lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
-{{- if not (contains "--leader-elect" (toJson .spec.template.spec.containers)) }}true{{ end -}}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "schema-registrar.fullname" .) -}}
+{{- $kinds := .Capabilities.APIVersions -}}
+{{- if $running -}}
+{{- if not (contains "--leader-elect" (toJson $running.spec.template.spec.containers)) }}true{{ end -}}
+{{- else if and .Values.crds.enabled ($kinds.Has "schemaregistrar.dev/v1alpha1/Schema") -}}
+{{- if not ($kinds.Has "schemaregistrar.dev/v1alpha1/ClusterSchemaRegistry") }}true{{ end -}}
 {{- end -}}
 {{- end -}}

@@ -8,7 +8,13 @@ metadata:
 spec:
   replicas: {{ include "schema-registrar.replicas" . }}
   strategy:
-    type: {{ if include "schema-registrar.replacesUnelected" . }}Recreate{{ else }}{{ .Values.strategy | default "Recreate" }}{{ end }}
+    {{- if and (eq (.Values.strategy | toString) "RollingUpdate") (not (include "schema-registrar.replacesUnelected" .)) }}
+    type: RollingUpdate
+    # The defaults. Server-side apply removes them on a change to Recreate only if they are declared.
+    rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}
+    {{- else }}
+    type: Recreate
+    {{- end }}
   selector:
     matchLabels:
       {{- include "schema-registrar.selector" . | nindent 6 }}
