@@ -2,10 +2,10 @@
 
 mod compatibility;
 mod delete;
-mod read;
+pub mod read;
 mod register;
 mod sent;
-mod settings;
+pub mod settings;
 
 use serde_json::json;
 
@@ -35,7 +35,7 @@ pub fn handle(store: &mut Store, judge: &Judge, request: &Request) -> Answer {
 }
 
 /// Moves a path's `/contexts/.name` prefix into its subject, and removes the default context.
-fn resolve_context(request: &mut Request) {
+pub fn resolve_context(request: &mut Request) {
     let path = &mut request.path;
     let mut prefix = String::new();
     if path.len() > 2 && path[0] == "contexts" {
@@ -89,7 +89,10 @@ fn route(store: &mut Store, judge: &Judge, request: &Request) -> Answered {
         ("GET", ["schemas"]) if request.param("ruleType").is_some() => Ok(Answer::ok(json!([]))),
         ("GET", ["schemas", "types"]) => Ok(Answer::ok(json!(["JSON", "PROTOBUF", "AVRO"]))),
         ("GET", ["schemas", "ids", id, what @ ..]) => by_id(store, request, id, what),
-        ("GET", ["v1", "metadata", "version"]) => Ok(Answer::ok(json!({"version": "8.3.1", "commitId": "0"}))),
+        ("GET", ["v1", "metadata", "version"]) => {
+            let [major, minor, patch] = store.deployment.release.unwrap_or([8, 3, 1]);
+            Ok(Answer::ok(json!({"version": format!("{major}.{minor}.{patch}"), "commitId": "0"})))
+        }
         ("GET", ["v1", "metadata", "id"]) => {
             let clusters = json!({"kafka-cluster": "fake-kafka", "schema-registry-cluster": "schema-registry"});
             Ok(Answer::ok(json!({"scope": {"path": [], "clusters": clusters}})))

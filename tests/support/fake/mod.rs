@@ -1,7 +1,7 @@
 //! An in-process schema registry that simulates faults, lag and other implementations.
 //!
-//! `tests/registry/recordings.rs` verifies the Confluent and Karapace flavours against real responses. A [`Judge`]
-//! decides compatibility, by default with a few Avro rules.
+//! `tests/registry/recordings.rs` verifies the Confluent and Karapace flavours against real responses; the Redpanda
+//! flavour has no recording. A [`Judge`] decides compatibility, by default with a few Avro rules.
 //!
 //! Include it with `#[path = "../support/fake/mod.rs"] mod fake;`.
 
@@ -14,6 +14,7 @@ mod engine;
 mod http;
 mod judge;
 mod karapace;
+mod redpanda;
 mod references;
 mod server;
 pub mod session;
@@ -37,6 +38,7 @@ pub use engine::engine;
 pub use http::{Answer, Request};
 pub use judge::{Comparison, Difference, Judge, simple};
 use server::{Cut, Cuttable};
+pub use store::Deployment;
 use store::{Entry, Store};
 
 /// The implementation to emulate.
@@ -48,6 +50,8 @@ pub enum Flavour {
     Karapace,
     /// Much like 3.3.3.
     Apicurio,
+    /// 26.2, according to its source and documentation.
+    Redpanda,
 }
 
 /// A fault to inject into a request.
@@ -183,6 +187,11 @@ impl Fake {
         self.inner().store.hidden = subjects.iter().map(|subject| (*subject).to_owned()).collect();
     }
 
+    /// Plays an older release or another setup from now on, with the same data.
+    pub fn deploy(&self, deployment: Deployment) {
+        self.inner().store.deployment = deployment;
+    }
+
     /// Stores a version exactly as a real registry was recorded to return it.
     pub fn store_verbatim(&self, subject: &str, schema_type: &str, text: &str) {
         let store = &mut self.inner().store;
@@ -272,6 +281,7 @@ impl Inner {
             Flavour::Confluent => confluent::handle,
             Flavour::Karapace => karapace::handle,
             Flavour::Apicurio => apicurio::handle,
+            Flavour::Redpanda => redpanda::handle,
         };
         if request.is_write() {
             // The scale benchmark needs no lag, and could not afford a copy per write.

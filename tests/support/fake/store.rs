@@ -35,6 +35,28 @@ impl Entry {
     }
 }
 
+/// How a server differs from the default one of its flavour.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Deployment {
+    /// An older release. Confluent reports it, and ignores null in a config if that release did. Redpanda has no
+    /// contexts before 26.2, and no metadata before 26.1.
+    pub release: Option<[u32; 3]>,
+    /// Whether Redpanda is a shadow cluster, which rejects all writes.
+    pub is_shadow: bool,
+    /// The `Server` header of a proxy in front of Redpanda.
+    pub proxy: Option<&'static str>,
+}
+
+impl Deployment {
+    pub fn of_release(release: [u32; 3]) -> Deployment {
+        Deployment { release: Some(release), ..Deployment::default() }
+    }
+
+    pub fn is_before(&self, release: [u32; 3]) -> bool {
+        self.release.is_some_and(|own| own < release)
+    }
+}
+
 #[derive(Clone, Debug)]
 pub struct Store {
     pub subjects: BTreeMap<String, BTreeMap<i64, Entry>>,
@@ -48,6 +70,7 @@ pub struct Store {
     pub is_loading: bool,
     /// The subjects that Karapace's ACLs hide from the client.
     pub hidden: BTreeSet<String>,
+    pub deployment: Deployment,
 }
 
 impl Store {
@@ -60,6 +83,7 @@ impl Store {
             next_id: 1,
             is_loading: false,
             hidden: BTreeSet::new(),
+            deployment: Deployment::default(),
             clock: 1_764_500_000_000,
         }
     }
@@ -168,7 +192,11 @@ pub fn context(subject: &str) -> &str {
 
 /// A name that is used in the context of `user`.
 pub fn qualified(user: &str, name: &str) -> String {
-    if name.starts_with(":.") { name.to_owned() } else { format!("{}{name}", context(user)) }
+    match name.strip_prefix(":.:") {
+        Some(in_default_context) if context(user) != GLOBAL => in_default_context.to_owned(),
+        _ if name.starts_with(":.") => name.to_owned(),
+        _ => format!("{}{name}", context(user)),
+    }
 }
 
 /// The scopes that a subject's settings come from, nearest first.

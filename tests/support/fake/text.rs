@@ -3,6 +3,7 @@
 //! Derived from recordings and independent of the product's canonical form, so that it can serve as an oracle.
 
 mod avro;
+pub mod redpanda;
 
 use std::fmt;
 

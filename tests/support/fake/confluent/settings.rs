@@ -6,7 +6,7 @@ use super::{Answered, not_permitted, subject_not_found, unknown, writable};
 use crate::fake::http::{Answer, Request};
 use crate::fake::store::{GLOBAL, GLOBAL_CONTEXT, Store, scopes};
 
-const LEVELS: [&str; 7] =
+pub const LEVELS: [&str; 7] =
     ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
 const MODES: [&str; 5] = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT", "FORWARD"];
 const DEFAULT_MODE: &str = "READWRITE";
@@ -71,6 +71,9 @@ fn put_config(store: &mut Store, request: &Request, subject: &str) -> Answered {
         changes.insert(name, value);
     }
     writable(store, subject)?;
+    if matches!(store.deployment.release, Some([..7, ..] | [7, ..7, _] | [7, 7, ..4] | [7, 8, ..3] | [7, 9, ..2])) {
+        changes.retain(|_, value| !value.is_null());
+    }
     let config = store.configs.entry(subject.to_owned()).or_default();
     config.extend(changes);
     config.retain(|_, value| !value.is_null());
