@@ -30,10 +30,7 @@ pub enum BaseUrlError {
     #[error("the registry's URL has a fragment; remove everything from the # on")]
     Fragment,
     /// `/contexts/.name`: the registry then names every subject with its context, as `:.name:subject`.
-    #[error(
-        "the registry's URL names a context, which is not supported yet; remove everything from /contexts/ on, and name \
-         the context in the subject, like :.context:orders"
-    )]
+    #[error("the registry's URL names a context; remove everything from /contexts/ on, and set spec.context instead")]
     Context,
 }
 

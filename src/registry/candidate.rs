@@ -3,6 +3,7 @@
 use super::calls::Route;
 use super::client::{Client, Placement, Submission};
 use super::error::RegistryError;
+use super::features::Contexts;
 use super::reply::Reply;
 use super::server_info::Implementation;
 use super::wire::CandidateBody;
@@ -51,6 +52,6 @@ impl Client {
 
     /// Whether `:.context:` is just the start of a subject's name.
     pub(super) fn lacks_contexts(&self) -> bool {
-        matches!(self.implementation(), Implementation::Karapace | Implementation::Apicurio)
+        self.features().contexts == Contexts::Absent
     }
 }

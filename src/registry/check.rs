@@ -76,7 +76,8 @@ impl Client {
         submission: Submission<'_>,
         level: Level,
     ) -> Result<Check, RegistryError> {
-        let (versions, is_all) = if level.is_transitive() {
+        // At a transitive level, Redpanda checks all versions whichever one the request names.
+        let (versions, is_all) = if level.is_transitive() && self.implementation() != Implementation::Redpanda {
             newest(&self.versions(subject).await?)
         } else {
             (vec!["/latest".to_owned()], true)
@@ -113,7 +114,7 @@ impl Client {
         match (reply.status, reply.code()) {
             (200, _) => {
                 let body: CheckBody = successful(reply)?;
-                Ok(verdict(body))
+                Ok(verdict(body, self.implementation()))
             }
             // Karapace also returns 404 if the account lacks permission.
             (404, _) if reply.is_not_found() => match self.versions(subject).await?.is_empty() {
@@ -137,14 +138,16 @@ fn newest(versions: &[Version]) -> (Vec<String>, bool) {
     (newest, versions.len() <= MAX_CHECKED)
 }
 
-fn verdict(body: CheckBody) -> Check {
+fn verdict(body: CheckBody, implementation: Implementation) -> Check {
     if body.is_compatible {
         return Check::Compatible;
     }
     let messages = body.messages.unwrap_or_default();
-    // Confluent reports a parse error as 200 and "incompatible", recognisable only by its single message.
+    // A parse error is reported as 200 and "incompatible", with a single message. Redpanda's has no fixed wording, but
+    // its violations are always followed by the level.
     if let [message] = messages.as_slice()
-        && ["Invalid schema", "Empty schema"].iter().any(|start| message.starts_with(start))
+        && (implementation == Implementation::Redpanda
+            || ["Invalid schema", "Empty schema"].iter().any(|start| message.starts_with(start)))
     {
         return Check::Invalid { message: about_schema(message) };
     }
@@ -158,7 +161,8 @@ mod tests {
     #[test]
     fn incompatible_without_a_word_is_incompatible() {
         for messages in [None, Some(Vec::new())] {
-            assert!(matches!(verdict(CheckBody { is_compatible: false, messages }), Check::Incompatible(_)));
+            let body = CheckBody { is_compatible: false, messages };
+            assert!(matches!(verdict(body, Implementation::Redpanda), Check::Incompatible(_)));
         }
     }
 

@@ -11,6 +11,7 @@ use super::auth::{Channel, Credentials};
 use super::base_url::BaseUrl;
 use super::calls::{CallCounts, Endpoint, Outcome};
 use super::error::RegistryError;
+use super::features::Features;
 use super::gate::WriteGate;
 use super::limits::Bucket;
 use super::server_info::{Capabilities, Implementation, Release, ServerInfo};
@@ -101,6 +102,8 @@ pub(super) struct Inner {
     pub endpoint_counts: std::sync::Mutex<HashMap<(Endpoint, Outcome), u64>>,
     capabilities: RwLock<Capabilities>,
     server: RwLock<(Implementation, Option<Release>)>,
+    /// None until they have been detected.
+    features: RwLock<Option<Features>>,
 }
 
 impl Client {
@@ -125,6 +128,7 @@ impl Client {
             counts: Arc::default(),
             endpoint_counts: Default::default(),
             server: RwLock::default(),
+            features: RwLock::default(),
             capabilities: RwLock::new(Capabilities::of(Implementation::Unknown, None)),
         };
         Client { inner: Arc::new(inner) }
@@ -171,6 +175,16 @@ impl Client {
         self.update(|known| *known = facts.capabilities);
         let server = (facts.implementation, facts.version.as_deref().and_then(Release::parse));
         *self.inner.server.write().unwrap_or_else(PoisonError::into_inner) = server;
+    }
+
+    /// Records the result of [`Client::detect_features`].
+    pub(crate) fn learn_features(&self, features: Features) {
+        *self.inner.features.write().unwrap_or_else(PoisonError::into_inner) = Some(features);
+    }
+
+    pub(crate) fn features(&self) -> Features {
+        let detected = *self.inner.features.read().unwrap_or_else(PoisonError::into_inner);
+        detected.unwrap_or_else(|| Features::of(self.implementation()))
     }
 
     pub(super) fn implementation(&self) -> Implementation {

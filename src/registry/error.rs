@@ -81,8 +81,8 @@ pub enum RegistryError {
         /// The failure that hid the outcome.
         why: Unknown,
     },
-    /// A response that no registry gives to this request.
-    #[error("{host} returned {problem} for {}; check the registry's URL and any proxy in front of it", request(*route))]
+    /// A response that no registry gives to this request, or one that only a quota or a shadow cluster explains.
+    #[error("{host} {}", unexpected(problem, *route))]
     UnexpectedReply {
         /// The host and port.
         host: String,
@@ -191,6 +191,9 @@ impl RegistryError {
             RegistryError::Unauthorized { .. } | RegistryError::Forbidden { .. } => Reason::RegistryUnauthorized,
             RegistryError::OutcomeUnknown { .. } => Reason::AwaitingReadback,
             RegistryError::AnotherSubject { .. } | RegistryError::SubjectRefused { .. } => Reason::InvalidSubject,
+            RegistryError::UnexpectedReply { problem: Problem::Status(412, Some(412), _), .. } => {
+                Reason::RegistryReadOnly
+            }
             RegistryError::CandidateFailed { .. }
             | RegistryError::Conflict { .. }
             | RegistryError::UnexpectedReply { .. }
@@ -263,6 +266,23 @@ fn with_colon(message: &str) -> String {
     match message.trim_end_matches('.') {
         "" => String::new(),
         message => format!(": {message}"),
+    }
+}
+
+/// Describes an unexpected response, with its cause and the fix where those are known.
+fn unexpected(problem: &Problem, route: Route) -> String {
+    match problem {
+        Problem::Status(412, Some(412), _) => format!(
+            "accepts no writes, like a Redpanda shadow cluster ({problem}); connect to the source cluster, or set \
+             role: Replica until the failover"
+        ),
+        Problem::Status(422, Some(403), _) => format!(
+            "has reached its quota of schemas ({problem}); raise the quota, or permanently delete unused versions, \
+             because soft-deleted ones count too; the change is retried at each drift check"
+        ),
+        _ => {
+            format!("returned {problem} for {}; check the registry's URL and any proxy in front of it", request(route))
+        }
     }
 }
 

@@ -16,6 +16,7 @@ pub(crate) mod credentials;
 mod diagnosis;
 mod error;
 mod failover;
+pub(crate) mod features;
 pub(crate) mod gate;
 mod limits;
 mod listing;

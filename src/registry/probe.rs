@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::calls::Route;
+use super::calls::{Endpoint, Route};
 use super::client::Client;
 use super::error::RegistryError;
 use super::reply::Reply;
@@ -182,13 +182,19 @@ impl Client {
         }))
     }
 
-    /// Redpanda is recognisable only by its Seastar `Server` header.
+    /// Redpanda has no route that names it. Its `Server` header does, unless a proxy replaces that.
     async fn redpanda(&self, detection: Detection) -> Result<Identity, RegistryError> {
-        let reply = answered(self.get_detection(Route::RedpandaReady).await, detection)?;
-        let seastar = reply.is_some_and(|reply| {
-            reply.status == 200 && reply.server.is_some_and(|server| server.starts_with("Seastar"))
-        });
-        let implementation = if seastar { Implementation::Redpanda } else { Implementation::Unknown };
+        let ready = answered(self.get_detection(Route::RedpandaReady).await, detection)?;
+        let is_redpanda = match ready.filter(|reply| reply.status == 200) {
+            Some(reply) if reply.server.as_ref().is_some_and(|server| server.starts_with("Seastar")) => true,
+            // The proxy itself could have answered. Of the known products, only Redpanda cannot list schemas.
+            Some(reply) if reply.body.is_empty() => {
+                let listing = self.request(Endpoint("GET", "/schemas"), "/schemas", "limit=1", None).await;
+                answered(listing, detection)?.is_some_and(|reply| reply.is_missing_route())
+            }
+            _ => false,
+        };
+        let implementation = if is_redpanda { Implementation::Redpanda } else { Implementation::Unknown };
         Ok(Identity { implementation, ..Identity::default() })
     }
 
@@ -198,7 +204,10 @@ impl Client {
 }
 
 /// The response of a detection route, if it has a usable one. Fails if another attempt might get one.
-fn answered(reply: Result<Reply, RegistryError>, detection: Detection) -> Result<Option<Reply>, RegistryError> {
+pub(super) fn answered(
+    reply: Result<Reply, RegistryError>,
+    detection: Detection,
+) -> Result<Option<Reply>, RegistryError> {
     match reply {
         // 501 is a server's way to say that it has no such route.
         Ok(reply) if matches!(reply.status, 408 | 429 | 500 | 502..) && detection == Detection::Required => {

@@ -53,7 +53,8 @@ pub struct Capabilities {
     pub unknown_level_is_500: bool,
     /// A lookup, or a register, of a schema that cannot be parsed is answered with a plain 500.
     pub invalid_schema_is_500: bool,
-    /// A subject keeps the format of its first version: another one is stored, and served as the first (Apicurio).
+    /// A subject keeps the format of its first version at every level. Redpanda rejects another one; Apicurio stores
+    /// it, and serves it as the first.
     pub one_type_a_subject: bool,
     /// It accepts `schemaType`. Confluent before 5.5 does not.
     pub knows_types: bool,
@@ -103,10 +104,8 @@ impl Capabilities {
             not_found_may_be_forbidden: false,
         };
         match implementation {
-            // `version: -1` needs 7.6.4. Confluent Cloud hides its release and is newer.
-            Implementation::Confluent => {
-                Capabilities { make_latest: release.is_none_or(|release| release >= Release(7, 6, 4)), ..able }
-            }
+            // Confluent Cloud hides its release and is current.
+            Implementation::Confluent => Capabilities { make_latest: release.is_none_or(can_make_latest), ..able },
             Implementation::Karapace => Capabilities {
                 check_all_versions: false,
                 enforces_mode: false,
@@ -114,7 +113,12 @@ impl Capabilities {
                 not_found_may_be_forbidden: true,
                 ..able
             },
-            Implementation::Redpanda => Capabilities { check_all_versions: false, invalid_schema_is_500: true, ..able },
+            Implementation::Redpanda => Capabilities {
+                check_all_versions: false,
+                invalid_schema_is_500: true,
+                one_type_a_subject: true,
+                ..able
+            },
             Implementation::Apicurio => Capabilities {
                 check_gives_reasons: false,
                 enforces_mode: false,
@@ -126,6 +130,12 @@ impl Capabilities {
             Implementation::Unknown => Capabilities { unset_level_reads_none: true, ..able },
         }
     }
+}
+
+/// Whether a Confluent release has the fix of `version: -1`. Without it, producers cannot look the schema up afterwards.
+/// The first two releases of 7.7 and of 7.8 do not have the fix, although 7.6.4 does.
+fn can_make_latest(release: Release) -> bool {
+    release >= Release(7, 6, 4) && !matches!(release, Release(7, 7 | 8, 0 | 1))
 }
 
 /// `major.minor.patch`, ignoring suffixes such as `-ccs` or `.Final`.
@@ -186,6 +196,14 @@ mod tests {
     #[case::confluent(Implementation::Confluent, Some("8.3.1"), true)]
     #[case::confluent_first_with_it(Implementation::Confluent, Some("7.6.4"), true)]
     #[case::confluent_before(Implementation::Confluent, Some("7.6.3"), false)]
+    #[case::confluent_7_7_0(Implementation::Confluent, Some("7.7.0"), false)]
+    #[case::confluent_7_7_1(Implementation::Confluent, Some("7.7.1-ccs"), false)]
+    #[case::confluent_7_7_2(Implementation::Confluent, Some("7.7.2"), true)]
+    #[case::confluent_7_8_0(Implementation::Confluent, Some("7.8.0"), false)]
+    #[case::confluent_7_8_1(Implementation::Confluent, Some("7.8.1"), false)]
+    #[case::confluent_7_8_2(Implementation::Confluent, Some("7.8.2"), true)]
+    #[case::confluent_7_9_0(Implementation::Confluent, Some("7.9.0"), true)]
+    #[case::redpanda(Implementation::Redpanda, None, false)]
     #[case::confluent_cloud_hides_its_release(Implementation::Confluent, None, true)]
     #[case::karapace(Implementation::Karapace, Some("6.2.0"), false)]
     #[case::apicurio(Implementation::Apicurio, Some("3.3.3"), false)]

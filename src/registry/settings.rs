@@ -122,15 +122,9 @@ impl Client {
         reply.filter(|reply| reply.status != 403).as_ref().map_or(Ok(Settings::new()), settings_in)
     }
 
+    /// Whether a config holds more than a level.
     pub(crate) fn has_settings(&self) -> bool {
-        self.implementation().has_settings()
-    }
-}
-
-impl Implementation {
-    /// Whether a config holds more than a level, and contexts have one.
-    pub(crate) fn has_settings(self) -> bool {
-        matches!(self, Implementation::Confluent | Implementation::Unknown)
+        matches!(self.implementation(), Implementation::Confluent | Implementation::Unknown)
     }
 }
 

@@ -37,16 +37,6 @@ async fn each_implementation_is_recognised() {
 }
 
 #[tokio::test]
-async fn redpanda_is_recognised_by_its_server() {
-    let fake = Fake::start(Flavour::Karapace).await;
-    fake.fail("GET /_health", 1, Fault::Reply(Answer::empty(404)));
-    fake.fail("GET /status/ready", 1, Fault::Reply(Answer::ok(json!({})).header("Server", "Seastar httpd")));
-    let facts = client(&fake).probe().await.expect("facts");
-    assert_eq!((facts.implementation, facts.version), (Implementation::Redpanda, None));
-    assert!(!facts.capabilities.make_latest && facts.capabilities.enforces_mode);
-}
-
-#[tokio::test]
 async fn a_registry_behind_a_gateway_that_hides_it_is_unknown_and_works() {
     let fake = Fake::start(Flavour::Confluent).await;
     for route in ["GET /v1/metadata/version", "GET /v1/metadata/id", "GET /_health", "GET /status/ready"] {

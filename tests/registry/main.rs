@@ -14,6 +14,7 @@ mod flavours;
 mod levels;
 mod one_shot;
 mod recordings;
+mod redpanda;
 mod refusals;
 mod sessions;
 mod support;

@@ -348,8 +348,14 @@ impl Connection {
     async fn detect(&self, detection: Detection) -> Result<ServerInfo, RegistryError> {
         let mut server = self.client.probe_with(detection).await?;
         let product = declared_implementation(self.implementation).unwrap_or(server.implementation);
-        server.global = self.of_context(server.global, product).await?;
+        // A probe that finds no product keeps the known one, and so its features.
+        let features = match product {
+            Implementation::Unknown => self.client.features(),
+            product => self.client.detect_features(product, detection).await?,
+        };
+        server.global = self.of_context(server.global, features.contexts).await?;
         let ignores_group = self.client.ignores_group(server.implementation).await?;
+        self.client.learn_features(features);
         self.state().ignores_group = ignores_group;
         Ok(server)
     }

@@ -6,12 +6,12 @@ use crate::api::{Level, Mode};
 use crate::reconcile::{Connection, Result, context_of};
 use crate::registry::admin::{Scope, Section, level_of, mode_of};
 use crate::registry::contract::Contract;
+use crate::registry::features::{Contexts, Contracts};
 use crate::registry::gate::WriteGate;
 use crate::registry::referrers::Referrers;
 use crate::registry::settings::Settings;
 use crate::registry::{
-    Capabilities, Check, GlobalSettings, Implementation, LevelInForce, LevelSource, Lookup, RegistryError, Stored,
-    Submission,
+    Capabilities, Check, GlobalSettings, LevelInForce, LevelSource, Lookup, RegistryError, Stored, Submission,
 };
 use crate::schema::{SchemaId, Subject, Version};
 
@@ -111,17 +111,17 @@ impl Connection {
 
     /// The level and mode that this connection's subjects inherit.
     pub async fn global(&self) -> Result<GlobalSettings> {
-        let product = self.cached_server().map(|server| server.implementation).unwrap_or_default();
-        self.track(async { self.of_context(self.client.global().await?, product).await }.await)
+        let contexts = self.client.features().contexts;
+        self.track(async { self.of_context(self.client.global().await?, contexts).await }.await)
     }
 
     /// A context does not inherit from the global scope.
     pub(super) async fn of_context(
         &self,
         global: GlobalSettings,
-        product: Implementation,
+        contexts: Contexts,
     ) -> Result<GlobalSettings, RegistryError> {
-        let Some(context) = context_of(&self.resource.spec).filter(|_| product.has_settings()) else {
+        let Some(context) = context_of(&self.resource.spec).filter(|_| contexts == Contexts::Present) else {
             return Ok(global);
         };
         let read = async |section| match self.client.read_settings(section, Scope::Context(context), true).await {
@@ -140,6 +140,15 @@ impl Connection {
 
     pub fn has_settings(&self) -> bool {
         self.client.has_settings()
+    }
+
+    /// Whether a context has its own level and mode.
+    pub fn has_contexts(&self) -> bool {
+        self.client.features().contexts == Contexts::Present
+    }
+
+    pub(crate) fn contracts(&self) -> Contracts {
+        self.client.features().contracts
     }
 
     /// Makes every further write depend on a gate.

@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 use crate::api::SchemaSpec;
 use crate::compat::diff::Changes;
 use crate::registry::contract::{Contract, normalized};
+use crate::registry::features::Contracts;
 use crate::registry::settings::Settings;
 
 /// Confluent derives these rule parameters from `encrypt.kms.key.id`, unless they are given.
@@ -39,6 +40,14 @@ impl Entry {
 
     pub fn is_rule(&self) -> bool {
         self.field == "ruleSet"
+    }
+
+    fn is_accepted_by(&self, contracts: Contracts) -> bool {
+        match contracts {
+            Contracts::All => true,
+            Contracts::Properties => self.part == "properties",
+            Contracts::None => false,
+        }
     }
 
     /// A rule's executor, such as CEL.
@@ -159,6 +168,11 @@ impl Difference {
         self.extra.iter().chain(&self.changed).chain(&self.missing)
     }
 
+    /// Whether nothing differs but the absence of entries that the registry does not accept.
+    pub(crate) fn is_unavoidable(&self, contracts: Contracts) -> bool {
+        self.entries().all(|entry| !entry.is_accepted_by(contracts))
+    }
+
     /// Drops the extra entries that a setting names, because it may have had that value earlier.
     pub fn ignore_outdated_settings(&mut self, settings: &Settings) {
         let named = [configured(settings, "default"), configured(settings, "override")].concat();
@@ -221,6 +235,19 @@ pub fn undeclared(declared: &Contract, stored: &Contract, settings: &Settings) -
 /// Whether the spec says that there are no such entries at all.
 pub fn is_cleared(declared: &Contract, entry: &Entry) -> bool {
     declared.get(&entry.field).is_some_and(|field| normalized(&field[&entry.part]).is_null())
+}
+
+/// The parts of a contract that the registry accepts. The others would fail the request, or be ignored.
+pub(crate) fn accepted(declared: &Contract, contracts: Contracts) -> Contract {
+    let only = |metadata: Value| Contract::from_iter([("metadata".to_owned(), metadata)]);
+    match (contracts, declared.get("metadata")) {
+        (Contracts::All, _) => declared.clone(),
+        (Contracts::Properties, Some(metadata)) if *metadata == json!({}) => only(json!({})),
+        (Contracts::Properties, Some(metadata)) if metadata["properties"].is_object() => {
+            only(json!({"properties": metadata["properties"]}))
+        }
+        _ => Contract::new(),
+    }
 }
 
 /// The contract to send. The registry replaces an object whole, so undeclared parts and `kept` entries are copied

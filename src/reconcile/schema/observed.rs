@@ -498,6 +498,12 @@ impl Observed {
         self.spec.fingerprint.iter().chain(&self.provenance.former.spec).any(|it| it.as_str() == request.fingerprint)
     }
 
+    /// Whether the spec has another format than the subject, on a registry that allows that at no level.
+    pub(crate) fn changes_fixed_type(&self) -> bool {
+        self.reading().is_some_and(|reading| reading.one_type_a_subject)
+            && self.latest().is_some_and(|latest| latest.schema_type != self.spec.schema_type)
+    }
+
     /// Whether `spec.override` names the pending change. The latest version has several fingerprints: that of the
     /// spec that registered it, and that of the stored text, which is all that `plan` knows.
     pub(crate) fn is_overridden(&self) -> bool {

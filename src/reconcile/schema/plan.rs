@@ -60,6 +60,7 @@ const CHANGE_RULES: &[ChangeRule] = &[
     level_not_held,
     check_if_engine_rejects,
     consumers_hidden,
+    check_before_consumers,
     breaks_consumers,
     observed_only,
     grace,
@@ -84,9 +85,10 @@ fn make(observed: &Observed, change: Change) -> Plan {
 /// `spec.override` names exactly this change.
 fn overridden(observed: &Observed, change: Change) -> Option<Plan> {
     let reading = observed.reading().filter(|it| it.level_is_known)?;
-    let changes_fixed_type = reading.one_type_a_subject && observed.latest()?.schema_type != observed.spec.schema_type;
-    let applies =
-        observed.is_overridden() && observed.is_pending() && !observed.settings.override_failed && !changes_fixed_type;
+    let applies = observed.is_overridden()
+        && observed.is_pending()
+        && !observed.settings.override_failed
+        && !observed.changes_fixed_type();
     applies.then(|| match (&observed.settings.override_denied, reading.management) {
         (Some(denied), _) => Plan::Blocked(Blocked::RegistryTrouble(denied.clone())),
         (None, Management::Observe) => Plan::Planned(Step::Register(change)),
@@ -333,11 +335,11 @@ fn read_only(observed: &Observed, _: Change) -> Option<Plan> {
     (!mode.takes_writes()).then(|| Plan::Blocked(Blocked::ReadOnly(format!("the mode is {mode}"))))
 }
 
-/// Under NONE, some registries store a version of another format but serve it as the subject's first format.
+/// Even under NONE, Redpanda rejects another format, and Apicurio stores it but serves it as the first format.
 fn type_is_fixed(observed: &Observed, _: Change) -> Option<Plan> {
     let (reading, latest) = (observed.reading()?, observed.latest()?);
     let (from, to) = (latest.schema_type, observed.spec.schema_type);
-    let changes = reading.one_type_a_subject && reading.level.level == Level::None && from != to;
+    let changes = observed.changes_fixed_type() && reading.level.level == Level::None;
     changes.then(|| {
         Plan::Refused(Refused::NotTaken(format!(
             "the schema type changes from {from} to {to}, and this registry keeps one type for a subject, whatever the level; register it as another subject"
@@ -390,6 +392,15 @@ fn passes_so_far(observed: &Observed) -> bool {
 fn consumers_hidden(observed: &Observed, _: Change) -> Option<Plan> {
     let must_wait = observed.consumers.are_hidden && observed.consumers.is_risky() && passes_so_far(observed);
     must_wait.then_some(Plan::Wait(Wait::Consumers))
+}
+
+/// A blocked change that the engine cannot clear is checked by the registry. Otherwise an override that is offered for
+/// the consumers would also pass a violation of the level that nobody has seen.
+fn check_before_consumers(observed: &Observed, change: Change) -> Option<Plan> {
+    observed.consumers.blocking().next()?;
+    let is_undecided = observed.judged.as_ref()?.answer != EngineAnswer::Compatible;
+    let asks = is_undecided && observed.answer.is_none() && !observed.has_planned_level();
+    asks.then_some(Plan::Act(Step::Check(change)))
 }
 
 /// The change breaks a consumer with `enforcement: Block`. `spec.override` passes it, once status records that.

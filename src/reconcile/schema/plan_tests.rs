@@ -825,6 +825,8 @@ const HELD: Plan = Plan::Blocked(Blocked::BreaksConsumers);
 #[case::harmless_change_does_not_wait(changed().with(just_edited), register(Change::Next))]
 #[case::registry_rejection_outranks_consumers(held().answer(incompatible()), refused())]
 #[case::engine_rejection_is_checked_first(held().engine(Some(EngineAnswer::Incompatible)), Plan::Act(Step::Check(Change::Next)))]
+#[case::unknown_verdict_is_checked_first(held().engine(Some(EngineAnswer::Unknown)), Plan::Act(Step::Check(Change::Next)))]
+#[case::checked_change_is_held(held().engine(Some(EngineAnswer::Unknown)).answer(Answer::WouldTake), HELD)]
 #[case::engine_rejection_outranks_consumers(
     held().engine(Some(EngineAnswer::Incompatible)).answer(Answer::WouldTake), Plan::Refused(Refused::ByEngine)
 )]

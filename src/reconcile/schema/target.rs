@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::Observed;
-use super::contract::completed;
+use super::contract::{accepted, completed};
 use super::timeouts::TimedOut;
 use crate::api::{ReferenceStatus, SchemaType};
 use crate::reconcile::connection::subject_lock::SubjectGuard;
@@ -59,14 +59,14 @@ impl Target {
         self.session.connection.contract(&self.subject, version).await
     }
 
-    /// The contract for a register request. Empty for registries without contracts, some of which reject the keys.
+    /// The contract for a register request. Has only the parts that the registry accepts.
     pub async fn contract_to_send(&self, observed: &Observed) -> Result<Contract> {
+        let contract = accepted(&self.contract, self.session.connection.contracts());
         Ok(match observed.latest() {
-            _ if self.contract.is_empty() || !self.session.connection.has_settings() => Contract::new(),
-            Some(latest) => {
-                completed(&self.contract, &self.stored_contract(latest.version).await?, &observed.contract.undeclared)
+            Some(latest) if !contract.is_empty() => {
+                completed(&contract, &self.stored_contract(latest.version).await?, &observed.contract.undeclared)
             }
-            None => self.contract.clone(),
+            _ => contract,
         })
     }
 

@@ -72,7 +72,7 @@ pub async fn read(connection: &Connection, scope: Scope<'_>) -> Result<Found> {
         found.own = Some(connection.read_settings(Section::Config, scope, false).await?).filter(|own| !own.is_empty());
     }
     // An account that may read only its subjects still sees what they inherit.
-    let above = subject.context().filter(|_| has_settings).map_or(Scope::Global, Scope::Context);
+    let above = subject.context().filter(|_| connection.has_contexts()).map_or(Scope::Global, Scope::Context);
     let above = if has_settings && found.own.is_none() { scope } else { above };
     found.parent = connection.inherited(Section::Config, above).await?.map(inheritable);
     let may_be_unset =
@@ -107,7 +107,7 @@ async fn own_or_inherited(
     scope: Scope<'_>,
 ) -> Result<(Option<Settings>, Option<Settings>)> {
     let own = connection.read_settings(section, scope, false).await?;
-    let may_inherit = own.is_empty() || (matches!(scope, Scope::Global) && connection.has_settings());
+    let may_inherit = own.is_empty() || (matches!(scope, Scope::Global) && connection.has_contexts());
     let effective = if may_inherit { connection.inherited(section, scope).await? } else { None };
     Ok(match effective {
         Some(effective) if effective != own => (None, Some(inheritable(effective))),

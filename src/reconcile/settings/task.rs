@@ -7,9 +7,9 @@ use super::{Decision, Found, Goal, Step, Tracker, found};
 use crate::api::{Management, Mode, Reason};
 use crate::reconcile::connection::writer::Guard;
 use crate::reconcile::{FAILURE_TRIES, Failed, RegistryFailure, Result, Session, Writer, context_of, one_line};
-use crate::registry::LevelInForce;
 use crate::registry::admin::{LEVEL, Scope, Section, Written, level_of};
 use crate::registry::settings::Settings;
+use crate::registry::{Implementation, LevelInForce};
 use crate::schema::Subject;
 
 /// The most writes of one reconcile: a mode, and two to remove a config on Apicurio.
@@ -142,10 +142,26 @@ impl<'a> Task<'a> {
                     "registry {registry:?} repeatedly fails to set {what} of {scope} ({message}); see the registry's log"
                 ),
             ),
+            Decision::NotHeld(names) if matches!(self.goal, Goal::Reset(..)) => (
+                Reason::NotHeld,
+                false,
+                format!(
+                    "registry {registry:?} accepted the reset but kept {}, as Confluent does before 7.7.4, 7.8.3 and \
+                     7.9.2; to finish it, delete the subject's config in the registry and set its other settings again",
+                    names.join(", ")
+                ),
+            ),
             Decision::NotHeld(names) => (
                 Reason::NotHeld,
                 false,
                 match found.level().filter(|_| names.iter().any(|name| name == LEVEL)) {
+                    Some(LevelInForce { own: None, .. })
+                        if self.session.server.implementation == Implementation::Redpanda =>
+                    {
+                        format!(
+                            "registry {registry:?} accepted the level for {scope} but does not return it; Redpanda hides the level of a soft-deleted subject until it has a new version"
+                        )
+                    }
                     Some(LevelInForce { level, .. }) => format!(
                         "registry {registry:?} accepted the level for {scope} but still enforces {level}; change the global level or this spec"
                     ),
@@ -177,7 +193,7 @@ impl<'a> Task<'a> {
 pub fn planned_parent(Session { connection, env, .. }: &Session, scope: Scope<'_>) -> Settings {
     let (spec, Scope::Subject(subject)) = (&connection.resource.spec, scope) else { return Settings::new() };
     let is_planned = spec.management == Management::Observe && !connection.is_replica();
-    let inherits = !connection.has_settings() || subject.context() == context_of(spec);
+    let inherits = !connection.has_contexts() || subject.context() == context_of(spec);
     found::declared(
         &spec.global.as_ref().filter(|_| is_planned && inherits && check_owner(&connection.resource, env).is_ok()),
     )

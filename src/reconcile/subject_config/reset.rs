@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::state::ConfigState;
-use crate::api::{SubjectConfig, condition, find_condition};
+use crate::api::{Reason, SubjectConfig, condition, find_condition};
 use crate::reconcile::common::deletion::{Obstacle, open_as_owner};
 use crate::reconcile::settings::{Goal, Step, Task, declared};
 use crate::reconcile::timing::READBACK_TIMEOUT;
@@ -40,6 +40,10 @@ pub async fn drive(
     if assessment.found.parent.is_none() && matches!(assessment.changes.config, Some(Step::Set(..))) {
         return Err(Obstacle::Keep("the account cannot read the settings that it would inherit".into()));
     }
-    task.converge(assessment, &mut writer, &mut state.settings).await?;
-    Ok(format!("reset {names} of subject {:?}", subject.as_str()))
+    match task.converge(assessment, &mut writer, &mut state.settings).await {
+        Ok(()) => Ok(format!("reset {names} of subject {:?}", subject.as_str())),
+        // The registry would ignore the same request again, so waiting would only delay the deletion.
+        Err(failure) if failure.reason == Reason::NotHeld => Err(Obstacle::Keep(failure.message)),
+        Err(failure) => Err(failure.into()),
+    }
 }

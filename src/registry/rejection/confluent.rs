@@ -5,7 +5,9 @@ use crate::registry::text::one_line;
 use crate::schema::Version;
 
 /// The prefixes of list items.
-const ITEMS: [&str; 4] = ["{errorType:", "{oldSchemaVersion:", "{oldSchema:", "{validateFields:"];
+const ITEMS: [&str; 2] = ["{errorType:", "{oldSchemaVersion:"];
+/// The prefixes of the items that end the list and describe no violation. The last is Redpanda's.
+const TRAILERS: [&str; 3] = ["{oldSchema:", "{validateFields:", "{compatibility:"];
 
 /// Splits the details of a rejected register call: `item, item, …]`.
 pub(crate) fn items(details: &str) -> Vec<&str> {
@@ -18,7 +20,7 @@ pub(crate) fn items(details: &str) -> Vec<&str> {
     let mut start = 0;
     for (at, separator) in details.match_indices(", {") {
         let next = at + separator.len() - 1;
-        if ITEMS.iter().any(|item| details[next..].starts_with(item)) {
+        if ITEMS.iter().chain(&TRAILERS).any(|item| details[next..].starts_with(item)) {
             items.push(&details[start..at]);
             start = next;
         }
@@ -39,7 +41,7 @@ pub(crate) fn violations<'a>(items: impl IntoIterator<Item = &'a str>) -> Vec<Vi
             let digits = version.trim_start().split(|character: char| !character.is_ascii_digit()).next();
             let version = digits.and_then(|digits| digits.parse().ok()).and_then(Version::new);
             violations.iter_mut().for_each(|violation| violation.version = violation.version.or(version));
-        } else if !item.is_empty() && !item.starts_with("{oldSchema:") && !item.starts_with("{validateFields:") {
+        } else if !item.is_empty() && !TRAILERS.iter().any(|trailer| item.starts_with(trailer)) {
             violations.push(violation(item));
         }
         if violations.len() == MAX_VIOLATIONS {

@@ -77,6 +77,14 @@ impl Application<'_> {
 /// Prefers our parser's error, because the registry's is often unclear.
 pub async fn invalid(message: String, target: &Target) -> Answer {
     let message = match evaluate::why_invalid(target).await {
+        None if is_unfollowed_reference(&message, target) => {
+            let message = format!(
+                "Redpanda cannot compare JSON Schemas if either has a $ref to another subject ({message}); check the \
+                 change with schema-registrar compare, set the level to NONE for this one change, and inline the \
+                 referenced schemas so that later changes can be checked"
+            );
+            return Answer::Refused { message };
+        }
         Some(ours) => format!("{}; registry message: {message}", one_line(&ours, 400)),
         None if is_unrecognised(target) => {
             format!("it detects JSON Schema by \"$schema\", so add that keyword; registry message: {message}")
@@ -92,6 +100,11 @@ pub fn failure(message: String, target: &Target) -> String {
         true => format!("it compares JSON Schema only up to draft 7; registry message: {message}"),
         false => message,
     }
+}
+
+/// Whether Redpanda's checker failed on a `$ref`. It resolves only those within one document.
+fn is_unfollowed_reference(message: &str, target: &Target) -> bool {
+    target.session.server.implementation == Implementation::Redpanda && message.contains("schema pointer not found")
 }
 
 /// Whether the registry fails to detect the format. Apicurio detects the format itself and ignores `schemaType`.

@@ -8,6 +8,7 @@ use crate::reconcile::schema::contract::{self, Difference, Entry};
 use crate::reconcile::schema::{Applied, Observed, Target, form_in};
 use crate::registry::Stored;
 use crate::registry::contract::Contract;
+use crate::registry::features::Contracts;
 use crate::registry::settings::Settings;
 use crate::schema::{CanonicalForm, Version};
 
@@ -104,7 +105,7 @@ pub async fn linked(target: &Target, form: CanonicalForm, stored: &Stored) -> Re
 pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Result<ContractMatch> {
     let target = baseline.target;
     let (declared, connection) = (&target.contract, &target.session.connection);
-    if declared.is_empty() || !connection.has_settings() {
+    if declared.is_empty() || connection.contracts() == Contracts::None {
         let difference = Difference::of(declared, &Contract::new(), &Settings::new());
         return Ok(ContractMatch { difference, is_dropped: true, undeclared: Vec::new() });
     }
@@ -129,10 +130,11 @@ pub async fn compare_contract(baseline: &Baseline<'_>, version: Version) -> Resu
         }
         Some(_) => {}
     }
-    let mut found = ContractMatch { difference, is_dropped: false, undeclared };
+    let is_dropped = !difference.is_empty() && difference.is_unavoidable(connection.contracts());
+    let mut found = ContractMatch { difference, is_dropped, undeclared };
     // Only a write would show whether the registry drops rules, and adopting must not write.
     let must_not_write = is_manifest || (is_new && baseline.observed.spec.adoption == Adoption::IfLatest);
-    if must_not_write && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
+    if must_not_write && !is_dropped && found.lacks_only_rules() && !stored.contains_key("ruleSet") {
         let rule_type = found.difference.missing.iter().find_map(Entry::rule_type).unwrap_or_default();
         found.is_dropped = !connection.is_known_to_store_rules(rule_type).await?;
     }

@@ -67,8 +67,8 @@ pub fn ignored_change(observed: &Observed) -> String {
         let (entries, fields) = (entries(difference), difference.fields());
         return format!(
             "the latest version lacks {entries} of {fields}, because registry {registry} dropped that or the version \
-             was adopted without it; it is sent with the next version; metadata needs Confluent 7.4, and rules need \
-             Confluent Enterprise or Cloud"
+             was adopted without it; it is sent with the next version; metadata needs Confluent 7.4 (or Redpanda \
+             26.1, for properties only), and rules need Confluent Enterprise or Cloud"
         );
     }
     format!(

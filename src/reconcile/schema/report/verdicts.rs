@@ -48,6 +48,9 @@ fn is_about_reserved_fields(rejection: &Rejection) -> bool {
 }
 
 pub fn how_to_override(observed: &Observed) -> String {
+    if observed.changes_fixed_type() {
+        return "; this registry keeps one type for a subject at every level, so register it as another subject".into();
+    }
     let Some((new, old)) = observed.override_pair().filter(|_| observed.is_pending()) else { return String::new() };
     let lead = match &observed.settings.requested_override {
         None => "to register it anyway, add to spec:",
