@@ -58,7 +58,7 @@ pub async fn export_and_adopt(count: usize) {
 
 #[tokio::test]
 async fn contexts_and_settings_are_exported() {
-    let Some(stage) = Stage::with("export-settings", Feature::Contexts).await else { return };
+    let Some(stage) = Stage::with("export-settings", Feature::Settings).await else { return };
     let (it, flags, subject) = (Workspace::new(), flags(&stage), stage.subject("a"));
     let metadata = json!({"properties": {"owner": "shop"}});
     stage.registry.post(&subject, json!({"schema": record("A", "id:int"), "metadata": metadata})).await.ok();

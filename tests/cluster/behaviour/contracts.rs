@@ -10,7 +10,8 @@ use crate::harness::workspace::{Workspace, manifest};
 
 #[tokio::test]
 async fn set_unset_and_empty_metadata_differ() {
-    let Some(stage) = Stage::with("contract-metadata", Feature::Metadata).await else { return };
+    // Going back to earlier metadata makes an older version the latest.
+    let Some(stage) = Stage::with("contract-metadata", Feature::Rollback).await else { return };
     for (text, fields, version, owner) in [
         (V1, json!({"metadata": {"properties": {"owner": "a"}}}), 1, json!("a")),
         (V1, json!({"metadata": {"properties": {"owner": "b"}}}), 2, json!("b")),
@@ -82,7 +83,7 @@ async fn a_foreign_tag_is_kept_until_it_is_merged(#[case] name: &str, #[case] te
 
 #[tokio::test]
 async fn stale_yaml_with_its_own_metadata_moves_nothing_back() {
-    let Some(stage) = Stage::with("stale-metadata", Feature::Metadata).await else { return };
+    let Some(stage) = Stage::with("stale-metadata", Feature::MetadataProperties).await else { return };
     for text in [V1, WITH_COUPON] {
         stage.registry.register(&stage.subject("orders"), "AVRO", text).await.ok();
     }

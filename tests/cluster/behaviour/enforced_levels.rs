@@ -72,17 +72,27 @@ async fn a_change_is_held_to_a_level_that_someone_else_keeps_from_being_in_force
     stage.until_config_is("orders", "False", "NotHeld").await;
 
     stage.apply(&stage.schema("orders", WITH_CURRENCY)).await;
-    let rejected = stage.until_schema_is("orders", "False", "RefusedByEngine").await;
-    assert!(rejected.message().contains("not FULL compatible"), "{}", rejected.message());
-    assert_eq!(rejected.text("/status/compatibility/level"), "FULL", "{rejected}");
-    assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    // The operator does not have Redpanda's rules, so there every change waits until the level is in force.
+    let registry = stage.until_registry_is("default", "True", "Connected").await;
+    if registry.text("/status/implementation/name") == "Redpanda" {
+        stage.until_schema_is("orders", "False", "NotHeld").await;
+        stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+        stage.until_schema_is("orders", "False", "NotHeld").await;
+        assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
+    } else {
+        let rejected = stage.until_schema_is("orders", "False", "RefusedByEngine").await;
+        assert!(rejected.message().contains("not FULL compatible"), "{}", rejected.message());
+        assert_eq!(rejected.text("/status/compatibility/level"), "FULL", "{rejected}");
+        assert_eq!(stage.registry.versions(&stage.subject("orders")).await, [1]);
 
-    stage.apply(&stage.schema("orders", WITH_COUPON)).await;
-    assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(2));
+        stage.apply(&stage.schema("orders", WITH_COUPON)).await;
+        assert_eq!(stage.until_schema_is("orders", "True", "InSync").await.latest(), Some(2));
+    }
 
     // The user requests another attempt to set the level.
     let now = json!({"metadata": {"annotations": {"schemaregistrar.dev/reconcile-requested-at": "now"}}});
     stage.patch("SubjectConfig", "orders", now).await;
     stage.until_config_is("orders", "True", "InSync").await;
+    stage.until_version("orders", 2).await;
     stage.end().await;
 }

@@ -60,7 +60,7 @@ async fn a_respelled_reference_is_the_same_schema(#[case] format: &str) {
 
 #[tokio::test]
 async fn the_first_metadata_of_a_respelled_schema_keeps_the_entries_that_it_never_declared() {
-    let Some(stage) = Stage::with("respelled-entries", Feature::Metadata).await else { return };
+    let Some(stage) = Stage::with("respelled-entries", Feature::Settings).await else { return };
     let ([old, new], mut fields) = referring(&stage, "PROTOBUF").await;
     let (subject, config) = (stage.subject("delivery"), format!("/config/{}", stage.subject("delivery")));
     stage.registry.put(&config, json!({"defaultMetadata": {"properties": {"owner": "a"}}})).await;
@@ -79,7 +79,8 @@ async fn the_first_metadata_of_a_respelled_schema_keeps_the_entries_that_it_neve
 
 #[tokio::test]
 async fn metadata_edits_of_a_respelled_schema_are_written_once() {
-    let Some(stage) = Stage::with("respelled-metadata", Feature::Metadata).await else { return };
+    // Going back to earlier metadata makes an older version the latest.
+    let Some(stage) = Stage::with("respelled-metadata", Feature::Rollback).await else { return };
     let ([old, new], mut fields) = referring(&stage, "AVRO").await;
     for (text, owner, version) in [(&old, "a", 1), (&old, "b", 2), (&old, "a", 3), (&new, "c", 4)] {
         fields["metadata"] = json!({"properties": {"owner": owner}});

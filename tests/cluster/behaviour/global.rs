@@ -104,7 +104,7 @@ async fn inherited_and_override_metadata_decide_the_compatibility_group() {
 #[tokio::test]
 #[ignore = "changes the whole registry"]
 async fn a_first_version_waits_until_the_import_mode_ends() {
-    let Some(stage) = Stage::with("import", Feature::Modes).await else { return };
+    let Some(stage) = Stage::with("import", Feature::PlainModes).await else { return };
     stage.watch_for_drift().await;
     stage.registry.put("/mode?force=true", json!({"mode": "IMPORT"})).await;
     stage.apply(&stage.schema("orders", V1)).await;

@@ -8,10 +8,11 @@ use crate::fixture::stage::Stage;
 
 #[tokio::test]
 async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
-    let Some(stage) = Stage::with("readonly", Feature::Modes).await else { return };
+    let Some(stage) = Stage::with("readonly", Feature::PlainModes).await else { return };
     stage.watch_for_drift().await;
     stage.register("orders", V1, 1).await;
-    for mode in ["READONLY", "READONLY_OVERRIDE"] {
+    let with_override = Feature::Modes.is_present().await.then_some("READONLY_OVERRIDE");
+    for mode in ["READONLY"].into_iter().chain(with_override) {
         let path = format!("/mode/{}", stage.subject("orders"));
         stage.registry.put(&path, json!({"mode": mode})).await;
         // A formatting change needs no write.
@@ -31,7 +32,7 @@ async fn a_read_only_subject_matters_only_while_a_write_is_pending() {
 
 #[tokio::test]
 async fn a_level_under_read_only_is_reported_and_set_once_it_is_over() {
-    let Some(stage) = Stage::with("level-readonly", Feature::Modes).await else { return };
+    let Some(stage) = Stage::with("level-readonly", Feature::PlainModes).await else { return };
     stage.watch_for_drift().await;
     stage.register("orders", V1, 1).await;
     let path = format!("/mode/{}", stage.subject("orders"));

@@ -7,6 +7,11 @@ use crate::fixture::snapshot::Snapshot;
 use crate::fixture::stage::Stage;
 use crate::fixture::world::TIMEOUT;
 
+/// A stage in its own context. Only a registry with settings other than the level needs copies of inherited ones.
+async fn with_settings(namespace: &str) -> Option<Stage<'static>> {
+    if Feature::Settings.skips().await { None } else { Stage::in_context(namespace).await }
+}
+
 /// Leaves the subject `orders` with a copy of its parent's level, and no resource that knows it to be a copy.
 async fn leave_a_copy(stage: &Stage<'_>) {
     stage.apply_config("orders", json!({"normalize": true})).await;
@@ -24,7 +29,7 @@ async fn assert_pinned_at_none(stage: &Stage<'_>, subject: &str) {
 
 #[tokio::test]
 async fn a_recreated_config_reports_a_level_that_differs_from_its_context() {
-    let Some(stage) = Stage::in_context("pinned-context").await else { return };
+    let Some(stage) = with_settings("pinned-context").await else { return };
     stage.registry.set_level(&stage.context(), "NONE").await;
     leave_a_copy(&stage).await;
     stage.registry.set_level(&stage.context(), "FULL_TRANSITIVE").await;
@@ -62,7 +67,7 @@ async fn a_recreated_config_reports_its_level_once_the_global_one_changes() {
 
 #[tokio::test]
 async fn an_adopted_level_is_neither_loosened_with_its_parent_nor_reset() {
-    let Some(stage) = Stage::in_context("pinned-by-hand").await else { return };
+    let Some(stage) = with_settings("pinned-by-hand").await else { return };
     let subject = stage.context() + &stage.subject("orders");
     stage.registry.set_level(&stage.context(), "FULL").await;
     stage.registry.set_config(&subject, json!({"compatibility": "FULL", "normalize": true})).await;
@@ -82,7 +87,7 @@ async fn an_adopted_level_is_neither_loosened_with_its_parent_nor_reset() {
 
 #[tokio::test]
 async fn a_copied_level_still_follows_once_the_spec_is_empty() {
-    let Some(stage) = Stage::in_context("copy-follows").await else { return };
+    let Some(stage) = with_settings("copy-follows").await else { return };
     for spec in [json!({"normalize": true}), json!({})] {
         stage.apply_config("orders", spec).await;
         stage.until_config_is("orders", "True", "InSync").await;

@@ -185,7 +185,8 @@ fn mode(mode: &str) -> Value {
 )]
 #[tokio::test]
 async fn plan_predicts_a_schema(#[case] name: &str, #[case] old: Input, #[case] new: Input, #[case] outcome: &str) {
-    let Some(stage) = Stage::with(&format!("predict-{name}"), Feature::Settings).await else { return };
+    let feature = if new.0["mode"].is_string() { Feature::PlainModes } else { Feature::Settings };
+    let Some(stage) = Stage::with(&format!("predict-{name}"), feature).await else { return };
     assert_eq!(old.apply(&stage).await, "update");
 
     let predicted = prediction(&plan_command(&stage), &new.resources(&stage), "Schema").await;
@@ -197,7 +198,7 @@ async fn plan_predicts_a_schema(#[case] name: &str, #[case] old: Input, #[case] 
 
 #[tokio::test]
 async fn plan_predicts_a_level_and_a_version_in_the_apply_that_lifts_read_only() {
-    let Some(stage) = Stage::with("predict-lifted", Feature::Settings).await else { return };
+    let Some(stage) = Stage::with("predict-lifted", Feature::PlainModes).await else { return };
     assert_eq!(Input(mode("READWRITE"), avro("id:int")).apply(&stage).await, "update");
     assert_eq!(Input(mode("READONLY"), avro("id:int")).apply(&stage).await, "unchanged");
     let new = Input(mode("READWRITE"), json!({"schema": record("Item", "id:string"), "compatibility": "NONE"}));
@@ -224,7 +225,7 @@ async fn plan_predicts_a_read_only_subject(
     #[case] fields: Value,
     #[case] outcome: &str,
 ) {
-    let Some(stage) = Stage::with(&format!("predict-mode-{name}"), Feature::Modes).await else { return };
+    let Some(stage) = Stage::with(&format!("predict-mode-{name}"), Feature::PlainModes).await else { return };
     let subject = stage.subject("orders");
     stage.register("orders", &record("Item", "id:int"), 1).await;
     stage.registry.set_mode(&subject, "READONLY").await;

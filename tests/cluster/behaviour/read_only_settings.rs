@@ -18,6 +18,11 @@ async fn in_context(namespace: &str) -> Option<(Stage<'static>, String)> {
     Some((stage, subject))
 }
 
+/// Like [`in_context`], for a test of settings other than the level.
+async fn with_settings(namespace: &str) -> Option<(Stage<'static>, String)> {
+    if Feature::Settings.skips().await { None } else { in_context(namespace).await }
+}
+
 async fn converge(stage: &Stage<'_>, fields: Value) {
     stage.apply_config("orders", fields).await;
     let config = stage.until_decided("SubjectConfig", "orders").await;
@@ -58,7 +63,7 @@ async fn reset_completes_in_a_read_only_context() {
 #[tokio::test]
 #[ignore = "changes the whole registry"]
 async fn reset_completes_in_a_read_only_registry() {
-    let Some(stage) = Stage::with("reset-in-registry", Feature::Modes).await else { return };
+    let Some(stage) = Stage::with("reset-in-registry", Feature::PlainModes).await else { return };
     stage.registry.put("/mode", json!({"mode": "READONLY"})).await;
     assert_reset_completes(&stage, &stage.subject("orders")).await;
     stage.end_without_vetting().await;
@@ -89,7 +94,7 @@ async fn reset_waits_for_a_mode_that_the_resource_does_not_declare() {
 #[case::inherited("frozen-parent", true, "READONLY_OVERRIDE")]
 #[tokio::test]
 async fn an_edited_setting_waits_for_the_mode(#[case] namespace: &str, #[case] is_inherited: bool, #[case] mode: &str) {
-    let Some((stage, subject)) = in_context(namespace).await else { return };
+    let Some((stage, subject)) = with_settings(namespace).await else { return };
     converge(&stage, json!({"normalize": false})).await;
     let scope = if is_inherited { stage.context() } else { subject.clone() };
     stage.registry.set_mode(&scope, mode).await;
@@ -111,7 +116,7 @@ async fn an_inherited_setting_waits_for_the_mode(
     #[case] kind: &'static str,
     #[case] mut spec: Value,
 ) {
-    let Some((stage, subject)) = in_context(namespace).await else { return };
+    let Some((stage, subject)) = with_settings(namespace).await else { return };
     stage.registry.set_config(&stage.context(), json!({"validateFields": false})).await;
     spec["subject"] = json!(stage.subject("orders"));
     stage.apply(&stage.resource(kind, "orders", spec)).await;
@@ -159,7 +164,7 @@ async fn a_config_that_declares_read_only_is_edited_by_following_the_message(
     #[case] level: &str,
     #[case] normalize: bool,
 ) {
-    let Some((stage, subject)) = in_context(namespace).await else { return };
+    let Some((stage, subject)) = with_settings(namespace).await else { return };
     converge(&stage, json!({"mode": "READONLY", "compatibility": "FULL", "normalize": false})).await;
 
     let edited = |mode| json!({"mode": mode, "compatibility": level, "normalize": normalize});

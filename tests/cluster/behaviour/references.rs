@@ -48,7 +48,7 @@ fn texts(schema_type: &str) -> (&'static str, String, [String; 3]) {
 #[case::json("JSON")]
 #[tokio::test]
 async fn a_reference_is_registered_adopted_followed_and_checked(#[case] schema_type: &str) {
-    if schema_type == "JSON" && Feature::JsonReferences.skips().await {
+    if schema_type == "JSON" && Feature::JsonReferenceChecks.skips().await {
         return;
     }
     let stage = Stage::new(&format!("refs-{}", schema_type.to_lowercase())).await;

@@ -56,7 +56,7 @@ async fn no_override_is_offered_for_a_reserved_field(
 /// Without `force`, Confluent rejects IMPORT for a live subject, and permanently deletes a soft-deleted one.
 #[tokio::test]
 async fn import_mode_is_forced_as_documented_and_deletes_nothing() {
-    let Some(stage) = Stage::with("forced-import", Feature::Modes).await else { return };
+    let Some(stage) = Stage::with("forced-import", Feature::PlainModes).await else { return };
     for name in ["live", "deleted"] {
         stage.registry.register(&stage.subject(name), "AVRO", V1).await.ok();
     }

@@ -34,21 +34,25 @@ async fn any_registry() {
 }
 
 #[rstest::rstest]
-#[case::confluent(Flavour::Confluent, "confluent-8.3.1")]
-#[case::karapace(Flavour::Karapace, "karapace-6.2.0")]
+#[case::confluent(Flavour::Confluent, "Confluent 8.3.1")]
+#[case::karapace(Flavour::Karapace, "Karapace 6.2.0")]
+#[case::redpanda(Flavour::Redpanda, "Redpanda 26.2, emulated")]
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "make test-fakes"]
-async fn the_fake(#[case] flavour: Flavour, #[case] recording: &str) {
+async fn the_fake(#[case] flavour: Flavour, #[case] registry: &str) {
     let fake = Fake::start(flavour).await;
     fake.judge(engine(flavour));
 
     let results = run(&fake.url(), "", None).await.unwrap();
 
     results.assert_success();
-    let docs = include_str!("../../../docs/reference/registries.md").to_lowercase();
-    let row = docs.lines().find(|line| line.starts_with(&format!("| {} |", recording.replace('-', " ")))).unwrap();
+    let docs = include_str!("../../../docs/reference/registries.md");
+    let row = docs.lines().find(|line| line.starts_with(&format!("| {registry} |"))).unwrap();
     let counts = format!("| {} | {} |", results.passed, results.skipped);
-    assert!(row.contains(&counts), "the real server had other counts than {counts}; run and record it again: {row}");
+    assert!(
+        row.contains(&counts),
+        "the docs have other counts than {counts}; run the suite on the real server again: {row}"
+    );
 }
 
 #[tokio::test]
