@@ -7,10 +7,13 @@ pub const SUBJECT_SHARED: &str = "SubjectShared";
 pub const FILE_SKIPPED: &str = "FileSkipped";
 pub const STALE_OUTPUT: &str = "StaleOutput";
 pub const UNUSED_RULE: &str = "UnusedRule";
-pub const REMOTE_REFERENCE: &str = "RemoteReference";
+/// The operator reports this one too.
+pub const REMOTE_REFERENCE: &str = crate::reconcile::schema::report::advice::REMOTE_REFERENCE;
 pub const CONSUMER_NOT_READY: &str = "ConsumerNotReady";
+pub const FORCED_DELETION: &str = "ForcedDeletion";
 
-pub const OF_THE_GATE: [&str; 9] = [
+pub const OF_THE_GATE: [&str; 10] = [
+    FORCED_DELETION,
     CONSUMER_NOT_READY,
     LEVEL_LOOSENED,
     SUBJECT_CHANGED,

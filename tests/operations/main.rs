@@ -8,6 +8,7 @@ mod fake;
 #[path = "../support/harness/mod.rs"]
 mod harness;
 
+mod advice;
 mod api_faults;
 mod gitops;
 mod install;

@@ -12,7 +12,7 @@ use super::project::{FILE_NAME, GENERATED};
 use super::resource::Resource;
 use super::source::{self, decode_text, extension};
 use super::tree::MAX_MIB;
-use super::{paths, shape};
+use super::{flux, paths, shape};
 use crate::api::SchemaType;
 use crate::cli::error::CliError;
 use crate::schema::json_text::Json;
@@ -25,7 +25,7 @@ pub const NOT_A_SCHEMA: &str = "neither a schema nor a resource";
 pub const OTHER_KINDS: &str = "only other kinds of resource";
 
 pub enum Content {
-    /// Our resources, ConfigMaps and Namespaces.
+    /// Our resources, ConfigMaps, Namespaces and the Flux Kustomizations that enable force.
     Resources {
         all: Vec<Rc<Resource>>,
         is_generated: bool,
@@ -136,7 +136,9 @@ fn by_content(path: &Path, name: &str, text: &str, is_yaml: bool, is_named: bool
         }
     }
     let (is_wanted, mut why) = (is_named || is_ours, NOT_A_SCHEMA);
-    if is_wanted || ["ConfigMap", "Namespace", "Schema", "SubjectConfig"].iter().any(|it| text.contains(it)) {
+    if is_wanted
+        || ["ConfigMap", "Namespace", "Schema", "SubjectConfig", flux::GROUP].iter().any(|it| text.contains(it))
+    {
         match document::parse(name, text) {
             Ok(documents) => {
                 why = if documents.iter().all(|it| it.text("/kind").is_empty()) { why } else { OTHER_KINDS };

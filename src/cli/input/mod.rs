@@ -8,6 +8,7 @@ pub mod classify;
 pub mod cluster;
 pub mod consumers;
 pub mod document;
+pub mod flux;
 mod idl;
 pub mod inventory;
 pub mod json_links;

@@ -7,6 +7,7 @@ use k8s_openapi::api::core::v1::ConfigMap;
 use serde::Deserialize;
 
 use super::document::Document;
+use super::flux;
 use super::plain::Plain;
 use super::project::Project;
 use super::validate::{API_VERSION, prune};
@@ -60,6 +61,8 @@ pub enum Object {
     Registry(Box<SchemaRegistry>),
     ConfigMap(Box<ConfigMap>),
     Namespace,
+    /// A Flux Kustomization with force enabled. Other Kustomizations are not kept.
+    ForcingKustomization,
     Invalid(String),
 }
 
@@ -73,8 +76,10 @@ impl Resource {
     /// None for a kind that does not affect schemas.
     pub fn of_manifest(document: Document, path: &Path) -> Option<Rc<Resource>> {
         let source = Source::new(path, Role::Manifest);
-        (document.is_ours() || matches!(document.text("/kind"), "ConfigMap" | "Namespace"))
-            .then(|| Resource::new(document, source))
+        (document.is_ours()
+            || matches!(document.text("/kind"), "ConfigMap" | "Namespace")
+            || flux::forces_all(&document))
+        .then(|| Resource::new(document, source))
     }
 
     pub fn new(mut document: Document, source: Source) -> Rc<Resource> {
@@ -89,6 +94,7 @@ impl Resource {
         let value = &document.value;
         let object = match (&*kind, document.is_ours()) {
             ("ConfigMap", false) => Deserialize::deserialize(value).map(Object::ConfigMap),
+            ("Kustomization", false) => Ok(Object::ForcingKustomization),
             (_, false) => Ok(Object::Namespace),
             _ if document.text("/apiVersion") != API_VERSION => {
                 Ok(Object::Invalid(format!("apiVersion must be {API_VERSION}")))

@@ -10,8 +10,8 @@ use super::details::{Details, of_reason};
 use super::preflight::Checked;
 use super::{offer, readers};
 use crate::api::{
-    DriftPolicy, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec, SubjectConfig,
-    ViolationStatus,
+    AdviceStatus, DriftPolicy, ManagedKind, Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaRegistrySpec,
+    SubjectConfig, ViolationStatus,
 };
 use crate::cli::connect::Remote;
 use crate::cli::counterexample::Searches;
@@ -27,7 +27,9 @@ use crate::reconcile::consumer::impact;
 use crate::reconcile::consumer::status::SUBJECT_NOT_MANAGED;
 use crate::reconcile::dry_run::one_shot::{self, Manifests, Planned};
 use crate::reconcile::dry_run::prediction::{Expected, Prediction};
+use crate::reconcile::history::references::borrowed;
 use crate::reconcile::schema::observed::Explained;
+use crate::reconcile::schema::report::advice::{acknowledges, fetched_url, remote_reference};
 use crate::reconcile::settings::global;
 use crate::reconcile::settings::tracker::Tracker;
 use crate::schema::Version;
@@ -223,6 +225,8 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
     if let Some(mut advice) = prediction.advice {
         // Status lists only the first few consumers.
         advice.retain(|it| !impact::CODES.contains(&it.code.as_str()));
+        // The operator evaluates a first version only once it is registered.
+        advice.extend((action == Action::Create).then(|| remote_advice(details.catalog, details.resource)).flatten());
         details.add_changes();
         details.add_advice(advice);
     }
@@ -230,6 +234,13 @@ fn report(prediction: Prediction, details: &mut Details<'_>) {
     if let Some(work) = prediction.compared.filter(|_| prediction.is_unverified && !is_overridden) {
         report_estimate(&work, details);
     }
+}
+
+fn remote_advice(catalog: &Catalog, resource: &Rc<Resource>) -> Option<AdviceStatus> {
+    let schema = resource.schema()?;
+    let snapshot = catalog.snapshot(resource, schema).ok().filter(|it| catalog.external_reference(it).is_none())?;
+    let url = fetched_url(snapshot.stored.schema_type, &snapshot.stored.text, &borrowed(&snapshot.references))?;
+    Some(remote_reference(&url)).filter(|it| !schema.spec.acknowledge.iter().any(|known| acknowledges(known, it)))
 }
 
 fn report_consumer(prediction: &Prediction, catalog: &Catalog, resource: &Rc<Resource>, entry: &mut Entry) {

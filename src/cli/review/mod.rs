@@ -111,6 +111,7 @@ pub fn run(arguments: &ReviewArguments, is_plan: bool) -> Result<u8, CliError> {
     };
     let before = base.as_ref().and_then(Base::before);
     let skipped = undeclared::drop(&head, before, &judge, &mut checked, is_plan);
+    warnings::of_forced_deletions(&head.inventory.resources, &mut checked);
     let (removed, renamed) = base.as_ref().map(|it| warnings::removed(&it.tip, &head, &pasts)).unwrap_or_default();
     notes.extend(more.into_iter().chain(renamed));
     if !is_live {

@@ -6,10 +6,12 @@ use std::rc::Rc;
 use super::base::Past;
 use super::merge::Counterparts;
 use super::offline::{Case, Terms};
+use super::preflight::Checked;
 use super::revision::{Placed, Revision};
 use super::{details, levels, preflight};
 use crate::api::{DeletionPolicy, Level};
 use crate::cli::codes;
+use crate::cli::input::flux;
 use crate::cli::input::resource::{Object, Resource, Role};
 use crate::cli::report::model::{Action, Entry};
 
@@ -75,6 +77,25 @@ pub fn of_setting(resource: &Resource, old: &Resource, entry: &mut Entry) {
     {
         let message = format!("the level changes from {old} to {new}, so changes that {old} rejects can be registered");
         entry.warn(codes::LEVEL_LOOSENED, message, resource.document.locate(field));
+    }
+}
+
+/// Warns of each deletion policy that a typo could run under Flux. Any Kustomization is assumed to apply any resource.
+pub fn of_forced_deletions(input: &[Rc<Resource>], checked: &mut Checked) {
+    let kustomization = input.iter().find(|it| matches!(it.object, Object::ForcingKustomization));
+    for (resource, entry) in checked {
+        // The text is used because a resource with the very typo cannot be decoded.
+        let (document, field) = (&resource.document, "/spec/deletionPolicy");
+        let policy @ ("SoftDelete" | "HardDelete" | "Reset") = document.text(field) else { continue };
+        let cause = match kustomization {
+            _ if flux::is_forced(&document.value["metadata"]) => "its metadata".to_owned(),
+            Some(it) => format!("Kustomization {:?} in {}", it.key.name, it.document.file()),
+            None => continue,
+        };
+        let message = format!(
+            "{cause} enables force, so an invalid edit would make Flux delete this resource and run {policy}; disable force, or set deletionPolicy: Retain"
+        );
+        entry.warn(codes::FORCED_DELETION, message, document.locate(field));
     }
 }
 

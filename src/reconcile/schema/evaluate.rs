@@ -1,5 +1,6 @@
 //! Runs the engine on a schema and the subject's live versions. Reads only.
 
+use super::report::advice::fetched_url;
 use super::state::EvaluationKey;
 use super::update::Update;
 use super::{EngineAnswer, Evaluation, Explained, Observed, SchemaState, Target};
@@ -91,7 +92,11 @@ async fn compare(demand: Demand, observed: &Observed, target: &Target, history: 
     if reading == Reading::New {
         let _ = target.compared.set(work.clone());
     }
-    let mut evaluation = target.session.blocking(move || work.evaluate()).await.unwrap_or_else(unknown);
+    let evaluate = move || Evaluation {
+        remote_reference: fetched_url(work.schema_type, &work.text, &borrowed(&work.references)),
+        ..work.evaluate()
+    };
+    let mut evaluation = target.session.blocking(evaluate).await.unwrap_or_else(unknown);
     evaluation.advice.extend(bump);
     Ok(evaluation)
 }
@@ -222,6 +227,7 @@ impl Work {
             levels: (!live.is_empty()).then(|| LevelVerdicts::from(assessment.levels.map(level_verdict))),
             answer: EngineAnswer::from(&assessment.verdict),
             order: assessment.order,
+            remote_reference: None,
             is_of_candidate: self.reading == Reading::New,
         }
     }
@@ -236,6 +242,7 @@ fn unknown() -> Evaluation {
         order: None,
         compared: Vec::new(),
         advice: Vec::new(),
+        remote_reference: None,
         is_of_candidate: true,
     }
 }

@@ -234,6 +234,8 @@ pub struct Evaluation {
     pub compared: Vec<Version>,
     /// Warnings about the change from the latest version.
     pub advice: Vec<Advice>,
+    /// The URL of a JSON `$ref` that no reference provides.
+    pub remote_reference: Option<String>,
     /// False if the evaluated schema is already the latest version.
     pub is_of_candidate: bool,
 }

@@ -105,6 +105,7 @@ fn given() -> Scenario {
 /// An engine result without violation details.
 fn evaluation(answer: EngineAnswer) -> Evaluation {
     Evaluation {
+        remote_reference: None,
         answer,
         violations: Vec::new(),
         levels: Some([LevelVerdict::Compatible; 7].into()),

@@ -4,6 +4,7 @@ mod bases;
 mod basics;
 mod consumers;
 mod files;
+mod flux;
 mod formats;
 mod hidden_breaks;
 mod json_references;

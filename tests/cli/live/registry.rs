@@ -242,3 +242,21 @@ async fn a_new_plain_file_beside_resources_is_checked_against_the_registry_too()
     it.expect(&format!("check --against-git HEAD {}", servers.flags()), 1, "beside-key.avsc: Schema beside-key: not")
         .await;
 }
+
+#[rstest::rstest]
+#[case::first_version(false, 0)]
+#[case::later_version(true, 1)]
+#[tokio::test]
+async fn a_ref_that_the_registry_would_fetch_is_one_warning(#[case] subject_exists: bool, #[case] code: i32) {
+    let (fake, it) = (Fake::start(Flavour::Confluent).await, Workspace::new());
+    if subject_exists {
+        fake.behind("POST", "/subjects/a/versions", json!({"schemaType": "JSON", "schema": r#"{"type":"object"}"#}));
+    }
+    // The fake fetches nothing, so its compatibility check rejects the text. A first version is not sent to it.
+    it.write("a.yaml", manifest("a", "schemaType: JSON", &json!({"$ref": fake.url() + "/size.json"}).to_string()));
+
+    let output =
+        it.expect(&format!("check --registry {}", fake.url()), code, "/size.json\", so Confluent fetches").await;
+
+    assert_eq!(output.matches("warning[RemoteReference]").count(), 1, "{output}");
+}

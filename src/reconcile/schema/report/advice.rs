@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::consumers;
 use super::external::ignored_change;
 use super::verdicts::disagreement;
-use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus};
+use crate::api::{Acknowledgement, AdviceStatus, Follow, Level, ReferenceStatus, SchemaStatus, SchemaType};
 use crate::compat::advice::{Code, pinned_reference};
 use crate::reconcile::common::messages::advice_status;
 use crate::reconcile::consumer::impact;
@@ -14,7 +14,7 @@ use crate::reconcile::one_line;
 use crate::reconcile::schema::references::Declared;
 use crate::reconcile::schema::{Declarer, InSync, Observed, Plan};
 use crate::reconcile::settings::inheritance::SETTINGS_LOST;
-use crate::schema::Version;
+use crate::schema::{Reading, Reference, Version, json};
 
 /// The registry treats the spec as the latest version, although the texts differ.
 pub const REGISTRY_IGNORED_CHANGE: &str = "RegistryIgnoredChange";
@@ -32,6 +32,8 @@ pub const NORMALIZE_IGNORED: &str = "NormalizeIgnored";
 const UNDECLARED_NONE: &str = "UndeclaredLevelNone";
 /// A replica has another level than `spec.compatibility`.
 const LEVEL_NOT_REPLICATED: &str = "LevelNotReplicated";
+/// A JSON `$ref` is a URL that no reference provides.
+pub const REMOTE_REFERENCE: &str = "RemoteReference";
 
 /// The registry cannot compare this JSON Schema draft.
 const UNSUPPORTED_DRAFT: &str = "UnsupportedDraft";
@@ -62,6 +64,7 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
     match (&observed.judged, previous) {
         (Some(evaluation), _) => {
             all.extend(disagreement(observed, plan).map(|message| plain(VERDICTS_DIFFER, message)));
+            all.extend(evaluation.remote_reference.as_deref().map(remote_reference));
             all.extend(evaluation.advice.iter().map(advice_status));
         }
         // No new comparison ran, so the previous advice still applies.
@@ -95,6 +98,7 @@ pub fn advice(observed: &Observed, plan: &Plan, previous: Option<&SchemaStatus>)
 fn is_of_change(code: &str) -> bool {
     code == VERDICTS_DIFFER
         || code == MORE
+        || code == REMOTE_REFERENCE
         || code.parse().is_ok_and(|code: Code| code != Code::PinnedReferenceNotPortable)
 }
 
@@ -131,6 +135,23 @@ fn unknown(known: &Acknowledgement) -> Option<AdviceStatus> {
         || is_of_change(&known.code);
     let message = || format!("spec.acknowledge has the unknown advice code {:?}; correct or remove it", known.code);
     (!is_known).then(|| plain(UNKNOWN_CODE, message()))
+}
+
+/// The first URL that Confluent would fetch to parse a schema. It has the JSON Schema drafts built in.
+pub fn fetched_url(schema_type: SchemaType, text: &str, references: &[Reference<'_>]) -> Option<String> {
+    let parsed = (schema_type == SchemaType::Json).then(|| json::parse(text, references, Reading::New))?;
+    let Err(json::ParseError::Elsewhere(url)) = parsed else { return None };
+    let is_fetched = matches!(json::uri::scheme(&url), Some("http" | "https")) && !url.contains("//json-schema.org/");
+    is_fetched.then_some(url)
+}
+
+pub fn remote_reference(url: &str) -> AdviceStatus {
+    let message = format!(
+        "no reference provides the $ref {:?}, so Confluent fetches that URL and its content can change without a new \
+         version; register it as a schema, and add it to spec.references",
+        one_line(url, 200)
+    );
+    plain(REMOTE_REFERENCE, message)
 }
 
 fn undeclared_none(observed: &Observed) -> Option<AdviceStatus> {
@@ -187,7 +208,7 @@ mod tests {
     #[test]
     fn the_page_of_advice_has_them_too() {
         let page = include_str!("../../../../docs/reference/advice.md");
-        for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE] {
+        for code in [REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, UNKNOWN_CODE, MORE, REMOTE_REFERENCE] {
             assert!(page.contains(&format!("| `{code}` |")), "{code}");
         }
     }
@@ -197,8 +218,29 @@ mod tests {
         let previous = unknown(&acknowledgement("EnumGrow", None)).map(|advice| advice.message);
         let words = r#"spec.acknowledge has the unknown advice code "EnumGrow"; correct or remove it"#;
         assert_eq!(previous.as_deref(), Some(words));
-        for known in Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER]) {
+        for known in
+            Code::ALL.map(Code::as_str).into_iter().chain([REGISTRY_IGNORED_CHANGE, VERDICTS_DIFFER, REMOTE_REFERENCE])
+        {
             assert_eq!(unknown(&acknowledgement(known, None)), None);
         }
+    }
+
+    #[rstest::rstest]
+    #[case::absolute(r#"{"$ref": "https://a.test/b.json"}"#, "other.json", Some("https://a.test/b.json"))]
+    #[case::relative_to_the_id(
+        r#"{"$id": "http://a.test/a.json", "items": {"$ref": "b.json"}}"#,
+        "other.json",
+        Some("http://a.test/b.json")
+    )]
+    #[case::provided(r#"{"$ref": "https://a.test/b.json"}"#, "https://a.test/b.json", None)]
+    #[case::not_a_url(r#"{"$ref": "b.json"}"#, "other.json", None)]
+    #[case::built_in_draft(r#"{"$ref": "http://json-schema.org/draft-07/schema#"}"#, "other.json", None)]
+    #[case::data(r#"{"const": {"$ref": "https://a.test/b.json"}}"#, "other.json", None)]
+    fn a_url_is_fetched_unless_a_reference_provides_it(
+        #[case] text: &str,
+        #[case] name: &str,
+        #[case] url: Option<&str>,
+    ) {
+        assert_eq!(fetched_url(SchemaType::Json, text, &[Reference { name, text: "{}" }]).as_deref(), url);
     }
 }
