@@ -32,8 +32,14 @@ pub enum Hold {
 
 /// The command that makes the operator forget the versions recorded so far.
 pub fn accept_command(registry: &ObjectKey) -> String {
-    let kind = if registry.is_cluster_scoped() { "rcregistry" } else { "rregistry" };
-    format!("kubectl annotate --overwrite {kind} {} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)", registry.name)
+    let object = match registry.is_cluster_scoped() {
+        true => format!("rcregistry {}", registry.name),
+        false => format!("rregistry {} --namespace {}", registry.name, registry.namespace),
+    };
+    // Flux removes annotations that kubectl's default field manager owns.
+    format!(
+        "kubectl annotate --field-manager=flux-client-side-apply --overwrite {object} {ACCEPT_IDENTITY_ANNOTATION}=$(date +%s)"
+    )
 }
 
 impl Hold {

@@ -1,5 +1,5 @@
 // Applies and awaits, or prunes, the manifests on standard input with the library of Flux's kustomize-controller.
-// Usage: flux KUBECONFIG apply|prune
+// Usage: flux KUBECONFIG apply|force|prune
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"github.com/fluxcd/cli-utils/pkg/kstatus/polling"
 	"github.com/fluxcd/pkg/ssa"
 	"github.com/fluxcd/pkg/ssa/utils"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -34,7 +35,13 @@ func main() {
 		fmt.Println(must(manager.DeleteAll(context.Background(), objects, options)))
 		return
 	}
-	changes := must(manager.ApplyAllStaged(context.Background(), objects, ssa.DefaultApplyOptions()))
+	options := ssa.DefaultApplyOptions()
+	options.Force = os.Args[2] == "force"
+	// The controller undoes edits by every field manager whose name starts with "kubectl".
+	for _, operation := range []metav1.ManagedFieldsOperationType{"Apply", "Update"} {
+		options.Cleanup.FieldManagers = append(options.Cleanup.FieldManagers, ssa.FieldManager{Name: "kubectl", OperationType: operation})
+	}
+	changes := must(manager.ApplyAllStaged(context.Background(), objects, options))
 	wait := ssa.WaitOptions{Interval: time.Second, Timeout: 2 * time.Minute, FailFast: true}
 	fmt.Println(must(changes, manager.WaitForSet(changes.ToObjMetadataSet(), wait)))
 }
