@@ -54,24 +54,45 @@ pub fn code(word: &str) -> Result<&'static str, String> {
 
 pub fn explain(code: &str) -> Result<String, CliError> {
     if code.eq_ignore_ascii_case("levels") || code.parse::<Level>().is_ok() {
-        return Ok(RULES
-            .split("\n## ")
-            .find_map(|it| it.strip_prefix("Levels\n\n"))
-            .unwrap_or_default()
-            .replace(['`', '*'], ""));
+        let section = RULES.split("\n## ").find_map(|it| it.strip_prefix("Levels\n\n"));
+        return Ok(plain_text(section.unwrap_or_default()).replace('*', ""));
     }
-    let rows = rows(&PAGES);
-    let Some(row) = rows.iter().find(|row| row.codes().any(|it| WildMatch::new_case_insensitive(it).matches(code)))
-    else {
+    let Some(Explanation(parts)) = Explanation::of(code) else {
         return Err(CliError::Usage(format!(
             "{code:?} is not a breaking rule, an advice code, a reason or \"levels\"{}",
-            suggestion(code, rows.iter().flat_map(Row::codes))
+            suggestion(code, rows(&PAGES).iter().flat_map(Row::codes))
         )));
     };
-    let parts = row.header.iter().zip(&row.cells).skip(1).filter(|it| !it.1.is_empty());
-    Ok(parts.fold(bounded(code) + "\n", |text, (title, cell)| {
-        text + &format!("  {}: {}\n", title.to_lowercase(), cell.replace('`', ""))
-    }))
+    Ok(parts.iter().fold(bounded(code) + "\n", |text, (title, cell)| text + &format!("  {title}: {cell}\n")))
+}
+
+/// The manual's entry for a code: the title of each column in lower case, and its text.
+pub struct Explanation(Vec<(String, String)>);
+
+impl Explanation {
+    pub fn of(code: &str) -> Option<Explanation> {
+        let rows = rows(&PAGES);
+        let row = rows.iter().find(|row| row.codes().any(|it| WildMatch::new_case_insensitive(it).matches(code)))?;
+        let parts = row.header.iter().zip(&row.cells).skip(1).filter(|it| !it.1.is_empty());
+        Some(Explanation(parts.map(|(title, cell)| (title.to_lowercase(), plain_text(cell))).collect()))
+    }
+
+    /// One line for each column. The first says what the code means, and a later one what to do.
+    pub fn lines(&self) -> impl Iterator<Item = String> {
+        self.0.iter().map(|(title, cell)| format!("{title}: {cell}"))
+    }
+}
+
+/// Removes code marks and the targets of links.
+fn plain_text(markdown: &str) -> String {
+    let (mut text, mut rest) = (String::new(), markdown);
+    while let Some((before, after)) = rest.split_once("](")
+        && let Some(((lead, label), (_, next))) = before.rsplit_once('[').zip(after.split_once(')'))
+    {
+        text.extend([lead, label]);
+        rest = next;
+    }
+    (text + rest).replace('`', "")
 }
 
 #[cfg(test)]
@@ -85,5 +106,12 @@ mod tests {
         {
             assert!(explain(code).unwrap().contains("what to do: "), "{code}");
         }
+    }
+
+    #[rstest::rstest]
+    #[case::links("see [levels](../a.md#b) and [`x`](c.md).", "see levels and x.")]
+    #[case::brackets("use `[\"null\", \"int\"]` (a [union](a.md))", "use [\"null\", \"int\"] (a union)")]
+    fn only_the_text_of_a_link_is_printed(#[case] markdown: &str, #[case] expected: &str) {
+        assert_eq!(plain_text(markdown), expected);
     }
 }

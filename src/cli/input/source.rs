@@ -219,8 +219,11 @@ pub fn is_standard_input(file: &Path) -> bool {
     file.as_os_str() == "-"
 }
 
+/// The name of standard input in messages.
+pub const STANDARD_INPUT: &str = "<stdin>";
+
 pub fn shown(file: &Path) -> String {
-    if is_standard_input(file) { "<stdin>".to_owned() } else { file.display().to_string() }
+    if is_standard_input(file) { STANDARD_INPUT.to_owned() } else { file.display().to_string() }
 }
 
 fn text(file: &Path) -> Result<String, InputError> {

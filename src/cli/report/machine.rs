@@ -8,6 +8,8 @@ use serde_json::json;
 use serde_sarif::sarif;
 
 use super::model::{Action, Diagnostic, Entry, FileEntry, Report, Severity, in_context};
+use super::root::Root;
+use crate::cli::explain::Explanation;
 use crate::cli::output::{bounded, escape_json};
 
 const TOOL: &str = "schema-registrar";
@@ -25,24 +27,43 @@ pub fn json(report: &Report) -> String {
     escape_json(&format!("{all:#}"))
 }
 
-pub fn sarif(report: &Report) -> std::io::Result<String> {
+pub fn sarif(report: &Report, root: &Root) -> std::io::Result<String> {
     let codes: BTreeSet<_> = report.findings().map(|it| it.1.code.as_str()).collect();
-    let rules: Vec<_> = codes.into_iter().map(|it| sarif::ReportingDescriptor::builder().id(it).build()).collect();
+    let rules: Vec<_> = codes.into_iter().map(rule).collect();
     let driver = sarif::ToolComponent::builder().name(TOOL).version(env!("CARGO_PKG_VERSION")).rules(rules).build();
     let artifact = |it: &FileEntry| {
-        sarif::Artifact::builder().location(artifact_location(&it.file)).description(message(&it.outcome())).build()
+        sarif::Artifact::builder()
+            .location(artifact_location(&it.file, root))
+            .description(message(&it.outcome()))
+            .build()
     };
     let run = sarif::Run::builder()
         .artifacts(report.related_files().map(artifact).collect::<Vec<_>>())
         .tool(sarif::Tool::builder().driver(driver).build())
         .column_kind(json!("unicodeCodePoints"))
-        .results(report.findings().map(result).collect::<Vec<_>>());
+        .results(report.findings().map(|it| result(it, root)).collect::<Vec<_>>());
     let log = sarif::Sarif::builder().schema(sarif::SCHEMA_URL).version(json!("2.1.0")).runs(vec![run.build()]).build();
     Ok(escape_json(&serde_json::to_string_pretty(&log)?))
 }
 
-fn artifact_location(file: &str) -> sarif::ArtifactLocation {
-    sarif::ArtifactLocation::builder().uri(utf8_percent_encode(file, URI).to_string()).build()
+/// GitHub code scanning requires all three texts. It shows the short one as an alert's title, where the field names
+/// of the manual's examples would mislead.
+fn rule(code: &str) -> sarif::ReportingDescriptor {
+    let lines: Vec<_> = match Explanation::of(code) {
+        Some(explanation) => explanation.lines().collect(),
+        None => vec![format!("the registry reported {code}; see the message of the result")],
+    };
+    let text = |text: &str| sarif::MultiformatMessageString::builder().text(text).build();
+    sarif::ReportingDescriptor::builder()
+        .id(code)
+        .short_description(text(code))
+        .full_description(text(lines.first().map_or(code, |it| it.trim_start_matches("meaning: "))))
+        .help(text(&lines.join("\n")))
+        .build()
+}
+
+fn artifact_location(file: &str, root: &Root) -> sarif::ArtifactLocation {
+    sarif::ArtifactLocation::builder().uri(utf8_percent_encode(&root.path_of(file), URI).to_string()).build()
 }
 
 fn message(text: &str) -> sarif::Message {
@@ -50,9 +71,9 @@ fn message(text: &str) -> sarif::Message {
     sarif::Message::builder().text(bounded(text).replace('[', "\\[").replace(']', "\\]")).build()
 }
 
-fn result((entry, finding): (Option<&Entry>, &Diagnostic)) -> sarif::Result {
+fn result((entry, finding): (Option<&Entry>, &Diagnostic), root: &Root) -> sarif::Result {
     let at = &finding.location;
-    let place = sarif::PhysicalLocation::builder().artifact_location(artifact_location(&at.file)).region(
+    let place = sarif::PhysicalLocation::builder().artifact_location(artifact_location(&at.file, root)).region(
         sarif::Region::builder().start_line(at.position.line as i64).start_column(at.position.column as i64).build(),
     );
     sarif::Result::builder()

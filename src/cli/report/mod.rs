@@ -3,3 +3,4 @@
 mod machine;
 pub mod model;
 pub mod render;
+mod root;

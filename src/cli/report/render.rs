@@ -4,6 +4,7 @@ use annotate_snippets::renderer::{AnsiColor, Style};
 
 use super::machine;
 use super::model::{Action, Diagnostic, Entry, Report, Severity, Status, in_context};
+use super::root::Root;
 use crate::cli::output::{Terminal, bounded};
 
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
@@ -20,10 +21,10 @@ pub enum Format {
 pub fn render(report: &Report, format: Format) -> std::io::Result<String> {
     let lines = match format {
         Format::Human => human(report, Terminal::of_standard_output().is_coloured),
-        Format::Github => github(report),
+        Format::Github => github(report, &Root::find()),
         Format::Markdown => markdown(report),
         Format::Json => vec![machine::json(report)],
-        Format::Sarif => vec![machine::sarif(report)?],
+        Format::Sarif => vec![machine::sarif(report, &Root::find())?],
         Format::Junit => vec![machine::junit(report)?],
     };
     Ok(lines.join("\n") + "\n")
@@ -109,11 +110,12 @@ fn human(report: &Report, is_coloured: bool) -> Vec<String> {
 }
 
 /// Workflow commands, which GitHub shows as annotations.
-fn github(report: &Report) -> Vec<String> {
+fn github(report: &Report, root: &Root) -> Vec<String> {
     let data = |text: &str| bounded(&text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A"));
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
     let annotations = report.findings().map(|(entry, it)| {
-        let (file, at, message) = (property(&it.location.file), &it.location.position, data(&in_context(entry, it)));
+        let (file, at, message) =
+            (property(&root.path_of(&it.location.file)), &it.location.position, data(&in_context(entry, it)));
         format!(
             "::{} file={file},line={},col={},title={}::{message}",
             it.severity.as_str(),

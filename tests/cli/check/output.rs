@@ -1,8 +1,12 @@
 //! What the report says, and in which order.
 
-use rstest::rstest;
+use std::process::Command;
 
-use crate::harness::workspace::manifest;
+use rstest::rstest;
+use serde_json::Value;
+
+use crate::harness::workspace::{Workspace, manifest};
+use crate::harness::{operator, tools};
 use crate::repository::{BROKEN, CHECK, GOOD, avro, committed, resource};
 
 #[tokio::test]
@@ -73,4 +77,47 @@ async fn fail_on_selects_advice_codes(#[case] value: &str, #[case] code: i32, #[
     let it = committed(&[("a.proto", &text(1))]);
     it.write("a.proto", text(2));
     it.expect(&format!("{CHECK} --fail-on {value}"), code, part).await;
+}
+
+/// A break in `shop/schemas/a.yaml`, whose level is also loosened.
+fn broken_in_a_subdirectory() -> Workspace {
+    let it = committed(&[("shop/schemas/a.yaml", &manifest("a", "compatibility: FULL", &avro(GOOD)))]);
+    it.write("shop/schemas/a.yaml", manifest("a", "compatibility: BACKWARD", &avro(BROKEN)));
+    it.write("other/empty", "");
+    it
+}
+
+#[rstest]
+#[case::parent("shop", ".")]
+#[case::sibling("other", "../shop/schemas")]
+#[tokio::test]
+async fn code_hosts_get_paths_from_the_repository_root(#[case] directory: &str, #[case] path: &str) {
+    let it = broken_in_a_subdirectory();
+    let output = async |format| {
+        let mut command = Command::new(operator::binary());
+        command.current_dir(it.0.join(directory)).args(CHECK.split(' ')).args([path, "-o", format]);
+        tools::run("schema-registrar", command, "").await.stdout
+    };
+
+    let (sarif, github) = (output("sarif").await.parse::<Value>().unwrap(), output("github").await);
+
+    for place in ["results/0/locations/0/physicalLocation/artifactLocation", "artifacts/0/location"] {
+        assert_eq!(sarif.pointer(&format!("/runs/0/{place}/uri")).unwrap(), "shop/schemas/a.yaml");
+    }
+    assert!(github.contains("::error file=shop/schemas/a.yaml,"), "{github}");
+}
+
+#[tokio::test]
+async fn sarif_rules_have_the_text_that_explain_prints() {
+    let it = broken_in_a_subdirectory();
+    let sarif: Value = it.pipe(&format!("{CHECK} -o sarif"), "").await.stdout.parse().unwrap();
+    let rules = sarif["runs"][0]["tool"]["driver"]["rules"].as_array().unwrap();
+    assert_eq!(rules.iter().map(|it| &it["id"]).collect::<Vec<_>>(), ["LevelLoosened", "TYPE_MISMATCH"]);
+    for rule in rules {
+        let explained = it.expect(&format!("explain {}", rule["id"].as_str().unwrap()), 0, "").await;
+        for field in ["shortDescription", "fullDescription", "help"] {
+            let text = rule[field]["text"].as_str().unwrap_or_default();
+            assert!(!text.is_empty() && text.lines().all(|line| explained.contains(line)), "{field}: {rule}");
+        }
+    }
 }
