@@ -15,14 +15,28 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/cache@v4
+    - id: release
+      shell: bash
+      env:
+        # In a composite action, these two are set only within env.
+        ACTION_REPOSITORY: ${{ github.action_repository }}
+        ACTION_REF: ${{ github.action_ref }}
+      run: bash "$GITHUB_ACTION_PATH/scripts/action-setup.sh"
+    - id: cache
+      if: steps.release.outputs.build-key
+      uses: actions/cache/restore@v4
       with:
-        path: ~/.schema-registrar
-        key: schema-registrar-${{ runner.os }}-${{ runner.arch }}-${{ github.action_path }}
-    - shell: bash
-      run: |
-        [ -x ~/.schema-registrar/bin/schema-registrar ] || cargo install --locked --path "$GITHUB_ACTION_PATH" --root ~/.schema-registrar
-        echo ~/.schema-registrar/bin >> "$GITHUB_PATH"
+        path: ${{ runner.temp }}/schema-registrar
+        key: ${{ steps.release.outputs.build-key }}
+    - if: steps.release.outputs.build-key && steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      run: cargo install --locked --force --path "$GITHUB_ACTION_PATH" --root "$RUNNER_TEMP/schema-registrar"
+    # actions/cache would save at the end of the job, and only if the check has passed.
+    - if: steps.release.outputs.build-key && steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/schema-registrar
+        key: ${{ steps.release.outputs.build-key }}
     - shell: bash
       env:
         PATHS: ${{ inputs.paths }}

@@ -12,6 +12,7 @@ mod tables;
 
 mod repository;
 
+mod action;
 mod check;
 mod compare;
 mod generate;

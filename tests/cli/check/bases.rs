@@ -190,7 +190,7 @@ async fn the_action_fetches_the_base_of_a_push(#[case] is_new_branch: bool) {
     let mut shell = Command::new("bash");
     shell.current_dir(it.0.path()).env("PATH", format!("{}:{}", directory.display(), std::env::var("PATH").unwrap()));
     shell.envs([("PATHS", "."), ("BASE", &base), ("REGISTRY", ""), ("FAIL_ON", "error"), ("DEFAULT_BRANCH", "trunk")]);
-    shell.args(["-eo", "pipefail", "-c", action["runs"]["steps"][2]["run"].as_str().unwrap()]);
+    shell.args(["-eo", "pipefail", "-c", action["runs"]["steps"][4]["run"].as_str().unwrap()]);
     let ran = tools::run("bash", shell, "").await;
     assert!(ran.code == 1 && ran.stdout.contains("TYPE_MISMATCH"), "{}{}", ran.stdout, ran.stderr);
 }

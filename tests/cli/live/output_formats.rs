@@ -113,7 +113,7 @@ async fn the_ci_definitions_fail_on_a_breaking_change() {
     let it = broken();
     let directory = std::path::Path::new(env!("CARGO_BIN_EXE_schema-registrar")).parent().unwrap();
     for (file, pointer) in [
-        ("action.yml", "/runs/steps/2/run"),
+        ("action.yml", "/runs/steps/4/run"),
         ("examples/ci/gitlab-ci.yml", "/schemas/script/0"),
         (".pre-commit-hooks.yaml", "/0/entry"),
     ] {
