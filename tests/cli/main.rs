@@ -15,6 +15,7 @@ mod repository;
 mod action;
 mod check;
 mod compare;
+mod export;
 mod generate;
 mod init;
 mod live;

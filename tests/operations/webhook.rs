@@ -6,14 +6,14 @@ use serde_json::json;
 use crate::fake::{Difference, Fake, Fault, Flavour};
 use crate::harness::workspace::{manifest, record};
 use crate::harness::{Operator, Pki, Scratch, chart, free_port, until};
-use crate::site::{ROOT, Site, TIMEOUT};
+use crate::site::{ROOT, Site, TIMEOUT, until_metric};
 
 struct Hooked {
     site: Site,
     files: Scratch,
     pki: Pki,
     url: String,
-    _operator: Operator,
+    operator: Operator,
 }
 
 /// Replaces the certificate as the kubelet does, by renaming a link.
@@ -55,7 +55,7 @@ impl Hooked {
         )
         .await
         .ok();
-        let hooked = Hooked { site, files, pki, url, _operator: operator };
+        let hooked = Hooked { site, files, pki, url, operator };
         hooked.dry_run("", "id:int", 0, "Warning: would register the first version").await;
         assert!(hooked.site.fake.backup().subjects.is_empty());
         hooked.site.apply("a", "id:int").await;
@@ -213,4 +213,39 @@ async fn a_rejection_without_a_reason_is_not_quoted() {
     .await;
 
     assert!(warning.contains("int32") && !warning.replace(' ', "").contains("reports:;"), "{warning}");
+}
+
+#[tokio::test]
+async fn a_subject_config_does_not_let_the_engine_overrule_verdict_registry() {
+    let it = Hooked::new("webhook-verdict", &["--webhook-deny-incompatible"]).await;
+    let configure = async |settings: &str, reason: &str| {
+        let config = format!(
+            "{{apiVersion: schemaregistrar.dev/v1alpha1, kind: SubjectConfig, metadata: {{name: a}}, spec: {{{settings}}}}}"
+        );
+        it.site.kubectl("apply -f-", &config).await.ok();
+        let wait = format!("wait --timeout=60s --for=jsonpath={{.status.conditions[0].reason}}={reason} rsubject/a");
+        it.site.kubectl(&wait, "").await.ok();
+    };
+    it.site.connect(json!({"verdict": "Registry"})).await;
+
+    // The setting is in force, so the registry's check can be used.
+    configure("normalize: true", "InSync").await;
+    it.site.fake.judge(|_| vec![Difference::Words("only the registry objects".to_owned())]);
+    it.dry_run("", "id:int n:int=0", 1, "Incompatible").await;
+
+    // The setting is only planned, so neither the registry nor the engine may reject the change.
+    it.site.connect(json!({"verdict": "Registry", "management": "Observe"})).await;
+    configure("normalize: false", "Planned").await;
+    it.dry_run("", "id:int n:int", 0, "would register").await;
+}
+
+#[tokio::test]
+async fn a_standby_answers_reviews_but_does_not_report_registry_health() {
+    let site = Hooked::install("webhook-standby").await;
+    let leader = site.start(&["--leader-elect"]).await;
+    until_metric(&leader, "registry_up", 1.0).await;
+
+    let standby = Hooked::start(site, &["--leader-elect"]).await;
+
+    assert_eq!(standby.operator.metric("registry_up").await, 0.0);
 }

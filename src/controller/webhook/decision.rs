@@ -3,7 +3,9 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::api::{Reason, Schema, SchemaConsumer, SchemaRegistry, SubjectConfig, condition, find_condition};
+use crate::api::{
+    Reason, Schema, SchemaConsumer, SchemaRegistry, SchemaSpec, SubjectConfig, condition, find_condition,
+};
 use crate::reconcile::common::messages::registry_not_found;
 use crate::reconcile::common::naming::{NamingError, config_subject, consumer_subject, schema_subject};
 use crate::reconcile::consumer::reader;
@@ -27,6 +29,12 @@ pub struct Request {
     object: Value,
     #[serde(default)]
     old_object: Value,
+}
+
+impl Request {
+    fn changes_any(&self, fields: &[&str]) -> bool {
+        fields.iter().any(|field| self.object["spec"][field] != self.old_object["spec"][field])
+    }
 }
 
 pub enum Decision {
@@ -72,10 +80,7 @@ async fn decide_consumer(request: &Request, env: &Env) -> Result<Vec<String>, De
     Subject::parse(&consumer_subject(&consumer, env.context(&key, &spec.registry_ref).as_deref()).map_err(deny)?)
         .map_err(deny)?;
     // A team must be able to switch to Warn, whatever the state of its schema.
-    let changes_text = ["schema", "schemaType", "references"]
-        .iter()
-        .any(|it| request.object["spec"][it] != request.old_object["spec"][it]);
-    let may_deny = spec.schema_from.is_none() && changes_text;
+    let may_deny = spec.schema_from.is_none() && request.changes_any(&["schema", "schemaType", "references"]);
     if may_deny {
         reader::text(&consumer, env).await.map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
     }
@@ -100,9 +105,7 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
     let schema = Schema::deserialize(&request.object).map_err(deny)?;
     let (spec, text) = (&schema.spec, schema.spec.schema.trim_start_matches('\u{feff}'));
     // An edit of a policy, such as to deletionPolicy: Retain, must be possible while a change is rejected.
-    let changes_version =
-        VERSION_FIELDS.iter().any(|field| request.object["spec"][field] != request.old_object["spec"][field]);
-    if spec.schema_from.is_none() && changes_version {
+    if spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS) {
         form_of(spec, text, 0, env, &mut ObjectState::default())
             .await
             .map_err(|it| deny(format!("spec.schema is invalid: {it}")))?;
@@ -116,9 +119,12 @@ async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) 
     let (registry, subject) = authorize(&schema, &name, env)?;
     let prediction =
         Box::pin(preview(&schema, &subject, &registry, env)).await.map_err(|it| Decision::unchecked(&it.message))?;
-    // A ConfigMap or a referenced Schema may change later in the same apply.
-    let may_deny = spec.references.is_empty() && spec.schema_from.is_none() && changes_version;
-    verdict(prediction, may_deny, denies_incompatible, request.dry_run)
+    verdict(prediction, may_deny_schema(request, spec), denies_incompatible, request.dry_run)
+}
+
+/// False if the edit leaves the version alone, or if a ConfigMap or a referenced Schema may change later in the same apply.
+fn may_deny_schema(request: &Request, spec: &SchemaSpec) -> bool {
+    spec.references.is_empty() && spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS)
 }
 
 fn authorize(object: &impl Managed, subject: &str, env: &Env) -> Result<(SchemaRegistry, Subject), Decision> {
@@ -160,3 +166,7 @@ fn verdict(
     let advice = prediction.advice.into_iter().flatten().map(|it| format!("{}: {}", it.code, it.message));
     Ok(first.into_iter().chain(advice).collect())
 }
+
+#[cfg(test)]
+#[path = "decision_tests.rs"]
+mod tests;

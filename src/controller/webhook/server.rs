@@ -96,13 +96,44 @@ async fn respond(request: &Request, operator: &Readiness, denies_incompatible: b
             .unwrap_or_else(|_| Decision::unchecked("the registry did not respond in time")),
         None => Decision::unchecked("the operator is starting"),
     };
+    review(&request.uid, decision)
+}
+
+/// The response, within the API server's limits on warnings.
+fn review(uid: &str, decision: Decision) -> String {
     let response = match decision {
         Decision::Allow(warnings) => {
-            json!({"uid": request.uid, "allowed": true, "warnings": warnings.iter().take(5).map(|it| one_line(it, 700)).collect::<Vec<_>>()})
+            json!({"uid": uid, "allowed": true, "warnings": warnings.iter().take(5).map(|it| one_line(it, 700)).collect::<Vec<_>>()})
         }
         Decision::Deny(message) => {
-            json!({"uid": request.uid, "allowed": false, "status": {"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)}})
+            json!({"uid": uid, "allowed": false, "status": {"code": 403, "reason": "Forbidden", "message": one_line(&message, 2000)}})
         }
     };
     json!({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response}).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+
+    fn response(decision: Decision) -> Value {
+        review("1", decision).parse::<Value>().unwrap()["response"].take()
+    }
+
+    /// The API server discards a warning with a control character, and truncates all if they exceed 4096 characters.
+    #[test]
+    fn warnings_are_single_lines_within_the_size_limit() {
+        let response = response(Decision::Allow(vec!["a\nb".repeat(1000); 20]));
+        let warnings: String = response["warnings"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+        assert!((1000..=4096).contains(&warnings.chars().count()) && !warnings.contains('\n'), "{warnings}");
+    }
+
+    /// With force enabled, Flux deletes an object after 409 or 422.
+    #[test]
+    fn a_denial_is_forbidden_and_not_invalid() {
+        let status = json!({"code": 403, "reason": "Forbidden", "message": "why"});
+        assert_eq!(response(Decision::Deny("why".into())), json!({"uid": "1", "allowed": false, "status": status}));
+    }
 }

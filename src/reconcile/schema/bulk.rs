@@ -8,10 +8,10 @@ use tokio::time::Instant;
 use super::report::consumers::names_consumers;
 use super::report::status::is_converged;
 use super::{references_of, with_references};
-use crate::api::{Follow, ManagedKind, RECONCILE_ANNOTATION, Schema};
+use crate::api::{Follow, Level, ManagedKind, RECONCILE_ANNOTATION, Schema, SchemaStatus};
 use crate::reconcile::connection::Listing;
 use crate::reconcile::subject_config::readiness;
-use crate::reconcile::{Claim, Connection, Env, key_of, subject_of};
+use crate::reconcile::{Claim, Env, key_of, subject_of};
 use crate::registry::{Implementation, RegistryError, Stored};
 use crate::schema::{CanonicalForm, Fingerprint, Subject};
 
@@ -24,44 +24,81 @@ const MAX_AGE: Duration = Duration::from_secs(30);
 /// Succeeds if the status is still true. A level changed on the subject itself is found by the first drift check.
 pub async fn verify(schema: &Schema, env: &Env) -> Option<()> {
     let (key, subject) = (key_of(schema), subject_of(schema)?);
+    let status = verifiable_status(schema).filter(|_| env.paused_by(schema, &schema.spec.registry_ref).is_none())?;
+    let registry = env.registry(&key.namespace, &schema.spec.registry_ref)?;
+    let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
+    let server = connection.server().await.ok().filter(|it| it.implementation == Implementation::Confluent)?;
+    let read = || async {
+        let count = env.index().schemas.of_registry(&connection.registry).count();
+        let listing = list(count, |offset, limit| connection.latest_page(offset, limit)).await;
+        (Instant::now(), listing)
+    };
+    let (time, listing) = connection.listing.get_or_init(read).await;
+    let (version, id, fingerprint) = listing.get(subject.without_default_context())?;
+    let current = Current {
+        latest: (*version, *id, fingerprint.as_str()),
+        age: time.elapsed(),
+        level: match env.config_of(&key) {
+            Some(config) => {
+                env.with_config(&config, |it| readiness::is_converged(it).then_some(it.spec.compatibility))??
+            }
+            None => schema.spec.compatibility.or(server.global.level),
+        },
+        is_owner: env.claim(ManagedKind::Schema, &key) == Claim::Owner
+            && env.authorize(&connection.resource, schema, &subject).is_ok(),
+        consumers: env.consumers(subject.without_default_context(), &env.registry_id(&connection.resource)).len(),
+    };
+    current.confirms(status).then_some(())
+}
+
+/// The status, if it is the Schema's own, is Ready, and depends on nothing that a listing cannot show.
+fn verifiable_status(schema: &Schema) -> Option<&SchemaStatus> {
     let status = schema.status.as_ref().filter(|it| is_converged(schema) && it.observed_uid == schema.metadata.uid)?;
     let has_other_inputs = schema.spec.schema_from.is_some()
         || schema.spec.references.iter().any(|it| it.follow == Follow::Always)
         || status.last_override.is_some()
         || !status.broken_dependents.is_empty()
         || names_consumers(status)
-        || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION))
-        || env.paused_by(schema, &schema.spec.registry_ref).is_some();
-    let registry = env.registry(&key.namespace, &schema.spec.registry_ref).filter(|_| !has_other_inputs)?;
-    let connection = env.connect(registry.0.as_ref().ok()?).ok().filter(|it| !it.is_swept.load(Ordering::Relaxed))?;
-    let server = connection.server().await.ok().filter(|it| it.implementation == Implementation::Confluent)?;
-    let (time, listing) = connection.listing.get_or_init(|| list(&connection, env)).await;
-    let (version, id, fingerprint) =
-        listing.get(subject.without_default_context()).filter(|_| time.elapsed() < MAX_AGE)?;
-
-    let (applied, reported) = (status.last_applied.as_ref()?, status.compatibility.as_ref()?);
-    let has_version = (*version, *id, fingerprint.as_str())
-        == (applied.version, applied.id, applied.stored.as_ref().unwrap_or(&applied.fingerprint));
-    let has_level = match env.config_of(&key) {
-        Some(config) => {
-            env.with_config(&config, |it| readiness::is_converged(it) && it.spec.compatibility == reported.level)?
-        }
-        None => reported.level == schema.spec.compatibility.or(server.global.level),
-    };
-    let is_owner = env.claim(ManagedKind::Schema, &key) == Claim::Owner
-        && env.authorize(&connection.resource, schema, &subject).is_ok();
-    let consumers = env.consumers(subject.without_default_context(), &env.registry_id(&connection.resource)).len();
-    let has_consumers = usize::try_from(status.consumers.as_ref().map_or(0, |it| it.count)) == Ok(consumers);
-    (has_version && status.latest_version == Some(*version) && has_level && is_owner && has_consumers).then_some(())
+        || schema.metadata.annotations.as_ref().is_some_and(|it| it.contains_key(RECONCILE_ANNOTATION));
+    (!has_other_inputs).then_some(status)
 }
 
-/// Reads the latest version of every subject. After an error, the subjects that are not listed get a full reconcile.
-async fn list(connection: &Connection, env: &Env) -> (Instant, Listing) {
-    let count = env.index().schemas.of_registry(&connection.registry).count();
+/// What the listing and the caches say about a Schema's subject.
+struct Current<'a> {
+    /// The number, id and fingerprint of the latest version.
+    latest: (i64, i64, &'a str),
+    /// The age of the listing.
+    age: Duration,
+    /// The declared level, or else the global one.
+    level: Option<Level>,
+    /// Whether the Schema owns the subject and has access to it.
+    is_owner: bool,
+    consumers: usize,
+}
+
+impl Current<'_> {
+    fn confirms(&self, status: &SchemaStatus) -> bool {
+        let (Some(applied), Some(reported)) = (&status.last_applied, &status.compatibility) else { return false };
+        let consumers = status.consumers.as_ref().map_or(0, |it| it.count);
+        self.age < MAX_AGE
+            && self.latest == (applied.version, applied.id, applied.stored.as_ref().unwrap_or(&applied.fingerprint))
+            && status.latest_version == Some(applied.version)
+            && self.level == reported.level
+            && self.is_owner
+            && usize::try_from(consumers) == Ok(self.consumers)
+    }
+}
+
+/// Reads the latest version of every subject, for `count` Schemas. `page` takes an offset and a limit. After an error,
+/// the subjects that are not listed get a full reconcile.
+async fn list<F>(count: usize, mut page: impl FnMut(usize, usize) -> F) -> Listing
+where
+    F: Future<Output = Result<Vec<Stored>, RegistryError>>,
+{
     let (mut all, mut offset, mut limit) = (Listing::new(), 0, PAGE);
     // Reading all of a registry that mostly has other subjects would cost more than it saves.
     while count >= MIN_SCHEMAS && offset < count * 10 {
-        match connection.latest_page(offset, limit).await {
+        match page(offset, limit).await {
             Ok(page) if !page.is_empty() => {
                 offset += page.len();
                 all.extend(
@@ -74,7 +111,7 @@ async fn list(connection: &Connection, env: &Env) -> (Instant, Listing) {
             _ => break,
         }
     }
-    (Instant::now(), all)
+    all
 }
 
 fn entry(stored: Stored) -> Option<(String, (i64, i64, Fingerprint))> {
@@ -82,4 +119,123 @@ fn entry(stored: Stored) -> Option<(String, (i64, i64, Fingerprint))> {
     let fingerprint =
         with_references(form, &Subject::parse(&stored.subject).ok()?, &references_of(&stored)).fingerprint();
     Some((stored.subject, (stored.version.number(), stored.id.0, fingerprint)))
+}
+
+#[cfg(test)]
+mod tests {
+    use rstest::rstest;
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::api::SchemaType;
+    use crate::registry::Route;
+    use crate::schema::{SchemaId, Version};
+
+    /// A Schema that is in sync at version 2, with one field of one of its sections replaced.
+    fn schema(section: &str, field: &str, value: Value) -> Schema {
+        let time = "2026-01-01T00:00:00Z";
+        let mut schema = json!({
+            "metadata": {"name": "a", "uid": "own", "generation": 1},
+            "spec": {"schema": "\"int\""},
+            "status": {
+                "observedGeneration": 1, "observedUid": "own", "latestVersion": 2,
+                "lastApplied": {"version": 2, "id": 7, "fingerprint": "sent"},
+                "compatibility": {"level": "FULL"},
+                "conditions": [{"type": "Ready", "status": "True", "reason": "InSync", "message": "", "lastTransitionTime": time}],
+            },
+        });
+        schema[section][field] = value;
+        serde_json::from_value(schema).unwrap()
+    }
+
+    #[rstest]
+    #[case::in_sync("metadata", "labels", json!({}), true)]
+    #[case::pinned_reference("spec", "references", json!([{"name": "b", "subject": "b", "version": 1}]), true)]
+    #[case::unaffected_consumers("status", "consumers", json!({"count": 1}), true)]
+    #[case::edited("metadata", "generation", json!(2), false)]
+    #[case::restored_from_a_backup("metadata", "uid", json!("other"), false)]
+    #[case::not_ready("status", "conditions", json!([]), false)]
+    #[case::config_map("spec", "schemaFrom", json!({"configMapKeyRef": {"name": "a", "key": "b"}}), false)]
+    #[case::followed_reference("spec", "references", json!([{"name": "b", "schemaRef": {"name": "b"}, "follow": "Always"}]), false)]
+    #[case::breaking_change("status", "override", json!({"fingerprint": "a", "replacesFingerprint": "b", "reason": "c"}), false)]
+    #[case::broken_dependent("status", "brokenDependents", json!([{"subject": "b", "message": "c"}]), false)]
+    #[case::broken_consumer("status", "consumers", json!({"count": 1, "brokenCount": 1}), false)]
+    #[case::reconcile_requested("metadata", "annotations", json!({RECONCILE_ANNOTATION: "1"}), false)]
+    fn a_status_with_other_inputs_needs_a_full_reconcile(
+        #[case] section: &str,
+        #[case] field: &str,
+        #[case] value: Value,
+        #[case] is_verifiable: bool,
+    ) {
+        assert_eq!(verifiable_status(&schema(section, field, value)).is_some(), is_verifiable);
+    }
+
+    const SAME: Current<'static> =
+        Current { latest: (2, 7, "sent"), age: Duration::ZERO, level: Some(Level::Full), is_owner: true, consumers: 0 };
+
+    fn respelt() -> (&'static str, Value) {
+        ("lastApplied", json!({"version": 2, "id": 7, "fingerprint": "sent", "stored": "respelt"}))
+    }
+
+    fn as_is() -> (&'static str, Value) {
+        ("latestVersion", json!(2))
+    }
+
+    #[rstest]
+    #[case::unchanged(SAME, as_is(), true)]
+    #[case::stored_in_another_spelling(Current { latest: (2, 7, "respelt"), ..SAME }, respelt(), true)]
+    #[case::newer_version(Current { latest: (3, 7, "sent"), ..SAME }, as_is(), false)]
+    #[case::other_id(Current { latest: (2, 8, "sent"), ..SAME }, as_is(), false)]
+    #[case::other_text(Current { latest: (2, 7, "other"), ..SAME }, as_is(), false)]
+    #[case::reported_newer_version_is_gone(SAME, ("latestVersion", json!(3)), false)]
+    #[case::outdated_listing(Current { age: MAX_AGE, ..SAME }, as_is(), false)]
+    #[case::other_level(Current { level: Some(Level::None), ..SAME }, as_is(), false)]
+    #[case::lost_the_subject(Current { is_owner: false, ..SAME }, as_is(), false)]
+    #[case::new_consumer(Current { consumers: 1, ..SAME }, as_is(), false)]
+    #[case::removed_consumer(SAME, ("consumers", json!({"count": 1})), false)]
+    fn a_listing_confirms_a_status_only_if_nothing_differs(
+        #[case] current: Current<'_>,
+        #[case] field: (&str, Value),
+        #[case] expected: bool,
+    ) {
+        assert_eq!(current.confirms(&schema("status", field.0, field.1).status.unwrap()), expected);
+    }
+
+    fn stored(index: usize) -> Stored {
+        Stored {
+            subject: format!("s{index}"),
+            version: Version::FIRST,
+            id: SchemaId(1),
+            schema_type: SchemaType::Avro,
+            text: "\"int\"".into(),
+            references: Vec::new(),
+            properties: Default::default(),
+        }
+    }
+
+    /// The registry has `subjects`. A response with more than `largest` of them is too large.
+    #[rstest]
+    #[case::few_schemas(MIN_SCHEMAS - 1, 300, PAGE, (0, 0))]
+    #[case::until_an_empty_page(MIN_SCHEMAS, 300, PAGE, (300, 3))]
+    #[case::mostly_other_subjects(MIN_SCHEMAS, 100_000, PAGE, (8 * PAGE, 8))]
+    #[case::smaller_pages_for_large_schemas(MIN_SCHEMAS, 100, 64, (100, 4))]
+    #[case::no_page_is_small_enough(MIN_SCHEMAS, 100, 1, (0, 4))]
+    #[tokio::test]
+    async fn paging_adapts_to_the_registry(
+        #[case] schemas: usize,
+        #[case] subjects: usize,
+        #[case] largest: usize,
+        #[case] listed_and_requests: (usize, usize),
+    ) {
+        let mut requests = 0;
+        let page = |offset: usize, limit: usize| {
+            requests += 1;
+            std::future::ready(match limit > largest {
+                true => Err(RegistryError::ReplyTooLarge { host: String::new(), route: Route::Versions, limit }),
+                false => Ok((offset..subjects).take(limit).map(stored).collect()),
+            })
+        };
+        let listed = list(schemas, page).await.len();
+        assert_eq!((listed, requests), listed_and_requests);
+    }
 }
