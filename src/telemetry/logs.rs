@@ -14,8 +14,8 @@ pub enum LogFormat {
     Json,
 }
 
-/// The default log filter.
-pub const DEFAULT_FILTER: &str = "info,kube_runtime=warn";
+/// The default log filter. The watcher's only warnings repeat each 403, which the operator's watches log themselves.
+pub const DEFAULT_FILTER: &str = "info,kube_runtime=warn,kube_runtime::watcher=error";
 
 /// Starts logging. `filter` uses tracing's syntax, such as `info,kube=warn`. An invalid filter logs a warning and falls
 /// back to the default.

@@ -30,6 +30,8 @@ async fn a_deleted_namespace_is_reported_and_the_others_are_served() {
     site.kubectl("apply -f-", &manifest("a", "deletionPolicy: SoftDelete", &record("R", "id:int"))).await.ok();
     assert_eq!(site.until("a", "InSync").await["status"]["advice"][0]["code"], "FinalizerNeedsRole");
     until_metric(&operator, "namespace_forbidden{namespace=\"removed\"}", 1.0).await;
+    let log = std::fs::read_to_string(site.api.folder().join("remaining.log")).unwrap();
+    assert!(log.contains("cannot list this watched namespace") && !log.contains("kube_runtime::watcher"), "{log}");
 }
 
 #[tokio::test]
