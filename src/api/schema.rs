@@ -103,7 +103,8 @@ pub struct SchemaSpec {
 
     /// What to do when another client registers a newer version. Report (default): report it and write nothing. Revert:
     /// make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4
-    /// or newer). Ignore: accept the newer version. Revert also registers a deleted version again.
+    /// or newer, except 7.7.0, 7.7.1, 7.8.0 and 7.8.1). Ignore: accept the newer version. Revert
+    /// also registers a deleted version again.
     #[serde(default)]
     pub drift_policy: DriftPolicy,
 
@@ -114,7 +115,8 @@ pub struct SchemaSpec {
     /// Derives the subject from a topic or the record name. Immutable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject_naming: Option<SubjectNaming>,
-    /// Data contract metadata (Confluent). Unset parts are inherited from the latest version; {} clears all.
+    /// Data contract metadata (Confluent; only properties on Redpanda 26.1 or newer). Unset parts are inherited from the
+    /// latest version; {} clears all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Metadata>,
     /// Data contract rules (Confluent Enterprise and Cloud). Unset parts are inherited from the latest version; {}
