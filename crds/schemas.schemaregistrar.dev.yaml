@@ -116,7 +116,7 @@ spec:
                 type: string
               driftPolicy:
                 default: Report
-                description: "What to do when another client registers a newer version. Report (default): report it and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4 or newer). Ignore: accept the newer version. Revert also registers a deleted version again."
+                description: "What to do when another client registers a newer version. Report (default): report it and write nothing. Revert: make this schema the latest version again, if it is compatible and the registry supports that (Confluent 7.6.4 or newer, except 7.7.0, 7.7.1, 7.8.0 and 7.8.1). Ignore: accept the newer version. Revert also registers a deleted version again."
                 enum:
                 - Report
                 - Revert
@@ -124,8 +124,8 @@ spec:
                 type: string
               metadata:
                 description: >-
-                  Data contract metadata (Confluent). Unset parts are inherited from the latest
-                  version; {} clears all.
+                  Data contract metadata (Confluent; only properties on Redpanda 26.1 or newer).
+                  Unset parts are inherited from the latest version; {} clears all.
                 properties:
                   properties:
                     additionalProperties:
