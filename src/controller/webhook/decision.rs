@@ -103,7 +103,7 @@ async fn decide_consumer(request: &Request, env: &Env) -> Result<Vec<String>, De
 
 async fn decide_schema(request: &Request, env: &Env, denies_incompatible: bool) -> Result<Vec<String>, Decision> {
     let schema = Schema::deserialize(&request.object).map_err(deny)?;
-    let (spec, text) = (&schema.spec, schema.spec.schema.trim_start_matches('\u{feff}'));
+    let (spec, text) = (&schema.spec, schema.spec.schema.as_str());
     // An edit of a policy, such as to deletionPolicy: Retain, must be possible while a change is rejected.
     if spec.schema_from.is_none() && request.changes_any(&VERSION_FIELDS) {
         form_of(spec, text, 0, env, &mut ObjectState::default())
