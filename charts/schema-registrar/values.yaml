@@ -20,7 +20,7 @@ log:
   # json or text
   format: json
   # A level, or levels by module: info,kube=warn. An invalid filter falls back to info.
-  filter: info,kube_runtime=warn
+  filter: info,kube_runtime=warn,kube_runtime::watcher=error
 
 # Allow registry and token URLs with link-local addresses, where cloud metadata services listen.
 allowLinkLocal: false

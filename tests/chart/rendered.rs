@@ -103,6 +103,8 @@ async fn the_operator_understands_its_arguments() {
     let arguments = container(&documents)["args"].as_array().unwrap().iter().map(|it| it.as_str().unwrap());
     let arguments: Vec<&str> = ["schema-registrar"].into_iter().chain(arguments).collect();
     assert_eq!(arguments[1..3], ["run", "--listen=[::]:8080"]);
+    let filter = format!("--log={}", schema_registrar::telemetry::DEFAULT_FILTER);
+    assert!(arguments.contains(&filter.as_str()), "the chart's filter differs from the default: {arguments:?}");
     if let Err(error) = Arguments::try_parse_from(arguments) {
         panic!("{error}");
     }
