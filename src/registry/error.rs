@@ -277,8 +277,8 @@ fn unexpected(problem: &Problem, route: Route) -> String {
              role: Replica until the failover"
         ),
         Problem::Status(422, Some(403), _) => format!(
-            "has reached its quota of schemas ({problem}); raise the quota, or permanently delete unused versions, \
-             because soft-deleted ones count too; the change is retried at each drift check"
+            "has reached its quota of schemas ({problem}); raise the quota, and the change is retried at the next \
+             drift check"
         ),
         _ => {
             format!("returned {problem} for {}; check the registry's URL and any proxy in front of it", request(route))

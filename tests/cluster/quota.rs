@@ -14,6 +14,7 @@ async fn a_schema_over_the_quota_is_registered_once_there_is_room() {
 
     let blocked = stage.until_decided("Schema", "orders").await;
     assert!(blocked.reason() == "RegistryError" && blocked.message().contains("quota of schemas"), "{blocked}");
+    assert!(!blocked.message().contains("delete"), "deleting versions can make messages unreadable: {blocked}");
     fake.heal();
     stage.until_version("orders", 1).await;
     stage.end().await;

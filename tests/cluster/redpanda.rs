@@ -58,7 +58,7 @@ async fn a_json_schema_with_a_reference_is_changed_by_following_the_message() {
 
     let rejected = stage.until_schema_is("order", "False", "InvalidSchema").await;
     assert!(rejected.message().contains("cannot compare JSON Schemas if either has a $ref"), "{rejected}");
-    assert!(rejected.message().ends_with("so that later changes can be checked"), "{rejected}");
+    assert!(rejected.message().ends_with("and then restore the level"), "{rejected}");
     for (title, level, version) in [("second", "NONE", 2), ("third", "BACKWARD", 3)] {
         let fields = json!({"schemaType": "JSON", "compatibility": level});
         stage.apply_schema("order", &order(title, inlined.clone()), fields).await;

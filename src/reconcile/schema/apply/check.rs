@@ -80,8 +80,8 @@ pub async fn invalid(message: String, target: &Target) -> Answer {
         None if is_unfollowed_reference(&message, target) => {
             let message = format!(
                 "Redpanda cannot compare JSON Schemas if either has a $ref to another subject ({message}); check the \
-                 change with schema-registrar compare, set the level to NONE for this one change, and inline the \
-                 referenced schemas so that later changes can be checked"
+                 change with schema-registrar compare, inline the referenced schemas, register it under the level NONE, \
+                 and then restore the level"
             );
             return Answer::Refused { message };
         }
